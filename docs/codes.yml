@@ -59,7 +59,7 @@ Plans:
   STORE_UNREADABLE: The store does not respond or cannot be read, and may have a newer backup.
   STRANDED_MEMBER: The node is a member of production that is cut off from the others, and may have the last copy of its data.
   TOO_FEW_COPIES: A keyspace has fewer copies than clients need, or would have after this step.
-  TOO_MANY_TRIES: No backup that was tried opens on the node, and `dsm_tries` allows no more.
+  TOO_MANY_TRIES: No backup that was tried decrypts on the node, and `dsm_tries` allows no more.
   WRITES_MISSING: The former production has no new last backup, so what clients wrote there last would be lost.
 
 Results of playbooks:
@@ -164,7 +164,7 @@ Creating, joining, removing and restoring:
 
 Whether a node can decrypt a backup:
   JOIN_UNKNOWN: Nothing records that the backup has a master key that is sealed for this node.
-  KEY_DID_NOT_OPEN: The master key of the backup was tried on this node, and did not open.
+  KEY_DID_NOT_OPEN: The master key of the backup was tried on this node, and did not decrypt.
   KEY_ROTATED: The master key was rotated, and nothing shows that the node has the new one.
   NOT_ASKED: The backup was skipped, because an older one was requested.
   NOT_MEMBER: The node may not have been a member when the snapshot started.
@@ -311,7 +311,7 @@ The store and its documents:
   ANOTHER_CLUSTER: The store belongs to another cluster, or to another recovery of it.
   BAD_EVENT: The event is not valid, and was not recorded.
   BAD_FINGERPRINT: A fingerprint is not 64 lower-case hex digits.
-  BAD_MANIFEST: The backup cannot be published, because its manifest would be invalid.
+  BAD_MANIFEST: The backup cannot be stored, because its manifest would be invalid.
   BEING_READ: Another run is reading the backup.
   CHAIN: A line of the event log was changed, removed or inserted.
   CHECKSUM: The checksum of a document does not match its content.
@@ -353,21 +353,21 @@ Verification:
   CLOCK_SKEW: The clock of the store differs from that of the controller or of a delivery host, or a backup is dated in the future.
   COMPONENT_MISSING: A table in the archive lacks one of its files.
   CONTRADICTED: Another run has since found the backup damaged.
-  CORRUPT: The SHA-256 of a file has changed since it was published.
+  CORRUPT: The SHA-256 of a file has changed since it was stored.
   DAMAGED: The backup is damaged, or cannot be read back.
   EXTRA_FILE: The backup has a file that is not in its manifest.
   INCOMPLETE: A part that belongs to the backup, such as a bundle, is missing or damaged.
   LATE: A scheduled backup has not arrived.
-  LOST: A backup was published and never pruned, and is gone.
+  LOST: A backup was stored and never pruned, and is gone.
   MISSING_FILE: A file of the manifest is missing.
   NO_BACKUP: The store has no backup that could be used.
   PROVENANCE: Only its delivery host shows that the newest backup belongs to this cluster.
-  STALE: The newest backup, or the newest that a DR node opens, is too old.
+  STALE: The newest backup, or the newest that a DR node decrypts, is too old.
   STILL_FAILED: The backup failed an earlier verification, and was not read in this run.
   TRUNCATED: An archive is incomplete, or a file in it does not match the digest that Cassandra wrote.
   UNRECORDED: The event log has no record of a backup in the store.
   VERIFY_FAILED: The verification found several kinds of problems, which are listed.
-  WRONG_SIZE: The size of a file has changed since it was published.
+  WRONG_SIZE: The size of a file has changed since it was stored.
 
 Why a backup is kept or deleted:
   AGE: It is deleted, because it is much older than the newest verified copy.
@@ -378,9 +378,9 @@ Why a backup is kept or deleted:
   FEW_VERIFIED: It is kept, because too few verified copies are newer.
   FLOOR: It is kept, because it is among the verified copies that always stay.
   FROZEN: It is kept, because deletion by age is suspended.
-  GOLDEN: It is kept, because it is known to open on a DR node.
+  GOLDEN: It is kept, because it is known to decrypt on a DR node.
   KEEP_NOTHING: The settings would keep no copy at all.
-  LAST_PAIR: It is kept, because it is the newest that a DR node can open.
+  LAST_PAIR: It is kept, because it is the newest that a DR node can decrypt.
   NEWEST: It is kept, because it is among the newest.
   NOT_FAILED: It is kept, because it no longer fails verification as it did when the plan was made.
   PINNED: It is kept, because a person or a run has pinned it.
@@ -463,7 +463,7 @@ Readiness and evidence:
   EVIDENCE_KEY_OPEN: Other users can read the key for signatures.
   EVIDENCE_KEY_UNREADABLE: The key for signatures is not an SSH private key that can sign.
   LOG_EXCHANGED: The event log is not the one that this run began with.
-  MASTER_KEY: Reports whether a DR node opens the backups that DSM makes on its schedule.
+  MASTER_KEY: Reports whether a DR node decrypts the backups that DSM makes on its schedule.
   NODE_MACHINE: Reports whether a DR node is still the machine for which the master key was sealed.
   NODE_OCCUPIED: A DR node is not empty.
   NODE_RELEASE: Reports whether a DR node still runs the release for which the master key was sealed.

@@ -16,7 +16,7 @@
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
-- name: Restore the newest backup on the DR node, and lead clients there with dsm_open_service
+- name: Restore the newest backup on the DR node, and redirect clients there with dsm_open_service
   hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false

@@ -15,7 +15,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: List each backup with the DR nodes that open it, and why it is kept
+    - name: List each backup with the DR nodes that decrypt it, and why it is kept
       ansible.builtin.import_role:
         name: kmsops.fortanix_dsm.backup_prune
         tasks_from: list.yml

@@ -15,7 +15,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Pull, publish and verify new backups
+    - name: Pull, store and verify new backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
         tasks_from: alone.yml

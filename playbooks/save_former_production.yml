@@ -27,7 +27,7 @@
     - name: Ship what the former production has delivered
       when: __dsm_former | length > 0
       block:
-        - name: Pull, publish and verify its waiting backups
+        - name: Pull, store and verify its waiting backups
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.backup_ship
           vars:

@@ -40,7 +40,7 @@
         warning: "{{ [] if 'dsm_backup_now' | kmsops.fortanix_dsm._setting | bool else __dsm_planned.warning }}"
       when: __dsm_planned.standing | length > 0 or __dsm_planned.warning | length > 0
 
-    - name: Fail if something speaks against it
+    - name: Stop if a check has failed
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_planned.refusals }}"
         accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
@@ -51,7 +51,7 @@
         plan: "{{ __dsm_planned.lines }}"
       when: ansible_check_mode and __dsm_planned.steps | length > 0
 
-    - name: Pull, publish and verify new backups
+    - name: Pull, store and verify new backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:

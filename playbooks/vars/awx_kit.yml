@@ -91,7 +91,7 @@ job_templates:
     description: The last step of the workflow that fails back, without its approval; needs dsm_confirm and dsm_attested_by
     variables: {dsm_open_service: true, dsm_accepted_by: !unsafe '{{ dsm_attested_by }}'}
   label_datacenters: {description: 'Labels the nodes, which read-only mode needs'}
-  list_backups: {description: Lists the stored backups and which DR node opens them}
+  list_backups: {description: Lists the stored backups and which DR node decrypts them}
   move_production: {description: Moves a living production to other hosts; needs dsm_move_to and dsm_confirm}
   prepare_dr_node: {description: Prepares a DR node; needs dsm_confirm}
   prune_backups: {description: Deletes expired backups from the store}

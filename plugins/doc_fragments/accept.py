@@ -14,7 +14,7 @@ class ModuleDocFragment:
 options:
   accept:
     description:
-      - Codes of soft refusal reasons to accept, for example V(UNVERIFIED). They are recorded in the result.
+      - Codes of the reasons to override, for example V(UNVERIFIED). They are recorded in the result.
       - Hard reasons (production, alive, foreign, not isolated, not a DR host) cannot be accepted.
     type: list
     elements: str

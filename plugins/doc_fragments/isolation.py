@@ -16,7 +16,7 @@ options:
     description:
       - What this host must be isolated from. Checked from this host, immediately before the first change.
       - The module refuses to run if an endpoint responds. An endpoint that rejects the connection instead of not
-        responding is the soft reason V(ISOLATION_UNPROVED), because the rejection may come from a packet filter.
+        responding is the overridable reason V(ISOLATION_UNPROVED), because the rejection may come from a packet filter.
     type: dict
     required: true
     suboptions:

@@ -51,8 +51,9 @@ options:
   require:
     description:
       - Parts that a complete backup must have besides its data (M(kmsops.fortanix_dsm.backup_part)).
-      - A backup without one of them is listed as incomplete, fails verification with the soft reason V(INCOMPLETE), and
-        does not count as a verified copy. Verification reads every byte of the newest bundle of each part.
+      - A backup without one of them is listed as incomplete, fails verification with the overridable reason
+        V(INCOMPLETE), and does not count as a verified copy. Verification reads every byte of the newest bundle of each
+        part.
     type: list
     elements: str
     choices: [config, secrets]

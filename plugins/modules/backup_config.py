@@ -168,7 +168,7 @@ inherited:
   returned: success
   type: bool
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

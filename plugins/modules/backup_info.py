@@ -60,7 +60,7 @@ clusters:
   elements: dict
 backups:
   description:
-    - Published and failed backups in the order of their numbers, oldest first. Published backups have every key of
+    - Stored and failed backups in the order of their numbers, oldest first. Stored backups have every key of
       their manifest, and the keys of a candidate of M(kmsops.fortanix_dsm.restore).
   returned: success
   type: list
@@ -84,7 +84,7 @@ backups:
       description: The state of each part, V(ok), V(missing) or V(failed).
       type: dict
     published:
-      description: Whether the backup is published and has a valid manifest.
+      description: Whether the backup is stored and has a valid manifest.
       type: bool
     first_published:
       description:
@@ -133,7 +133,7 @@ backups:
       description: SHA-256 of a single file, or the digest of the C(sha256sum) lines of all files sorted by path.
       type: str
     pairs:
-      description: Whether each node that the backup was sealed for can open it (proved, golden, presumed or
+      description: Whether each node that the backup was sealed for can decrypt it (proved, golden, presumed or
         impossible).
       type: list
       elements: dict
@@ -168,7 +168,7 @@ sites:
       description: Time of this information (UTC).
       type: str
     copies:
-      description: Number of published backups.
+      description: Number of stored backups.
       type: int
     verified:
       description: Number of backups whose last verification was successful.
@@ -177,19 +177,19 @@ sites:
       description: ID of the newest backup. Null if there is none.
       type: str
     newest_published_at:
-      description: Time at which the newest backup was published (UTC).
+      description: Time at which the newest backup was stored (UTC).
       type: str
     newest_verified:
       description: ID of the newest verified backup. Null if there is none.
       type: str
     newest_verified_published_at:
-      description: Time at which the newest verified backup was published (UTC).
+      description: Time at which the newest verified backup was stored (UTC).
       type: str
     missing:
       description: Number of backups that are missing in this store.
       type: int
     missing_since:
-      description: Time at which the oldest missing backup was published (UTC). Null if none is missing.
+      description: Time at which the oldest missing backup was stored (UTC). Null if none is missing.
       type: str
 table:
   description: The same information as lines of text.

@@ -12,7 +12,7 @@ version_added: 0.1.0
 description:
   - Records who pinned a backup and why. M(kmsops.fortanix_dsm.backup_prune) never deletes pinned backups.
   - Golden backups of DR nodes are pinned automatically, even if they failed verification and were not repaired. A
-    person can release them, but the newest backup that the node can open is always kept.
+    person can release them, but the newest backup that the node can decrypt is always kept.
 options:
   id:
     description: ID of the backup.

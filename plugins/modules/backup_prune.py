@@ -14,7 +14,7 @@ description:
     whether it is deleted or kept, with all reasons.
   - The following are never deleted. The O(keep) newest verified copies, the O(keep) newest copies that are not verified
     yet, copies that are pinned (M(kmsops.fortanix_dsm.backup_pin)) or being read, the newest copy that each DR node can
-    open, and every golden copy of a DR node, even if it failed verification, unless it was released.
+    decrypt, and every golden copy of a DR node, even if it failed verification, unless it was released.
   - Unless they were released, the backups that a recovery would try first on each machine and DSM release also stay,
     and so do those of a cluster that was never accepted as production.
   - So does the newest backup of each replaced cluster, unless a later production was restored from it.
@@ -31,7 +31,7 @@ description:
     then the oldest. If deleting all of them would not free enough space, none is deleted and the module fails with
     V(STORE_FULL).
   - The manifest is renamed before the data is deleted. After an interrupted run, the next one completes the deletion of
-    backups that already lost data, and publishes and evaluates the others again. Deleting does not need free space.
+    backups that already lost data, and stores and evaluates the others again. Deleting does not need free space.
   - Before anything is deleted, and in check mode, every byte of the copies that the plan relies on is read.
   - A copy with a missing or damaged file or a disk error no longer counts as verified. It is kept until
     M(kmsops.fortanix_dsm.backup_verify) has recorded its state, even if space is needed. The module fails and reports
@@ -82,7 +82,7 @@ options:
     default: 604800
   rotated_at:
     description:
-      - When the cluster master key was last rotated, with a time zone. A DR node that was prepared before opens only
+      - When the cluster master key was last rotated, with a time zone. A DR node that was prepared before decrypts only
         older backups, so the newest of those is kept.
     type: str
     default: ''
@@ -198,7 +198,7 @@ notes:
   type: list
   elements: str
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

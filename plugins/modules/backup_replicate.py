@@ -13,7 +13,7 @@ description:
   - Runs on the second store and pulls from the first one. The login on the first store only needs to read the
     directory of that store over SFTP. Role P(kmsops.fortanix_dsm.backup_store#role) sets up a key that can do no more.
   - Backups keep their ids and manifests. Each is checked against the manifest of the other store during the transfer,
-    and read again from disk before it is published. Bundles (M(kmsops.fortanix_dsm.backup_part)) and the records of
+    and read again from disk before it is stored. Bundles (M(kmsops.fortanix_dsm.backup_part)) and the records of
     drills (M(kmsops.fortanix_dsm.drill)) are replicated as well.
   - The second store has its own event log. Events about the cluster are copied from the other event log, events about
     copies of backups (shipped, verified, pruned) are not. An unmodified copy of the other event log is kept
@@ -137,7 +137,7 @@ backups:
       description: V(bring) (replicate), V(repair), or V(leave) if nothing can be done.
       type: str
     published:
-      description: Whether a verified copy is now published here. Always V(false) in check mode.
+      description: Whether a verified copy is now stored here. Always V(false) in check mode.
       type: bool
     bytes:
       description: Size of the backup.
@@ -185,7 +185,7 @@ peak_rss:
   returned: success
   type: int
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

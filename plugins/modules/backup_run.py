@@ -11,7 +11,7 @@ short_description: Start one backup now, or wait for the next scheduled one
 version_added: 0.1.0
 description:
   - Runs on a member. Returns when the snapshot of the backup started and which nodes were members at that time. A DR
-    node can only be relied on to open a backup if its snapshot started while the node was a member. The vendor does
+    node can only be relied on to decrypt a backup if its snapshot started while the node was a member. The vendor does
     not document this.
   - Fortanix does not publish the command that starts a backup. Set it with O(argv). It runs as a detached operation,
     and must not end before the snapshot has started.
@@ -61,10 +61,10 @@ options:
       - Without it, the module waits for such a backup and then starts another one.
     type: str
 notes:
-  - The soft reasons are V(BACKUP_IN_FLIGHT) (a scheduled backup does not end), V(SCHEMA_SPLIT) (the nodes still
-    disagree about the schema after O(timeout), or at the scheduled time) and V(SCHEMA_CHANGED) (the schema changed
-    during the snapshots, also during those of the second backup). If the database cannot be queried, this is not a
-    reason to refuse.
+  - Reasons that can be overridden are V(BACKUP_IN_FLIGHT) (a scheduled backup does not end), V(SCHEMA_SPLIT) (the nodes
+    still disagree about the schema after O(timeout), or at the scheduled time) and V(SCHEMA_CHANGED) (the schema
+    changed during the snapshots, also during those of the second backup). If the database cannot be queried, this is
+    not a reason to refuse.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.kubeconfig
@@ -120,7 +120,7 @@ waited_for:
   elements: str
   sample: []
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

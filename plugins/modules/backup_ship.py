@@ -11,14 +11,14 @@ short_description: Ship backups to the out-of-region store, or copy one to the n
 version_added: 0.1.0
 description:
   - Runs on the store. With O(state=published) it pulls every backup that is missing in the store from the sources, over
-    SFTP with pinned host keys, from a bucket or from a local drop box, and publishes each one after it was completely
+    SFTP with pinned host keys, from a bucket or from a local drop box, and stores each one after it was completely
     transferred and checked.
   - A backup is a file, a directory, several files or one directory a node. Names and formats do not matter. Backups
     that are empty, still growing, truncated, or that contain devices or links out of their directory are refused.
   - Data is written first, then synced and renamed, and the manifest is written last. The next run continues an
     interrupted one and hashes already transferred data again before using it.
-  - Good backups are published even if others are refused. The task then fails at the end with all reasons.
-  - A delivery with the same content as a verified backup in the store is not published again, even if its name or
+  - Good backups are stored even if others are refused. The task then fails at the end with all reasons.
+  - A delivery with the same content as a verified backup in the store is not stored again, even if its name or
     time is different. The result then names that backup, with C(already=true).
   - Checksum files (C(.sha256), C(.sha512), C(.md5), C(SHA256SUMS) and the like) and signatures are not treated as
     backups. Backups that do not match their checksum file are refused as V(SOURCE_HASH). Checksum files and signatures
@@ -26,21 +26,21 @@ description:
   - Backups smaller than 64 KiB and smaller than a hundredth of the largest one next to them are refused as
     V(TOO_SMALL), unless O(accept) contains that code.
   - A delivery that is unlike the backups before it (another format, less than a third of their size, the name of an
-    earlier one with an ending added, or far more of them than O(cron_schedule) explains) is published as suspect, and
-    the module fails with the soft reason V(SUSPECT). Nothing relies on such a backup until a rehearsal has proved it or
-    M(kmsops.fortanix_dsm.backup_pin) has cleared it. If it does not fit, it stays at the source, and no space is
-    requested for it unless O(accept) contains V(SUSPECT_NO_ROOM).
+    earlier one with an ending added, or far more of them than O(cron_schedule) explains) is stored as suspect, and
+    the module fails with the overridable reason V(SUSPECT). Nothing relies on such a backup until a rehearsal has
+    proved it or M(kmsops.fortanix_dsm.backup_pin) has cleared it. If it does not fit, it stays at the source, and no
+    space is requested for it unless O(accept) contains V(SUSPECT_NO_ROOM).
   - A backup that unpacks to more than 128 MiB plus a hundred times its size is refused as V(UNPACKS_TOO_LARGE).
   - Deliveries with the word C(audit) in their name are taken for backups of the audit log, and are ignored unless
     O(sources[].path) has that word in the same place.
   - After a recovery, a backup belongs to the cluster that delivers to its directory. In a directory that two clusters
-    share, backups are told apart by their time, with a warning. One that the other cluster may have made is published
+    share, backups are told apart by their time, with a warning. One that the other cluster may have made is stored
     as suspect, or refused as V(SHARED_DIRECTORY), unless O(accept) contains that code or O(identify_argv) is set.
   - While the other cluster runs, the backup of O(snapshot_started) is suspect, too. The next one that is requested is
     not, if it arrives alone and no backup was due in between.
   - During a transfer, the progress is written to the system log of the store every ten seconds (C(journalctl -t
     kmsops-backup-ship)).
-  - With O(state=staged) it copies one published backup to a node over SFTP. The node only needs C(sshd). Data that
+  - With O(state=staged) it copies one stored backup to a node over SFTP. The node only needs C(sshd). Data that
     already exists on the node is read back and hashed before it is used.
   - If there is not enough space for all backups, the newest ones are shipped and the module fails with V(STORE_FULL).
     The older ones are skipped permanently, because they would take the space of newer ones.
@@ -203,7 +203,7 @@ options:
     description:
       - Locations that only another cluster has delivered to, in the format of O(sources). Nothing is pulled from them.
       - Deliveries there that the store lacks are reported. If they are newer than all backups of O(cluster), the module
-        fails with the soft reason V(SOURCE_SKIPPED). Locations that cannot be read are ignored.
+        fails with the overridable reason V(SOURCE_SKIPPED). Locations that cannot be read are ignored.
     type: list
     elements: dict
     default: []
@@ -274,7 +274,7 @@ options:
   sealed_for:
     description:
       - The nodes for which the database held a sealed copy of the cluster master key when the snapshot started.
-      - Only these nodes can open the backup, so they are recorded in the manifest.
+      - Only these nodes can decrypt the backup, so they are recorded in the manifest.
     type: list
     elements: dict
     default: []
@@ -488,10 +488,10 @@ backups:
       type: str
       sample: 00000007-20261122T005300Z
     published:
-      description: Whether the backup is now published.
+      description: Whether the backup is now stored.
       type: bool
     already:
-      description: Whether the backup was already published before this run.
+      description: Whether the backup was already stored before this run.
       type: bool
     place:
       description: The host that delivered it, with the port unless that is 22.
@@ -525,8 +525,8 @@ backups:
       type: str
       sample: by_source
     pairs:
-      description: Whether each node in RV(backups[].sealed_for) can open the backup (golden, presumed or impossible),
-        and why.
+      description: Whether each node in RV(backups[].sealed_for) can decrypt the backup (golden, presumed or
+        impossible), and why.
       type: list
       elements: dict
 staged:
@@ -574,7 +574,7 @@ peak_rss:
   returned: success
   type: int
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: state is published
   type: list
   elements: dict

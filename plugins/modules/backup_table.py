@@ -10,7 +10,7 @@ module: backup_table
 short_description: (Private) Make the table of playbook list_backups
 version_added: 0.2.0
 description:
-  - Says of each backup in a store which DR nodes should open it, and why retention keeps it. It takes no lock.
+  - Says of each backup in a store which DR nodes should decrypt it, and why retention keeps it. It takes no lock.
   - This module is private to the collection. Its options and its result can change at any time. Use
     M(kmsops.fortanix_dsm.backup_info) in your own playbooks.
 options:
@@ -142,7 +142,7 @@ def body(shell: Shell) -> Outcome:
     wrong = [*as_reasons(policy.problems(), ""), *wrong_time]
     remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse." for reason in wrong]
     if not params["dr_nodes"]:
-        remarks.append("The inventory has no DR node, so there is none that could open a backup.")
+        remarks.append("The inventory has no DR node, so there is none that could decrypt a backup.")
     rotated_at = "" if wrong_time else policy.rotated_at
     listings = [
         listing(read(store, None if wrong else policy), params["dr_nodes"], rotated_at)

@@ -16,8 +16,8 @@ description:
   - Known archives are tar, zip, gzip, bzip2, xz, zstd and lz4. The last two need the programs of these names. A backup
     that cannot be read to its end is shown as not checked, and does not fail.
   - Fails closed. Backups that are unreadable, empty, foreign, invalid or written by a newer release count as failed.
-    The module also fails if the store has no published backup.
-  - Unless O(ids) is set, it fails with the soft reason V(SUSPECT) while the newest backup is suspect (see
+    The module also fails if the store has no stored backup.
+  - Unless O(ids) is set, it fails with the overridable reason V(SUSPECT) while the newest backup is suspect (see
     M(kmsops.fortanix_dsm.backup_ship)). Suspect backups do not count for O(max_age) and O(cron_schedule).
   - Each result is recorded in the event log. This is not reported as a change.
   - Each manifest is compared with the event log entry from the publication of the backup. If they differ, the backup is
@@ -29,12 +29,12 @@ options:
     elements: str
     default: []
   newest:
-    description: Whether to verify only the newest published backup.
+    description: Whether to verify only the newest stored backup.
     type: bool
     default: false
   max_age:
     description:
-      - Maximum age of the newest published backup, in seconds. Not checked by default.
+      - Maximum age of the newest stored backup, in seconds. Not checked by default.
       - It counts from the start of its snapshot, or from its oldest file where that start was not recorded.
     type: float
   cron_schedule:
@@ -182,7 +182,7 @@ sites:
   type: list
   elements: dict
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -12,8 +12,8 @@ version_added: 0.1.0
 description:
   - Creates three keys in the cluster (AES, HMAC, EC). The C(custom_metadata) of the first key contains a sequence
     number, the time, and a ciphertext, a MAC and a signature of both.
-  - Write the canary before a backup and check it after a restore. This proves that the master key could be opened and
-    that the keys are the same, and shows how old the restored data is.
+  - Write the canary before a backup and check it after a restore. This proves that the master key could be decrypted
+    and that the keys are the same, and shows how old the restored data is.
   - Only uses documented API endpoints, as an app with an API key. DSM users cannot encrypt, decrypt, sign or verify, so
     a local user can only create the keys.
   - A canary remains valid after a rotation of its keys. It is checked with the keys that it was written with.

@@ -124,7 +124,7 @@ host:
   returned: success
   type: dict
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -41,12 +41,12 @@ options:
   token_expires:
     description:
       - When the token expires, UTC, as M(kmsops.fortanix_dsm.join_token) returns it. A token that has expired according
-        to the clock of this host is the soft reason V(TOKEN_EXPIRED). Not checked if omitted.
+        to the clock of this host is the overridable reason V(TOKEN_EXPIRED). Not checked if omitted.
     type: str
   members:
     description:
       - Names and addresses of the cluster nodes, as returned by M(kmsops.fortanix_dsm.cluster_info) on a member. If
-        O(peer) is not in the list, this is the soft reason V(PEER_NOT_MEMBER). Not checked when empty.
+        O(peer) is not in the list, this is the overridable reason V(PEER_NOT_MEMBER). Not checked when empty.
     type: list
     elements: str
     default: []
@@ -68,7 +68,7 @@ options:
     type: str
   cluster_version:
     description:
-      - DSM release of the cluster, if known. A difference is the soft reason V(VERSION).
+      - DSM release of the cluster, if known. A difference is the overridable reason V(VERSION).
     type: str
   peer_ports:
     description:
@@ -169,7 +169,7 @@ host:
   returned: success
   type: dict
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -31,8 +31,8 @@ options:
     description:
       - Name of the node to remove. The domain can be omitted if the name remains unambiguous.
       - If no node has this name, it only counts as already removed if it is known from the event log or from other
-        members that were queried in this play, or if it was removed from this host. Any other name is the soft reason
-        V(NODE_NAME_UNKNOWN).
+        members that were queried in this play, or if it was removed from this host. Any other name is the overridable
+        reason V(NODE_NAME_UNKNOWN).
     type: str
     required: true
   also_dead:
@@ -43,8 +43,8 @@ options:
     default: []
   minimum_size:
     description:
-      - Minimum number of nodes that must remain when a healthy node is removed (soft reason V(BELOW_MINIMUM)). Does not
-        apply to the removal of a node that is down.
+      - Minimum number of nodes that must remain when a healthy node is removed (overridable reason V(BELOW_MINIMUM)).
+        Does not apply to the removal of a node that is down.
     type: int
     default: 3
   confirm:
@@ -80,7 +80,7 @@ cluster:
   returned: success
   type: dict
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -17,7 +17,8 @@ description:
   - V(removed) requires that a majority of the last recorded members was queried in this play with
     M(kmsops.fortanix_dsm.cluster_info), that none of them lists this node, and that the node itself is not an active
     member. Once the removal is recorded in the event log, missing responses can be accepted, because production may be
-    lost. A production node whose other nodes cannot be reached from two hosts is the soft reason V(STRANDED_MEMBER).
+    lost. A production node whose other nodes cannot be reached from two hosts is the overridable reason
+    V(STRANDED_MEMBER).
   - V(own_trial) is for the cluster of a rehearsal, or of a recovery that is not accepted. Messages call it a trial.
     It requires the marker that M(kmsops.fortanix_dsm.cluster_create) wrote on this node (or
     M(kmsops.fortanix_dsm.cluster_join) copied to it). The cluster must not be production, must never have been opened
@@ -28,8 +29,8 @@ description:
   - Whatever the cause, the module first puts a copy of the database into C(kept_path) of O(appliance), where only root
     can read it. It makes none of a cluster that the same run of Ansible has created on the node and has kept isolated,
     and none if a majority of the members has reported in this play that the node was removed. If the copy cannot be
-    made, the reset is refused with the soft reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept),
-    which names the host, the cluster and the day.
+    made, the reset is refused with the overridable reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for
+    O(accept), which names the host, the cluster and the day.
   - A copy that may have keys which exist nowhere else stays until you delete it. That is every copy, unless the cluster
     is a rehearsal (V(own_trial)), or the plan has found that it has a last backup or never had clients (V(planned)).
   - Expired copies of clusters without clients are deleted, also on a clean node. With V(planned), that is left to the
@@ -120,7 +121,7 @@ witnesses:
   type: list
   elements: str
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -32,7 +32,8 @@ options:
       - V(member_ready) - O(node) is ready, up and normal in the database ring, and its backend and database pods are
         ready.
       - V(node_absent) - O(node) is neither in Kubernetes nor in the database ring. It must have existed before, that
-        is, this task saw it or it was removed from this host. Any other name is the soft reason V(NODE_NAME_UNKNOWN).
+        is, this task saw it or it was removed from this host. Any other name is the overridable reason
+        V(NODE_NAME_UNKNOWN).
       - V(ring_normal) - every node (or O(node)) is up and normal in the database ring.
       - V(api_up), V(health_quorum), V(health_all) - the API of this node reports that it is healthy, with that
         consistency. The last two also warn if not every node holds all data.

@@ -59,7 +59,7 @@ late:
   type: list
   elements: str
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -288,11 +288,11 @@ folded:
       type: list
       elements: dict
     proved:
-      description: Pairs of a backup and a node that opened it in a rehearsal or a recovery.
+      description: Pairs of a backup and a node that decrypted it in a rehearsal or a recovery.
       type: list
       elements: dict
     unopened:
-      description: Pairs of a backup and a node on which its master key did not open.
+      description: Pairs of a backup and a node on which its master key did not decrypt.
       type: list
       elements: dict
 """

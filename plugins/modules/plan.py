@@ -10,7 +10,7 @@ module: plan
 short_description: (Building block) Plan the steps to a goal, such as a failover
 version_added: 0.2.0
 description:
-  - Returns all steps that lead from the present state of all hosts to a goal, and everything that speaks against them.
+  - Returns all steps that lead from the present state of all hosts to a goal, and every reason to refuse them.
     Changes nothing, and connects to no host.
   - Needs the playbook C(kmsops.fortanix_dsm.observe) before it in the same run, not more than two minutes ago and after
     the last change of a cluster.
@@ -18,10 +18,10 @@ description:
 options:
   goal:
     description:
-      - V(prepare) - the host opens the backups of production.
-      - V(rehearse) - the newest backup has opened on the host, which is empty again.
+      - V(prepare) - the host decrypts the backups of production.
+      - V(rehearse) - the newest backup has decrypted on the host, which is empty again.
       - V(test_node) - a cluster was created and looked at on the isolated host, which is empty again.
-      - V(fail_over) - the host has the newest data that it can open. Clients do not use it yet.
+      - V(fail_over) - the host has the newest data that it can decrypt. Clients do not use it yet.
       - V(open) - the same, and clients use it as production.
       - V(abort) - no host has the recovery of O(host), or a rehearsal. If that recovery was accepted, the cluster
         that it replaced is production again.
@@ -88,8 +88,8 @@ options:
     default: false
   tries:
     description:
-      - Maximum number of backups that one run tries to restore. V(0) means all that may open. A backup from a time when
-        the host was a member is tried last in any case.
+      - Maximum number of backups that one run tries to restore. V(0) means all that may decrypt. A backup from a time
+        when the host was a member is tried last in any case.
     type: int
     default: 0
   replaced:
@@ -170,8 +170,8 @@ steps:
   sample: [{"name": "check_keys", "do": "prove", "on": "oor-dsm1", "what": ""}]
 refusals:
   description:
-    - What speaks against the steps and was not accepted. C(code), C(about) (the host, cluster or variable), C(message),
-      C(remedy), C(hard) (whether it always refuses), C(token) (what accepts it today), and C(harm).
+    - The reasons to refuse the steps that were not accepted. C(code), C(about) (the host, cluster or variable),
+      C(message), C(remedy), C(hard) (whether it always refuses), C(token) (what accepts it today), and C(harm).
     - C(harm) is what people risk who accept it. V(lost) is data, V(older) is the newest data for a while, V(time) is
       time.
   returned: success
@@ -257,7 +257,7 @@ members:
 state:
   description:
     - What O(host) is used for (C(kind), C(why)), and with V(prepare), V(rehearse), V(fail_over) and V(expand) in
-      C(actions) what a playbook would do with it, and in C(reasons) what speaks against that.
+      C(actions) what a playbook would do with it, and in C(reasons) why that is refused.
     - C(lines) have this for people.
     - Without O(host), it has private data for the playbook C(cluster_status).
   returned: if O(goal=status)

@@ -37,7 +37,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Fail if something speaks against the next step
+- name: Stop if the next step is refused
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ carry_out_plan.refusals }}"
 """

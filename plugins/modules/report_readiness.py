@@ -200,7 +200,7 @@ report:
       type: list
       elements: dict
     backups:
-      description: The newest backups, and which DR node can open them.
+      description: The newest backups, and which DR node can decrypt them.
       type: list
       elements: dict
     drills:

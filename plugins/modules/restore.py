@@ -24,7 +24,7 @@ description:
     is known. Otherwise the restore is incomplete, and the node must be reset and its cluster created again.
   - If another run of Ansible has created the cluster, people may have put keys there since. So the module first puts a
     copy of the database into C(kept_path) of O(appliance), where it stays until you delete it. If that fails, the
-    restore is refused with the soft reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept).
+    restore is refused with the overridable reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept).
 options:
   candidates:
     description:
@@ -86,8 +86,8 @@ options:
       key_error:
         description:
           - Regular expression for the text that this command prints when it fails because the master key in the backup
-            does not open on this node. Then the module fails with C(key_opens=false) among its C(details), which means
-            that another backup may open.
+            does not decrypt on this node. Then the module fails with C(key_opens=false) among its C(details), which
+            means that another backup may decrypt.
         type: str
         version_added: 0.2.0
   expected_version:
@@ -131,7 +131,7 @@ options:
     description:
       - Time to wait for the service after the last step, in seconds.
       - If it is not up by then, the module fails with C(NOT_SERVING), and a second run continues to wait. That
-        does not show whether the master key opens. Only a step with O(steps[].key_error) does.
+        does not show whether the master key decrypts. Only a step with O(steps[].key_error) does.
     type: float
     default: 600
   timeout:
@@ -155,9 +155,9 @@ attributes:
   check_mode:
     details: Runs all checks and reads the copied backup, but does not run any step.
 notes:
-  - Soft reasons are V(UNVERIFIED), V(OLDER_THAN_JOIN), V(JOIN_UNKNOWN), V(VERSION), V(PLATFORM), V(FOREIGN_BACKUP) and
-    V(LEDGER_MISSING). All of them can be accepted with O(accept), because trying a doubtful backup on an empty,
-    isolated node does no harm.
+  - Reasons that can be overridden are V(UNVERIFIED), V(OLDER_THAN_JOIN), V(JOIN_UNKNOWN), V(VERSION), V(PLATFORM),
+    V(FOREIGN_BACKUP) and V(LEDGER_MISSING). All of them can be accepted with O(accept), because trying a doubtful
+    backup on an empty, isolated node does no harm.
   - Missing information, such as the start of the snapshot of a scheduled backup, is no reason to refuse a backup.
 seealso:
   - module: kmsops.fortanix_dsm.cluster_create
@@ -214,7 +214,7 @@ seconds:
   type: float
   sample: 41.5
 accepted:
-  description: Soft reasons that were accepted with O(accept).
+  description: Reasons that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -22,7 +22,7 @@ def test_it_asks_the_store_alone_while_all_nodes_are_down(prepared: Site) -> Non
     for name, host in prepared.world.hosts.items():
         host.alive = name in ("localhost", "store1")
     played = prepared.play("list_backups")
-    kept = "known to open, among the newest, a node may need it"
+    kept = "known to decrypt, among the newest, a node may need it"
     assert cells(played) == [[prepared.production[:16], "not checked", "standby (golden)", kept]]
     assert [(call.module, call.host) for call in played.calls] == [("backup_table", "store1")]
 

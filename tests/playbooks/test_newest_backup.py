@@ -95,7 +95,7 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     golden, _untried, second, newest = ship(site, "monday", "tuesday", "wednesday")
     rehearsed = site.play("rehearse", dsm_rehearsal_host="dr1")
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, second, golden], rehearsed.output
-    advice = f"the master key in {newest} could not be opened. A recovery loses all data written since the last"
+    advice = f"the master key in {newest} could not be decrypted. A recovery loses all data written since the last"
     advice += " preparation, so prepare it every 3 days"
     assert advice in rehearsed.output
     assert re.findall(r"Selected backup ([\w-]+)", rehearsed.summary) == [golden]
@@ -199,7 +199,7 @@ def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared:
     status = prepared.play("cluster_status").output
     assert "sealed for DSM 5.4.2031, and dr1 now runs 5.6.1000" in status and "fail_over refuses" in status
     checked = prepared.play("check_setup")
-    assert checked.code != 0 and "dr1: it can no longer open any backup" in checked.output, checked.output
+    assert checked.code != 0 and "dr1: it can no longer decrypt any backup" in checked.output, checked.output
     planned = prepared.play("fail_over", "--check", dsm_confirm="dr1")
     assert planned.code != 0 and "NO_BACKUP" in planned.codes and RELEASE in planned.output, planned.output
     played = prepared.play("prepare_dr_node", dsm_confirm="dr1")

@@ -100,7 +100,7 @@ def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: 
     asked = recovered.play("fail_over", **OPEN)
     summary = asked.summary
     assert asked.code != 0 and "REDIRECT_BY_HAND" in summary and "Quote DR-1." in summary
-    assert f"lead {SERVICE} to {recovered.world.hosts['dr1'].address} (dr1), and no longer to" in summary
+    assert f"redirect {SERVICE} to {recovered.world.hosts['dr1'].address} (dr1), and no longer to" in summary
     assert not recovered.world.hosts["dr1"].isolated
 
     too_early = recovered.play("fail_over", **OPEN).summary

@@ -37,7 +37,7 @@ def store_full(path: str, error: BaseException) -> Refused:
         f"The store is full: {path} cannot be written ({error}).",
         "STORE_FULL",
         "Free space (delete expired backups with playbook prune_backups, or enlarge the file system), then run this "
-        "again. Backups that were published before are untouched.",
+        "again. Backups that were stored before are untouched.",
     )
 
 
@@ -49,7 +49,7 @@ def store_unwritable(path: str, error: OSError) -> Refused:
         "STORE_UNWRITABLE",
         f"Check whether its file system is mounted read-only (findmnt -T {directory}; the kernel does "
         "that when a disk fails, see 'dmesg'), who owns it ('ls -ld') and whether it is immutable ('lsattr -d'). Fix "
-        "this, then run this again. Backups that were published before are untouched.",
+        "this, then run this again. Backups that were stored before are untouched.",
     )
 
 
@@ -204,7 +204,7 @@ def remove_tree(path: str) -> None:
         raise DsmError(
             f"{path} could not be removed: {error.strerror}.",
             "CLEANUP_FAILED",
-            "Delete it manually while no backups are being transferred. It is not a published backup.",
+            "Delete it manually while no backups are being transferred. It is not a stored backup.",
             errno=errno.errorcode.get(error.errno or 0, ""),
         ) from None
 

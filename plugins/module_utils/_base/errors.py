@@ -122,7 +122,10 @@ def reasons_of(error: DsmError) -> list[Reason]:
 def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[str]) -> str:
     if not reasons:
         return message
-    parts = [f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (soft)'}" for reason in reasons]
+    parts = [
+        f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (can be overridden)'}"
+        for reason in reasons
+    ]
     offer = accepting(reasons, accepted)
-    accept = f" To accept the soft reasons: {offer.text} (option accept of a module)." if offer else ""
+    accept = f" To override: {offer.text} (option accept of a module)." if offer else ""
     return f"{message} {'; '.join(parts)}.{accept}"

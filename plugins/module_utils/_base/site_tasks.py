@@ -139,7 +139,7 @@ def request(step: Given) -> str:
     target = ", ".join(addresses(step)) or _name_nodes(step["nodes"])
     away = f", and no longer to {_name_nodes(leaving)}" if leaving else ""
     note = f" {str(settings['note']).strip().rstrip('.')}." if settings.get("note") else ""
-    return f"lead {service_name or 'clients'} to {target}{away}.{note}"
+    return f"redirect {service_name or 'clients'} to {target}{away}.{note}"
 
 
 def _name_nodes(nodes: t.Iterable[Given]) -> str:

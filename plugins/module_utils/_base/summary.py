@@ -27,7 +27,7 @@ LINES = 40
 _NEXT = {
     "configure_backup": f"test the DR node, unless it is prepared: {command('test_dr_node', dsm_confirm=HOST)}",
     "test_dr_node": f"prepare the DR node, unless that is done: {prepare()}",
-    "prepare_dr_node": f"prove that the backup opens there: {rehearse()}",
+    "prepare_dr_node": f"prove that the backup decrypts there: {rehearse()}",
 }
 _STARTED_OVER = (
     f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"
@@ -47,6 +47,8 @@ _SSH = (
     ("host key verification failed", "unknown SSH host key"),
 )
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
+#: What a message tells those who call the module themselves
+_MODULE_OPTION = re.compile(r" \([^()]+ of a module\)")
 
 
 def reason(text: str) -> str:
@@ -67,8 +69,8 @@ def access(why: str, hosts: t.Sequence[str]) -> str:
 
 
 def plain(text: str) -> str:
-    """Return a message without the prefixes that Ansible adds."""
-    return _PREFIX.sub("", text.strip())
+    """Return a message without the prefixes that Ansible adds, and without the options of modules."""
+    return _MODULE_OPTION.sub("", _PREFIX.sub("", text.strip()))
 
 
 def changes(run: Run) -> list[str]:

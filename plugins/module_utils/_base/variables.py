@@ -130,7 +130,7 @@ SUBJECTS = {
             None,
             HIDDEN,
             "The vendor's restore procedure. It runs on the DR node. A step may have `key_error`, a regular "
-            "expression for the text that it prints when the master key in the backup does not open.",
+            "expression for the text that it prints when the master key in the backup does not decrypt.",
             "fortanix-dsm-restoration-guide-automated",
             _RESTORE,
             "dr",
@@ -659,7 +659,7 @@ SUBJECTS = {
         Variable(
             "dsm_tries",
             "int",
-            Derived("all that may open"),
+            Derived("all that may decrypt"),
             ADJUSTMENT,
             "Maximum number of backups that one run tries. The last try goes to a golden backup, even with 1.",
         ),

@@ -112,7 +112,7 @@ def _no_address(nodes: t.Sequence[Node]) -> Advice:
 def _unclear(nodes: t.Sequence[Node]) -> Advice:
     return Advice(
         f"The responses of {named(nodes)} do not show whether DSM works there.",
-        f"Check that dsm_address of {named(nodes)} leads to the node itself, then run cluster_status again.",
+        f"Check that dsm_address of {named(nodes)} points to the node itself, then run cluster_status again.",
     )
 
 

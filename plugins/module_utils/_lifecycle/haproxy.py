@@ -295,7 +295,7 @@ def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[str]:
 
 def _warn_of_lost(lost: list[str], step: Data) -> list[str]:
     warning = (
-        f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may lead clients to other nodes. "
+        f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may send clients to other nodes. "
         f"What to do: before it gets clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
         f"enabled in {', '.join(_backends(step))}."
     )

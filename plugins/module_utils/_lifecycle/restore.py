@@ -264,7 +264,7 @@ class KeyRefused(DsmError):
 
     def __init__(self, backup: Any, why: str, **details: Any) -> None:
         super().__init__(
-            f"The master key in backup {backup} cannot be opened on this node: {why}.", key_opens=False, **details
+            f"The master key in backup {backup} cannot be decrypted on this node: {why}.", key_opens=False, **details
         )
 
 
@@ -304,7 +304,7 @@ def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: s
         f"{timeout:.0f} s ({answer.status or answer.failure}). It may still be starting.",
         "NOT_SERVING",
         f"{again.text}. Meanwhile, check the log of the DSM service. Only if that says that the master key cannot be "
-        f"opened, let fail_over wipe this restore and {give_up.text}.",
+        f"decrypted, let fail_over wipe this restore and {give_up.text}.",
         last_state=answer.as_dict(),
     )
     error.offers = (again, give_up)

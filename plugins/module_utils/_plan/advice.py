@@ -23,7 +23,7 @@ from .standing import describe_guest
 _DECLARE = command("declare_production", dsm_attested_by=YOUR_NAME)
 _SEE_ABOVE = "Deal with the other cluster first, as described above."
 _CANNOT_TELL = (
-    "This run cannot tell which cluster clients use, because the service name leads to a load balancer or to no known "
+    "This run cannot tell which cluster clients use, because the service name points to a load balancer or to no known "
     "node. Look that up before you switch anything off."
 )
 _MAY_BE_REPLACED = (
@@ -196,12 +196,12 @@ class _Adviser:
         production = self._production
         if other.led and production.led:
             lines = [
-                f"The service name leads to both. Let it lead to {production.names} only, then look again: "
+                f"The service name points to both. Let it point to {production.names} only, then look again: "
                 + command("cluster_status")
             ]
         elif other.led:
             lines = [
-                f"{production.names} was recorded as production, but the service name leads to {other.named}.",
+                f"{production.names} was recorded as production, but the service name points to {other.named}.",
                 *self._both_ways(other),
             ]
         elif self._is_unclear:
@@ -222,7 +222,7 @@ class _Adviser:
         if self._production.works:
             return [f"Keep clients away from {replaced.names}, and save its keys: {command('save_former_production')}"]
         return [
-            f"To go back to {replaced.names} for good, lead the service name there, and correct the record: {_DECLARE}",
+            f"To go back to {replaced.names} for good, point the service name there and correct the record: {_DECLARE}",
             "Otherwise repair production.",
         ]
 
@@ -233,7 +233,7 @@ class _Adviser:
         if production.kind != RECOVERED and not production.works:
             return [back]
         if production.kind != RECOVERED:
-            return [back, f"Or lead the service name to {production.names}, which lacks what clients wrote meanwhile."]
+            return [back, f"Or point the service name to {production.names}, which lacks what clients wrote meanwhile."]
         if self._outdated:
             back = (
                 f"To stay with {other.names}, call the recovery off. That wipes {production.names}, with all that "
@@ -261,22 +261,22 @@ class _Adviser:
         """A restored recovery that nobody has accepted."""
         production = self._production
         go_on = self._open(other)
-        accept = f"The service name leads to the recovery on {other.names}. Accept it, and let clients in: {go_on}"
+        accept = f"The service name points to the recovery on {other.names}. Accept it, and let clients in: {go_on}"
         if other.led and not production.works:
             return Advice(urgent=f"Do not start these nodes. {accept}", alone=True)
         if not production.works:
             careful = " If clients use it, start no other node." if self._is_unclear else ""
-            waits = f"{other.names} has a recovery.{careful} If production stays down, lead clients there: {go_on}"
+            waits = f"{other.names} has a recovery.{careful} If production stays down, redirect clients there: {go_on}"
             return Advice(urgent=waits, alone=True)
         wipe = f"If no client has used the recovery, wipe it: {self._abort(other)}"
         if not other.works:
             return Advice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
         two = f"TWO CLUSTERS RUN: production is back, and {other.named} has a recovery that was not accepted."
         if other.led and not production.led:
-            back = f"To stay with {production.names}, lead the service name back there. {wipe}"
+            back = f"To stay with {production.names}, point the service name back there. {wipe}"
             stay = f"To stay with the recovery instead, {production.names} must not run."
             return Advice((two, back, stay, *_switch_off(production), accept), _SEE_ABOVE, alone=True)
-        used = "The service name leads to both." if other.led else _leads_to(production)
+        used = "The service name points to both." if other.led else _leads_to(production)
         instead = f"Or go on with the recovery, which lacks what clients wrote to production since its backup: {go_on}"
         return Advice((two, _CANNOT_TELL if self._is_unclear else used, wipe, instead), _SEE_ABOVE)
 
@@ -285,7 +285,7 @@ class _Adviser:
         needless = f"The recovery on {other.names} is not needed: {production.names} has become production since."
         first = ""
         if other.led:
-            first = f" The service name leads there. Lead it to {production.names}, and save what clients wrote."
+            first = f" The service name points there. Point it to {production.names}, and save what clients wrote."
         return Advice(urgent=f"{needless}{first} To wipe it: {self._abort(other)}")
 
     def _called_off(self, other: Seen) -> Advice:
@@ -351,7 +351,7 @@ class _Adviser:
 
 
 def _leads_to(production: Seen) -> str:
-    return f"The service name leads to {'production' if production.led else 'neither'}."
+    return f"The service name points to {'production' if production.led else 'neither'}."
 
 
 def _switch_off(cluster: Seen) -> list[str]:

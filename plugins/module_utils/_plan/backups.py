@@ -94,7 +94,7 @@ def why_not_on(backup: Backup, node: Node) -> Obstacle | None:
 
 
 def _did_not_open(node: Node) -> Obstacle:
-    return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}")
+    return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not decrypt on {node.name}")
 
 
 def certainty(backup: Backup, node: Node) -> Certainty:
@@ -226,7 +226,7 @@ def passed_over(site: Site, node: Node, chosen: int | None, choice: BackupChoice
         elif backup.number in choice.tried:
             yield PassedOver(backup, *_did_not_open(node))
         else:
-            why = "another one did not open, so a sure one comes first"
+            why = "another one did not decrypt, so a sure one comes first"
             yield PassedOver(backup, "KEY_DID_NOT_OPEN", why, is_untried=True)
 
 

@@ -39,7 +39,7 @@ def why_reachable(cluster: Cluster, site: Site) -> str:
     """Return why clients can have reached a cluster at some time. It is empty if it is seen to be still isolated."""
     use = use_by_clients(cluster, site)
     if use is Use.YES:
-        return "the service name leads there"
+        return "the service name points there"
     if sign := _sign_of_lifted_isolation(cluster, site):
         return sign
     for host in site.hosts_with(cluster.name):
@@ -47,7 +47,7 @@ def why_reachable(cluster: Cluster, site: Site) -> str:
             return f"the store reaches the API of {host}"
     if use is Use.NO or cluster.members <= site.seen_isolated:
         return ""
-    return "nothing shows that it is still isolated, or where the service name leads"
+    return "nothing shows that it is still isolated, or where the service name points"
 
 
 def why_in_use(cluster: Cluster, site: Site) -> str:
@@ -59,7 +59,7 @@ def why_in_use(cluster: Cluster, site: Site) -> str:
     if use is Use.NO or not cluster.has_quorum:
         return ""
     if use is Use.YES:
-        return "the service name leads there"
+        return "the service name points there"
     another_works = any(other.has_quorum for other in site.clusters.values() if other != cluster)
     if site.service_answers and not another_works:
         return "the service name responds, and no other cluster is seen to work"

@@ -69,9 +69,9 @@ def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
     if not hosts:
         return ""
     return (
-        f"The copy of the database of {joined(hosts)} only opens with the Kubernetes secrets of its cluster, which the "
-        "wipe deletes. If they have changed since you put them aside, do that first (docs/backups.md, 'Sites without "
-        "SGX')."
+        f"The copy of the database of {joined(hosts)} only decrypts with the Kubernetes secrets of its cluster, which "
+        "the wipe deletes. If they have changed since you put them aside, do that first (docs/backups.md, 'Sites "
+        "without SGX')."
     )
 
 

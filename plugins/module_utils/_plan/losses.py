@@ -10,6 +10,7 @@ import typing as t
 
 from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import ATTESTED, prepare
+from .._base.spans import span
 from .backups import (
     PassedOver,
     newer_delivery,
@@ -70,8 +71,8 @@ def _why_skipped(newer: t.Sequence[PassedOver]) -> t.Iterator[str]:
     if untried := [other for other in newer if other.is_untried]:
         yield (
             f"Newer backups are not tried ({untried[0].code}): {_named(untried)}, because {untried[0].why}. If the "
-            "master key was rotated, set dsm_master_key_rotated_at: those from before should open. To try one anyway, "
-            "name it with dsm_backup_id."
+            "master key was rotated, set dsm_master_key_rotated_at: those from before should decrypt. To try one "
+            "anyway, name it with dsm_backup_id."
         )
 
 
@@ -152,8 +153,8 @@ def how_often_to_prepare(site: Site, host: str) -> t.Iterator[str]:
     failed = opens_golden_only(site, node) if node else None
     if node and failed:
         yield (
-            f"{node.name} can only open golden backups, which were taken while it was a member: the master key in "
-            f"{failed.name} could not be opened. A recovery loses all data written since the last preparation, so "
+            f"{node.name} can only decrypt golden backups, which were taken while it was a member: the master key in "
+            f"{failed.name} could not be decrypted. A recovery loses all data written since the last preparation, so "
             f"prepare it every {site.prepare_every_days} days: {prepare(node.name)}"
         )
 
@@ -168,10 +169,10 @@ def _time_lost(chosen: Backup, newer: t.Sequence[PassedOver]) -> str:
 
 
 def time_between(older: Backup, newer: Backup) -> str:
-    """Return the time between two backups, in hours and minutes."""
+    """Return the time between two backups, to the minute."""
     if not older.taken or not newer.taken:
         return "an unknown time"
     if older.taken.is_newer_than(newer.taken):
         return "an unknown time, because a clock was wrong"
     minutes = max(0, int(older.taken.age(newer.taken.earliest))) // 60
-    return f"{minutes // 60} h {minutes % 60} min"
+    return span(minutes * 60) if minutes else "less than a minute"

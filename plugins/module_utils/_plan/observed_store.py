@@ -79,6 +79,6 @@ def _reasons(site: Site) -> dict[str, list[Problem]]:
     for backup, target in needed_backups(site):
         machines.setdefault(backup.name, set()).update([target.machine] if target else [])
     return {
-        name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can open") if those else _NEWEST]
+        name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can decrypt") if those else _NEWEST]
         for name, those in machines.items()
     }

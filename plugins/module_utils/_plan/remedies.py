@@ -75,7 +75,7 @@ class Action(enum.Enum):
     EXPAND = _RUN + "expand_cluster"
     FAIL_OVER = _RUN + "fail_over -e dsm_confirm={hosts}"
     FAIL_OVER_ELSEWHERE = (
-        "restore {detail} on {hosts}, where it should open: " + _RUN + "fail_over -e dsm_confirm={hosts}"
+        "restore {detail} on {hosts}, where it should decrypt: " + _RUN + "fail_over -e dsm_confirm={hosts}"
     )
     FAIL_OVER_OR_CONNECT = (
         "if only this controller cannot reach production, repair its connection, and ",
@@ -107,7 +107,7 @@ class Action(enum.Enum):
     SHIP_FIRST = (f"copy it to the store: {_RUN}ship_backups. Then ", _AGAIN)
     SHIP_AND_KEEP = (
         "copy it to the store: " + _RUN + "ship_backups. Only a prepared DR node can restore it. Do not start over on "
-        "{hosts}, where no backup should open"
+        "{hosts}, where no backup should decrypt"
     )
     SHIP_AND_START_OVER = (
         f"copy it to the store: {_RUN}ship_backups. ",
@@ -147,7 +147,7 @@ class Action(enum.Enum):
     START_OR_FAIL_OVER = "start {hosts}. Or use another DR node: " + _RUN + "fail_over -e dsm_confirm={detail} --check"
     START_OR_GO_BACK = (
         "repair {hosts}. If it is lost for good, only the former production is left, without what clients wrote since. "
-        "Start its nodes, lead the service name there, and correct the record: " + _DECLARE
+        "Start its nodes, point the service name there, and correct the record: " + _DECLARE
     )
     START_STANDBY = ("start or repair {hosts}, then ", _AGAIN)
     START_OR_GIVE_UP = (_START, ". ", _GIVE_UP)
@@ -169,7 +169,7 @@ class Action(enum.Enum):
         "there. For that, " + _LEAD_AWAY
     )
     LEAD_AWAY = _LEAD_AWAY
-    LEAD_TO_ANOTHER = "lead the service name to another member than {hosts}"
+    LEAD_TO_ANOTHER = "point the service name to another member than {hosts}"
     SWITCH_OFF = ("{power_off}. Then ", _AGAIN)
     SWITCH_OFF_BEHIND = "find the nodes behind the service name, and switch them off"
 

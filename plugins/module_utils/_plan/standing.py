@@ -88,7 +88,7 @@ def _since(cluster: str, log: EventLog) -> str:
     record = log.generation(cluster)
     if not record.get("accepted_by") or not record.get("accepted_at"):
         return ""
-    return f", production since {record['accepted_at']} on the word of {record['accepted_by']}"
+    return f", production since {record['accepted_at']}, approved by {record['accepted_by']}"
 
 
 # -- production, unless clients are seen to use it ---------------------------------------------------------------------
@@ -105,7 +105,7 @@ def _production(site: Site, store: str) -> str:
         return f"{production} has no quorum: {cluster.why}."
     if all(site.nodes[host].isolated for host in site.hosts_with(cluster.name)):
         return f"{production} works, and is still isolated."
-    return f"{production} works, and nothing shows that clients are led there."
+    return f"{production} works, and nothing shows that clients are redirected there."
 
 
 def _without_a_login(site: Site, store: str) -> str:

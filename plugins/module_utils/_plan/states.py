@@ -40,7 +40,7 @@ _KINDS = {
     REMOVED: "removed from production, not wiped yet",
     "stranded": "a node of production, whose other nodes do not respond",
     "standby": "a DR node with a backup that it can open",
-    "empty": "empty, and no backup is known that it can open",
+    "empty": "empty, and no backup is known that it can decrypt",
     "unknown": "it does not respond",
 }
 #: Reasons that say nothing against a failover before the disaster: a person says then that production is off, and a
@@ -144,15 +144,15 @@ def _why(kind: str, host: str, site: Site) -> str:
     if is_left_behind(cluster, site):
         return "an abandoned recovery, made for a production that was replaced since"
     if kind == RECOVERY and is_led:
-        return "a recovery that the service name leads to, not yet accepted as production"
+        return "a recovery that the service name points to, not yet accepted as production"
     if kind == "retired" and is_led:
-        return f"{_KINDS[kind]}, which the service name leads to"
+        return f"{_KINDS[kind]}, which the service name points to"
     if kind == "serving" and site.nodes[host].isolated:
         return f"{_KINDS[kind]}, but still isolated from clients"
     if kind == "serving" and is_led and serves_clients(cluster, site):
         return f"{_KINDS[kind]}, which serves clients"
     if kind == "serving" and not is_led and not site.service_is_assumed:
-        return "recorded as production, but the service name does not lead there"
+        return "recorded as production, but the service name does not point there"
     return _KINDS[kind]
 
 

@@ -165,7 +165,7 @@ def _secrets_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
     if not path:
         return []
     attested = _confirmed(known, "SECRETS_EXPOSED", name, f"{name} may keep the Kubernetes secrets", ())
-    message = f"the Kubernetes secrets of production lie unprotected on {name}: with a backup, they open all keys"
+    message = f"the Kubernetes secrets of production lie unprotected on {name}: with a backup, they decrypt all keys"
     delete = shlex.join(["ssh", name, "sudo", "rm", shlex.quote(path)])
     remedy = f"Put them into a vault as dsm_secrets_content, rehearse, and then delete them there: {delete}"
     return [attested or Fact("SECRETS_EXPOSED", name, AT_RISK, OBSERVED, message, remedy)]

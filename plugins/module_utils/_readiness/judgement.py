@@ -179,7 +179,7 @@ def _clock_facts(known: Situation) -> list[Fact]:
     if published := _from_the_future(known):
         message = (
             "the clock of the store is behind, or was ahead, so the data loss is unknown: it is "
-            f"{when(utc_text(known.now))}, and a backup was published on {when(published)}"
+            f"{when(utc_text(known.now))}, and a backup was stored on {when(published)}"
         )
     elif known.behind:
         message = f"the clock of the store is {duration(known.behind)} behind that of the controller"
@@ -264,7 +264,7 @@ def _no_recovery(known: Situation) -> Fact:
         return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no intact backup is stored", command("ship_backups"))
     if node := next((standby.name for standby in known.standby if standby.role == "dr"), ""):
         return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", prepare(node))
-    message = "no DR node: if this site is lost, no other host can open its backups"
+    message = "no DR node: if this site is lost, no other host can decrypt its backups"
     remedy = f"Add an empty host to dsm_dr_nodes, then: {prepare()}"
     log = known.event_log
     current = log.generation(log.production)

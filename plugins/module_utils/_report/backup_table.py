@@ -21,7 +21,7 @@ from .._store.ledger import Folded
 from .._store.retention import Item, Plan
 from .formatting import UNKNOWN, count, size
 
-HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "OPENS ON", "KEPT BECAUSE")
+HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
 #: The newest rows of a store, which the summary never folds. Its clusters share them.
 NEWEST_ROWS = 12
 _VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
@@ -30,7 +30,7 @@ _KEPT = {
     "FEW_VERIFIED": "few newer ones",
     "FLOOR": "among the newest",
     "FROZEN": "expiry is suspended",
-    "GOLDEN": "known to open",
+    "GOLDEN": "known to decrypt",
     "LAST_PAIR": "a node may need it",
     "NEWEST": "among the newest",
     "PINNED": "pinned",

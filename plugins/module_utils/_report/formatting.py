@@ -11,6 +11,7 @@ import typing as t
 from datetime import datetime, timezone
 
 from .._base.documents import utc_seconds
+from .._base.spans import span
 from .markup import Html, tag
 
 UNKNOWN = "unknown"
@@ -55,21 +56,13 @@ def seconds_of(value: t.Any) -> float | None:
 
 
 def duration(value: t.Any) -> str:
-    """Format a duration with at most two units: ``52 min``, ``1 h 5 min``, ``3 d``."""
+    """Format a duration with at most two units: ``52 min``, ``1 h 5 min``, ``3 days``."""
     seconds = number(value)
     if seconds is None:
         return UNKNOWN
     if seconds < 0:
         return f"-{duration(-seconds)}"
-    if 0 < seconds < 1:
-        return "less than 1 s"
-    minutes, rest = divmod(int(seconds + (30 if seconds >= 570 else 0.5)), 60)
-    hours, minutes = divmod(minutes, 60)
-    days, hours = divmod(hours, 24)
-    if hours or days or minutes >= 10:
-        rest = 0
-    parts = [(days, "d"), (hours, "h"), (0 if days else minutes, "min"), (rest, "s")]
-    return " ".join(f"{amount} {unit}" for amount, unit in parts if amount) or "0 s"
+    return span(seconds)
 
 
 def between(low: float, high: float) -> str:

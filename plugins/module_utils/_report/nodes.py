@@ -13,9 +13,9 @@ from .parts import listing, marked, rest, section, table
 
 PAIRS = {
     "proved": ("good", "has restored the newest backup"),
-    "golden": ("good", "can open the newest backup, which was taken while it was a member"),
-    "presumed": ("unknown", "is expected to open the newest backup (not tried yet)"),
-    "impossible": ("bad", "cannot open the newest backup"),
+    "golden": ("good", "can decrypt the newest backup, which was taken while it was a member"),
+    "presumed": ("unknown", "is expected to decrypt the newest backup (not tried yet)"),
+    "impossible": ("bad", "cannot decrypt the newest backup"),
 }
 ROLES = {"production": "production", "dr": "DR node", "spare": "spare", "former": "former production"}
 MOST_BACKUPS, MOST_NODES = 60, 60
@@ -30,10 +30,10 @@ def openers(document: Record) -> Html | None:
         state, words = PAIRS.get(kinds[-1], PAIRS["impossible"])
         why = text(record(backups[-1].get("why")).get(name)) if state == "bad" else ""
         opened = len(kinds) - kinds.count("impossible")
-        sums = f"Expected to open: {opened} of {len(kinds)} stored backups." if len(kinds) > 1 else ""
+        sums = f"Expected to decrypt: {opened} of {len(kinds)} stored backups." if len(kinds) > 1 else ""
         sentence = tag("p", tag("strong", breakable(name)), f" {words}{why and ': '}{why}.")
         lines.append(marked(state, sentence, tag("p", sums, class_="small soft") if sums else None))
-    return listing("Which node can open which backup", lines)
+    return listing("Which node can decrypt which backup", lines)
 
 
 def all_backups(document: Record) -> Html | None:
@@ -61,7 +61,7 @@ def all_backups(document: Record) -> Html | None:
         )
     return section(
         "Backups",
-        table(("Backup", "Taken", "Size", "Integrity", "Opens on"), rows),
+        table(("Backup", "Taken", "Size", "Integrity", "Decrypts on"), rows),
         rest(len(rows), len(backups), "backups"),
     )
 

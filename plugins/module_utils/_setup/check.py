@@ -194,7 +194,7 @@ def release_problems(host: str, version: str, production: str) -> list[Reason]:
     return Reasons.of(
         "VERSION",
         f"{host}: it runs DSM {version}, but production runs {production}, so it can neither join production nor "
-        "open its new backups",
+        "decrypt its new backups",
         "install the release of production on it, and prepare it again if it is a DR node",
     )
 
@@ -206,7 +206,7 @@ def backup_problems(node: Node, site: Site) -> list[Reason]:
         return []
     return Reasons.of(
         newest.code,
-        f"{node.name}: it can no longer open any backup; the newest is {newest.backup.name}, and {newest.why}",
+        f"{node.name}: it can no longer decrypt any backup; the newest is {newest.backup.name}, and {newest.why}",
         prepare(node.name),
     )
 
@@ -241,7 +241,7 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
     """
     if "Software" not in modes:
         return []
-    without = "production runs without SGX, where a backup can only be opened with its Kubernetes secrets, and"
+    without = "production runs without SGX, where a backup can only be decrypted with its Kubernetes secrets, and"
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
         remedy = "encrypt them and set dsm_secrets_bundle (docs/backups.md), then store them"

@@ -185,7 +185,7 @@ class Intake:
         if reasons:
             codes = {reason.code for reason in reasons}
             new = sum(item["published"] and not item.get("already") for item in self.backups)
-            what = f"{what} is not complete ({new} published, {count(len(reasons), 'problem')})."
+            what = f"{what} is not complete ({new} stored, {count(len(reasons), 'problem')})."
             error = Refused(what, codes.pop() if len(codes) == 1 else code, reasons=reasons, **returns)
             error.changed = new > 0
             raise error

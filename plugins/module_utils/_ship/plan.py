@@ -27,10 +27,10 @@ Result = t.Mapping[str, t.Any]
 #: Notes of a shipment that begin with these codes are repeated in its summary.
 _IN_SUMMARY = ("SOURCE_SKIPPED", "SOURCE_EMPTY", "FORMER_PRODUCTION_DELIVERS", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
 _OPENS = {
-    "golden": "can open it (taken while it was a member)",
-    "proved": "has opened it",
-    "presumed": "should open it (not tried yet)",
-    "impossible": "cannot open it",
+    "golden": "can decrypt it (taken while it was a member)",
+    "proved": "has decrypted it",
+    "presumed": "should decrypt it (not tried yet)",
+    "impossible": "cannot decrypt it",
 }
 
 
@@ -343,7 +343,7 @@ def _requested(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
 
 def _line(backup: Result) -> str:
     """Return the line about a new backup: its size, its state, and which nodes can open it."""
-    state = "published" if backup["published"] else "to be published"
+    state = "stored" if backup["published"] else "to be stored"
     suspect = ", but suspect" if backup.get("suspect") else ""
     opens = "".join(f", {pair['node']} {_OPENS[pair['kind']]}" for pair in backup["pairs"])
     return f"{backup['id']}, {backup['bytes']} bytes, {state}{suspect}{opens}"

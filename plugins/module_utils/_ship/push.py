@@ -96,7 +96,7 @@ def read_published_file(directory: str, backup_id: str, file: FileEntry) -> t.It
             hasher.update(piece)
             yield bytes(piece)
     if hasher.hexdigest() != file.sha256:
-        what = f"The copy of {backup_id} in the store is damaged: {file.path} is not what was published."
+        what = f"The copy of {backup_id} in the store is damaged: {file.path} is not what was stored."
         remedy = f"Record the damage, so that a failover takes another backup: {command('verify_backups')}."
         raise Unreadable(what, "CORRUPT", remedy)
 

@@ -45,7 +45,7 @@ _REMEDIES = {
     "BOTH_FAILED": "Run backup_verify there. If it is intact there, check the memory of both hosts, then run this "
     "again. If not, transfer it again while a source still has it; otherwise it is lost. Neither copy "
     "was changed.",
-    "OTHER_CORRUPT": "Run backup_verify there, then repair it there or transfer it again. Nothing was published "
+    "OTHER_CORRUPT": "Run backup_verify there, then repair it there or transfer it again. Nothing was stored "
     "here. If it is intact there, check the memory of both hosts, then run this again.",
     "OTHER_UNCLEAR": "Run backup_verify there. If its manifest is of a newer release, update the collection here.",
     "NO_OTHER_COPY": "Transfer it again while a source still has it. It was not changed.",
@@ -278,7 +278,7 @@ class Replication(Intake):
         try:
             with self.landed(place, note, backup.link, remote_store.items_of(backup, manifest)) as sha256:
                 for path in (file.path for file in manifest.files if sha256[file.path] != file.sha256):
-                    raise Unfit(f"{path} is not what was published.", "CORRUPT")
+                    raise Unfit(f"{path} is not what was stored.", "CORRUPT")
                 for problem in read_back(str(place / "data"), manifest):
                     remedy = "Check the memory and the disk of this host, then run this again."
                     raise Unfit(

@@ -473,7 +473,7 @@ class Shipment(Intake):
             what = f"a fragment of {stored.id}, with {len(manifest.core)} of its {len(stored.core)} files"
         else:
             return False
-        self.notes.append(f"{delivery.name} is {what}: it is not published again.")
+        self.notes.append(f"{delivery.name} is {what}: it is not stored again.")
         if stored:
             self._report(delivery, stored, already=True)
         if self.write:
@@ -563,10 +563,7 @@ class Shipment(Intake):
         if late and self.write and manifest.source["key"] == delivery.key:
             wrong, beside = sums.check(delivery, late, backup / "data", sha256)
             self.passes(
-                [
-                    replace(reason, message=f"{manifest.id} is published. {reason.message}", hard=False)
-                    for reason in wrong
-                ]
+                [replace(reason, message=f"{manifest.id} is stored. {reason.message}", hard=False) for reason in wrong]
             )
             sums.keep(backup, {} if wrong else beside)
 

@@ -84,14 +84,14 @@ def problems(
     SHRUNK.
     """
     if not published:
-        return [Problem("NO_BACKUP", "there is no published backup")]
+        return [Problem("NO_BACKUP", "there is no stored backup")]
     last = published[-1]
     found = []
     taken = of_manifest(last)
     seconds = taken.age(now)
     if max_age is not None and seconds > max_age:
         arrived_late = taken.age(utc_seconds(last.published_at)) > MAX_SKEW
-        came = f" and published {last.published_at}" if arrived_late else ""
+        came = f" and stored {last.published_at}" if arrived_late else ""
         message = (
             f"the newest backup {last.id} was taken {taken.text}{came}, so it is {spoken(seconds)} old; "
             f"{max_age:.0f} s are allowed"
@@ -99,7 +99,7 @@ def problems(
         found.append(Problem("STALE", message))
     if is_in_the_future(utc_seconds(last.published_at), now):
         message = (
-            f"the newest backup {last.id} was published in the future: {last.published_at}, the time is now "
+            f"the newest backup {last.id} was stored in the future: {last.published_at}, the time is now "
             f"{utc_text(now)}"
         )
         found.append(Problem("CLOCK_SKEW", message))

@@ -22,12 +22,12 @@ from .store import ClusterStore
 
 PREFIX = "kmsops_dsm_store_"
 _HELP = {
-    "last_success_timestamp_seconds": "Time at which the newest verified backup was published.",
+    "last_success_timestamp_seconds": "Time at which the newest verified backup was stored.",
     "last_success_age_seconds": "Age of the newest verified backup, since its publication.",
     "last_success_taken_timestamp_seconds": "Time at which the newest verified backup was taken.",
     "last_success_bytes": "Its size.",
-    "verified_copies": "Published backups that passed their last verification. Identical backups count once.",
-    "unverified_copies": "Published backups that are not yet verified, or are identical to a verified one.",
+    "verified_copies": "Stored backups that passed their last verification. Identical backups count once.",
+    "unverified_copies": "Stored backups that are not yet verified, or are identical to a verified one.",
     "suspect_copies": "Backups that are unlike the ones before them, and were not cleared.",
     "failed_copies": "Backups that failed verification or cannot be read.",
     "bytes": "Size of all backups.",

@@ -27,7 +27,7 @@ class Against(enum.Enum):
 
     DAMAGED = "the backup is damaged"
     MADE_BY_OTHER_RELEASE = "the node runs another release than the one that made the backup"
-    DID_NOT_OPEN = "the master key did not open on the node"
+    DID_NOT_OPEN = "the master key did not decrypt on the node"
     NO_COPY = "the backup has no copy of the master key for the machine of the node"
     SEALED_FOR_OTHER_RELEASE = "the node runs another release than its copies of the master key are sealed for"
 

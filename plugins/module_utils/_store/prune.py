@@ -299,7 +299,7 @@ class Pruning:
             removed = self._carry_out(plan)
         self.before["backups"] = sorted(self.before["backups"] + removed)
         undone = self.before["unpublished"]
-        notes = [f"{name} was unpublished by an interrupted run: it is published again." for name in undone]
+        notes = [f"{name} was half removed by an interrupted run: it is put back." for name in undone]
         duplicates = [item for item in plan.items if item.copy_of]
         notes += [f"{item.id} is identical to {item.copy_of}: they count as one." for item in duplicates]
         parts = [item for item in plan.items if item.part_of]

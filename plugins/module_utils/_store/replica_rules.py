@@ -144,7 +144,7 @@ def report(result: Mapping[str, Any]) -> list[str]:
     lines = []
     for backup in result["backups"]:
         reasons = "".join(f"; {reason['message']}" for reason in backup["reasons"])
-        state = "verified and published" if backup["published"] else "not published"
+        state = "verified and stored" if backup["published"] else "not stored"
         lines.append(f"{backup['action']} {backup['id']}, {backup['bytes']} bytes, {state}{reasons}")
     lines += [f"bundle {part}" for part in result["parts"]]
     lines.append(f"{result['kept']} backups were already here")

@@ -247,7 +247,7 @@ class ClusterStore:
         if not self._has(backup_id):
             known = ", ".join([entry.id for entry in self.entries() if entry.manifest][-10:]) or "none"
             message = f"There is no backup {backup_id!r} in {self.path}."
-            raise Refused(message, "NOT_PUBLISHED", f"Published backups: {known}.")
+            raise Refused(message, "NOT_PUBLISHED", f"Stored backups: {known}.")
         entry = self._read(backup_id, MANIFEST)
         if entry.manifest is None:
             code = "NOT_PUBLISHED" if entry.state == "incomplete" else "BAD_MANIFEST"
@@ -272,7 +272,7 @@ class ClusterStore:
                 code = "MISSING_FILE" if isinstance(error, (FileNotFoundError, NotADirectoryError)) else "UNREADABLE"
                 return Problem(code, f"{entry.id}: {item.path}: {error.strerror}")
             if not stat.S_ISREG(status.st_mode) or status.st_size != item.size:
-                return Problem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its published state")
+                return Problem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its stored state")
         return None
 
     def other_ledger(self) -> bytes:
@@ -295,7 +295,7 @@ class ClusterStore:
         for manifest in own:
             if manifest.ledger["hash"] in lost:
                 number = manifest.ledger["sequence"]
-                message = f"{manifest.id} was published after event {number}, which the event log has lost."
+                message = f"{manifest.id} was stored after event {number}, which the event log has lost."
                 return [Reason("LEDGER_ROLLED_BACK", message, "Restore the newest copy of ledger.jsonl.", hard=False)]
         return []
 
@@ -317,7 +317,7 @@ class ClusterStore:
             manifests.parse(document, cluster_id=self.identity.cluster_id, backup_id=name)
         except Invalid as error:
             remedy = "The transferred data is kept. Fix the clock of the source or the option, then run this again."
-            message = f"{name} cannot be published: its manifest would be invalid."
+            message = f"{name} cannot be stored: its manifest would be invalid."
             raise Refused(message, "BAD_MANIFEST", remedy, as_reasons(error.problems)) from None
         refuse_older_release(self.path, "LEASE_LOST")
         sync_tree(os.path.join(source, "data"))

@@ -116,9 +116,9 @@ def _differences(data: str, manifest: Manifest, verdict: Verdict) -> t.Iterator[
                 yield Problem("NOT_A_FILE", f"{name} is not a regular file")
             else:
                 if status.st_size != item.size:
-                    yield Problem("WRONG_SIZE", f"{name} has {status.st_size} bytes, {item.size} were published")
+                    yield Problem("WRONG_SIZE", f"{name} has {status.st_size} bytes, {item.size} were stored")
                 if not verdict.partial and _sha256(os.path.join(data, name), verdict) != item.sha256:
-                    yield Problem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the published one")
+                    yield Problem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the stored one")
         yield from (Problem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
     except OSError as error:
         yield Problem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
@@ -260,10 +260,10 @@ class Verification:
         if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
             # A run that holds the lock is still deleting them.
             with contextlib.suppress(Refused), store.locked(write=False):
-                remedy = f"Pruning publishes intact backups again: {command('prune_backups')}."
-                self._doubt("LOST", f"{_some(begun)} was unpublished by an interrupted run, and may be intact", remedy)
+                remedy = f"Pruning puts intact backups back: {command('prune_backups')}."
+                self._doubt("LOST", f"{_some(begun)} was half removed by an interrupted run, and may be intact", remedy)
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
-            self._doubt("LOST", f"{_some(lost)} was published and never pruned, but no longer exists")
+            self._doubt("LOST", f"{_some(lost)} was stored and never pruned, but no longer exists")
         if unknown := [
             entry.id for entry in entries if entry.manifest and not entry.record and store.has_manifest(entry.id)
         ]:

@@ -80,7 +80,7 @@ argument_specs:
         type: str
       abort_recovery_api_key:
         description:
-          - API key of the DSM app that owns the canary keys. With it, a load balancer that leads to the restored cluster
+          - API key of the DSM app that owns the canary keys. With it, a load balancer that points to the restored cluster
             is found.
           - Defaults to the variable C(dsm_api_key).
         type: str

@@ -8,7 +8,7 @@ argument_specs:
       - Applies the retention policy to every backup of a cluster in the store, shows the plan with all reasons, and
         deletes the expired backups.
       - The newest verified copies, pinned backups, backups that are being read, and the last backup that a DR node can
-        open are always kept.
+        decrypt are always kept.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors

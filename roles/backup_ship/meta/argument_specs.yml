@@ -6,7 +6,7 @@ argument_specs:
     short_description: Ship backups to the store
     description:
       - Gathers the cluster state, optionally writes the canary and starts a backup, then pulls new backups from the
-        delivery hosts, publishes them and verifies every byte. Runs on the store or delegates to it.
+        delivery hosts, stores them and verifies every byte. Runs on the store or delegates to it.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -149,7 +149,7 @@ argument_specs:
         default: 0
       backup_ship_golden_for:
         description:
-          - Name of a node. The role fails unless a backup arrives that this node can open (a golden backup). Not
+          - Name of a node. The role fails unless a backup arrives that this node can decrypt (a golden backup). Not
             checked when empty.
         type: str
         default: ''

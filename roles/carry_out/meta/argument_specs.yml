@@ -59,4 +59,4 @@ argument_specs:
       carry_out_push_port: {type: int, description: SSH port at which the store reaches the node. C(ansible_port) if not set.}
       carry_out_push_user: {type: str, default: '', description: SSH user with which the store reaches the node.}
       carry_out_port: {type: int, default: 443, description: Port of the service.}
-      carry_out_timeout: {type: int, default: 120, description: "Time for the service name to lead to the recovery, in seconds."}
+      carry_out_timeout: {type: int, default: 120, description: "Time for the service name to point to the recovery, in seconds."}

@@ -21,5 +21,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ inventory_hostname }} is {{ dr_node_plan | ternary('now', 'already') }} prepared: the store has a backup that it can open."
+    answer: "{{ inventory_hostname }} is {{ dr_node_plan | ternary('now', 'already') }} prepared: the store has a backup that it can decrypt."
   when: not ansible_check_mode

@@ -88,7 +88,7 @@ argument_specs:
         type: str
       dr_restore_tries:
         description:
-          - Maximum number of backups that one run tries if the master key does not open on the node. A backup from a time when the node
+          - Maximum number of backups that one run tries if the master key does not decrypt on the node. A backup from a time when the node
             was a member is tried last in any case.
           - Defaults to the variable C(dsm_tries). Only counts if one of them is set.
         type: int
@@ -142,7 +142,7 @@ argument_specs:
           key_error:
             description: >-
               Regular expression for the text that this command prints when it fails because the master key in the
-              backup does not open on the node.
+              backup does not decrypt on the node.
             type: str
       dr_restore_isolate_argv:
         description:

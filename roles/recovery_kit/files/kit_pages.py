@@ -150,7 +150,7 @@ def commands(node: str) -> list[tuple[str, str]]:
         ),
         (
             f"{recover} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"",
-            f"once the old production is off: restores on {node} and leads clients there. Started again, it resumes",
+            f"once the old production is off: restores on {node} and redirects clients. Started again, it resumes",
         ),
         ("./recover.sh expand_cluster", "adds nodes until there are three. Until then, losing one node loses data"),
     ]

@@ -7,7 +7,7 @@ argument_specs:
     description:
       - Restores a backup on the isolated DR node without opening it to clients, checks the canary keys, wipes the node
         again even if the rehearsal fails, and checks that production has not changed.
-      - A successful rehearsal proves that this node can open this backup.
+      - A successful rehearsal proves that this node can decrypt this backup.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors

@@ -152,7 +152,7 @@ def test_a_refusal_carries_code_reasons_and_remedy():
     assert [reason["code"] for reason in result["reasons"]] == ["A", "B"]
     assert result["remedy"] == "do a do b"
     assert result["details"] == {"seen": 1}
-    assert "A: one" in result["msg"] and "B: two (soft)" in result["msg"]
+    assert "A: one" in result["msg"] and "B: two (can be overridden)" in result["msg"]
 
 
 def test_difference_and_states_are_the_same_objects():

@@ -161,7 +161,7 @@ def test_a_replaced_production_that_clients_have_left_is_switched_off() -> None:
 
 def test_after_a_redirection_that_failed_there_are_two_ways() -> None:
     found = advised(site(OLD, NEW), compared=["Change the inventory."])
-    assert "the service name leads to a1 (192.0.2.1)" in found["text"] and found["alone"]
+    assert "the service name points to a1 (192.0.2.1)" in found["text"] and found["alone"]
     assert ABORT in found["text"] and OPEN in found["text"] and "Change the inventory" not in found["text"]
 
 

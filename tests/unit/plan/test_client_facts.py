@@ -13,7 +13,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.client_f
     why_reachable,
 )
 
-UNSEEN = "nothing shows that it is still isolated, or where the service name leads"
+UNSEEN = "nothing shows that it is still isolated, or where the service name points"
 
 
 def isolated(*clusters, **fields):
@@ -44,7 +44,7 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
     "seen why",
     {
         "it is seen to be isolated": (isolated(service="p1"), ""),
-        "the name leads there": (isolated(service="d1"), "the service name leads there"),
+        "the name leads there": (isolated(service="d1"), "the service name points there"),
         "nobody knows where it leads": (isolated(), UNSEEN),
         "but the store is seen to be shut out": (isolated(seen_isolated=names("d1")), ""),
         "which shows nothing of another member": (isolated(recovery("d1 d2"), seen_isolated=names("d1")), UNSEEN),
@@ -67,7 +67,7 @@ def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
     "seen says",
     {
         "silence": (isolated(), ""),
-        "the name leads there": (isolated(service="d1"), "the service name leads there"),
+        "the name leads there": (isolated(service="d1"), "the service name points there"),
         "it does not work": (isolated(recovery(quorum=False), service="d1"), ""),
         "the name leads elsewhere": (site(recovery(), service="p1"), ""),
         "something serves": (

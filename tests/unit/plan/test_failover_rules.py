@@ -205,7 +205,7 @@ def test_a_newer_backup_that_is_asked_for_by_its_id_has_one_refusal() -> None:
 
 def test_later_backups_that_do_not_count_are_mentioned() -> None:
     alive = with_production(lost(unshipped=(backup(5)._replace(number=0),)))
-    assert refused(FAIL_OVER, alive) == {} and "4 h 0 min newer" in told(FAIL_OVER, alive)
+    assert refused(FAIL_OVER, alive) == {} and "4 h newer" in told(FAIL_OVER, alive)
     assert "Backup id2 was taken later" in told(FAIL_OVER, lost(backup(1), backup(2, "called off")))
 
 
@@ -340,7 +340,7 @@ def test_a_step_without_a_visible_effect_says_what_was_expected_and_seen() -> No
     site = accepted()
     site.nodes["dr"] = site.nodes["dr"]._replace(isolated=False)
     text = told(after(OPEN, Step(REDIRECT, "dr", nodes=frozenset({"dr"}))), site)
-    assert "should lead to dr only, but it leads to a1,a2,a3" in text and "run this again" not in text
+    assert "should point to dr only, but it points to a1,a2,a3" in text and "run this again" not in text
     for kind in STEP_KINDS.values():
         assert "{" not in plan_wording.reason(kind.no_progress(Step(kind, "dr", cluster="new"), site)).remedy
 

@@ -71,7 +71,7 @@ def test_each_finding_has_its_own_words(seen, expected):
 
 def test_it_names_who_has_accepted_production_and_when():
     record = {"fingerprint": "prod", "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
-    assert "since 2026-01-01T13:25:00Z on the word of Ada" in told(
+    assert "since 2026-01-01T13:25:00Z, approved by Ada" in told(
         site(production(), service=ALL), {"generations": [record]}
     )
 

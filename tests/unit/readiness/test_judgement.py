@@ -331,8 +331,8 @@ def test_the_headline_names_the_variable_that_a_failover_lacks() -> None:
 
 def test_without_a_target_the_data_loss_is_shown_against_the_default() -> None:
     found = judgement.judge(replace(READY, data_loss_target=None, drills=()))
-    assert "Data loss: 52 min (default target 3 d)" in readiness_wording.lines([found])
-    assert "Within the target of 3 d" in page.page(found)
+    assert "Data loss: 52 min (default target 3 days)" in readiness_wording.lines([found])
+    assert "Within the target of 3 days" in page.page(found)
 
 
 def test_a_small_backup_is_not_rounded_up_to_a_megabyte() -> None:

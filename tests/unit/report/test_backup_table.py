@@ -51,7 +51,7 @@ def test_each_backup_has_a_row_and_the_newest_is_first(tmp_path: Path) -> None:
         ("yes", "dr1 (presumed)", "among the newest"),
         ("FAILED", "none", "not expired"),
         ("yes", "dr1 (presumed)", "pinned"),
-        ("yes", "dr1 (golden)", "known to open, a node may need it"),
+        ("yes", "dr1 (golden)", "known to decrypt, a node may need it"),
     ]
 
 

@@ -245,8 +245,8 @@ def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = plan.report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
         "New backups at the sources: 2 of 3, 14 bytes transferred in 1.3 s",
-        "2, 7 bytes, published, dr1 has opened it",
-        "3, 7 bytes, to be published, dr1 cannot open it",
+        "2, 7 bytes, stored, dr1 has decrypted it",
+        "3, 7 bytes, to be stored, dr1 cannot decrypt it",
     ]
     assert found["golden"] == ["1", "2"] and plan.report({"backups": BACKUPS}, "dr2")["golden"] == []
     assert plan.report({"backups": [], "bytes": 0}, "")["lines"] == ["New backups at the sources: 0 of 0"]

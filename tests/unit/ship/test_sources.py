@@ -246,7 +246,7 @@ def test_a_file_that_was_replaced_by_one_of_its_size_and_time_is_another(tmp_pat
     os.replace(other, path)
     (after,) = discover(LocalSession(), source)
     assert before.state == again.state != after.state
-    assert before.key == after.key, "what the store has published keeps its name"
+    assert before.key == after.key, "what the store has stored keeps its name"
 
 
 # -- files that are not backups --------------------------------------------------------------------------------------

@@ -195,8 +195,8 @@ def test_a_report_tells_what_was_done_then_how_new_each_site_is() -> None:
         "notes": ["look there"],
     }
     assert replica_rules.report(result) == [
-        "bring 1, 7 bytes, verified and published",
-        "repair 2, 0 bytes, not published; a; b",
+        "bring 1, 7 bytes, verified and stored",
+        "repair 2, 0 bytes, not stored; a; b",
         "bundle config",
         "4 backups were already here",
         "oor (here): 2 of 3 copies verified, the newest of them none",

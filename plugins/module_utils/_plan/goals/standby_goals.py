@@ -78,13 +78,13 @@ def why_unprepared(goal: Goal, site: Site) -> str:
     production = site.production_cluster()
     backup = golden(site.backups, node, site.production().cluster)
     if not backup and opens_golden_only(site, node):
-        return f"a backup from after the last visit of {goal.host} has not opened there"
+        return f"a backup from after the last visit of {goal.host} has not decrypted there"
     if not backup:
         return f"no good backup is from a time when {goal.host} was a member with its present machine and release"
     if backup.number <= goal.prepared_after:
         return "it was requested"
     if backup.is_old and not goal.prepared_after and opens_golden_only(site, node):
-        return f"{goal.host} opens no backup from after its last visit, which is too long ago"
+        return f"{goal.host} decrypts no backup from after its last visit, which is too long ago"
     if not production:
         return ""
     if production.has_quorum and versions.differ(backup.release or node.release, production.release):

@@ -128,7 +128,7 @@ def _is_no_recovery_any_more(host: str, accepted: Cluster, site: Site) -> Refusa
         why = f"the cluster on {host} is a former production, and no recovery any more"
         action = Action.RETIRE
     elif replaced_by(accepted, site):
-        why = f"the cluster on {host} is production, and the service name leads there"
+        why = f"the cluster on {host} is production, and the service name points there"
         action = Action.LEAD_AWAY
     elif serves_clients(accepted, site):
         why = f"the cluster on {host} is production, and serves clients"
@@ -175,7 +175,7 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     production = site.production_with_quorum()
     if not remedy and production and not serves_clients(production, site):
         if goal.kind == "move":
-            remedy = in_words(f"lead the service name to {joined(production.up)} only")
+            remedy = in_words(f"point the service name to {joined(production.up)} only")
         elif goal.kind == "replace" and _may_be_any_cluster(goal, production):
             remedy = Remedy(Action.FIND_CLIENTS)
     if remedy:

@@ -18,7 +18,7 @@ from ..site import Site
 def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The service name leads to another node, too."""
     if site.service == {step.node}:
-        why = f"the service name leads to {step.node} only"
+        why = f"the service name points to {step.node} only"
         yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(Action.LEAD_TO_ANOTHER, step.node))
 
 

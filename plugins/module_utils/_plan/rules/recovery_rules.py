@@ -118,10 +118,10 @@ def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]
     named = site.backup_with(goal.choice.content)
     if named:
         obstacle = why_not_on(named, node)
-        why = f"backup {named.name} should not open on {host}: {obstacle.why if obstacle else 'it was tried'}"
+        why = f"backup {named.name} should not decrypt on {host}: {obstacle.why if obstacle else 'it was tried'}"
         return why, Remedy(Action.EARLIER_BACKUP, host, named.taken_text)
     if goal.choice.tried and step.backup is None:
-        why = f"the master key of no backup that was tried opened on {host}"
+        why = f"the master key of no backup that was tried decrypted on {host}"
         return why, Remedy(Action.OTHER_HOST_OR_REPAIR, host)
     all_are_later = bool(site.backups) and not any(map(goal.choice.allows, site.backups))
     if goal.choice.before_time and all_are_later:
@@ -129,7 +129,7 @@ def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]
         why = f"the oldest backup in the store, {oldest.name}, was taken at {oldest.taken_text} or later"
         return why, in_words("choose a later time for dsm_backup_id, or the ID of that backup if it is good")
 
-    why = f"no backup should open on {host}"
+    why = f"no backup should decrypt on {host}"
     remedy = Remedy(Action.OTHER_HOST, host)
     sealed_release = _last_sealed_release(node, site)
     if sealed_release is None and site.backups:
@@ -172,7 +172,7 @@ def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.backup_number(step.backup)
     others_tried = len(goal.choice.tried - {step.backup})
     if backup and not may_try(backup, site.nodes[step.host], others_tried, goal.max_tries):
-        why = f"no backup that was tried opens on {step.host}, and dsm_tries or dr_restore_tries allows no more"
+        why = f"no backup that was tried decrypts on {step.host}, and dsm_tries or dr_restore_tries allows no more"
         yield Refusal("TOO_MANY_TRIES", step.host, why, in_words("to try older backups, raise that number"))
 
 

@@ -92,7 +92,7 @@ def _is_it_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
     strangers = joined(site.service - rivals - cluster.members)
     if strangers:
         about = "unknown"
-        why = f"the service name leads to {strangers}, and nothing tells which cluster that is"
+        why = f"the service name points to {strangers}, and nothing tells which cluster that is"
     else:
         others = [other for other in site.accepted() if other.cluster != cluster.name]
         # People may have led clients back to an earlier production than the last one.
@@ -269,5 +269,5 @@ def quorum_is_what_lacks(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     """The cluster lacks a quorum. Waiting does not help one that has it, and that clients do not reach."""
     cluster = site.clusters.get(step.cluster)
     if cluster and cluster.has_quorum:
-        remedy = in_words(f"lead the service name, or its load balancer, to {joined(cluster.up)}")
-        yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name leads to no node of production", remedy)
+        remedy = in_words(f"point the service name, or its load balancer, to {joined(cluster.up)}")
+        yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name points to no node of production", remedy)

@@ -50,7 +50,7 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         remedy = in_words("wait until it has started, ", adding("or add", dsm_dr_host=other, dsm_confirm=other))
         yield Refusal(code, cluster.name, why, remedy)
     elif not _clients_may_have_left(cluster, site):
-        why = f"the service name leads to the cluster on {host}"
+        why = f"the service name points to the cluster on {host}"
         yield Refusal(code, cluster.name, why, _if_clients_are_there(goal, host, cluster))
 
 
@@ -172,7 +172,7 @@ def _against_losing_its_data(goal: Goal, host: str, recovery: Cluster, site: Sit
     why = f"the recovery on {host} may have data that exists nowhere else"
     remedy = Remedy(Action.SHIP)
     if not production and all(opens_nothing(node, site) for node in nodes):
-        why += ". No backup should open on its remaining hosts, so wiping it may lose all keys"
+        why += ". No backup should decrypt on its remaining hosts, so wiping it may lose all keys"
         remedy = in_words("keep this recovery until a prepared DR node has restored a backup")
     yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 

@@ -54,8 +54,8 @@ def _redirected(step: Step, site: Site) -> Site:
 
 def _leads_elsewhere(step: Step, site: Site) -> Refusal:
     no_progress = expecting(
-        f"the service name should lead to {joined(step.nodes)} only",
-        but=f"it leads to {joined(site.service) or 'none of them'}",
+        f"the service name should point to {joined(step.nodes)} only",
+        but=f"it points to {joined(site.service) or 'none of them'}",
         remedy="check the commands that redirect clients, and wait until cached DNS answers have expired",
     )
     return no_progress(step, site)

@@ -21,7 +21,7 @@
   vars:
     __carry_out_site_step: "{{ __carry_out_steps_of_service[__carry_out_number] }}"
 
-- name: Wait until the service name leads to no node that leaves
+- name: Wait until the service name points to no node that leaves
   kmsops.fortanix_dsm.health_info:
     endpoints: []
     service_name: "{{ __carry_out_service_name }}"
@@ -41,7 +41,7 @@
   # The next plan says what to do.
   ignore_errors: true
 
-- name: Check that the service name leads to the cluster
+- name: Check that the service name points to the cluster
   block:
     - name: Read the canary as clients do
       ansible.builtin.import_tasks: ../read_service.yml
@@ -60,7 +60,7 @@
       ansible.builtin.fail:
         msg: >-
           NO_PROGRESS: {{ __carry_out_step.node }} works, and the steps that redirect clients have ended, but the service name does not
-          lead there yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). What to do: check the DNS record or the load
+          point there yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). What to do: check the DNS record or the load
           balancer, and wait until cached answers have expired.
 
 # A separate check from a client host, because the isolation may have exceptions for the hosts above.

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Pull, publish and verify new backups
+- name: Pull, store and verify new backups
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_ship
   vars:

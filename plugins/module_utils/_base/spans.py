@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""A length of time, as people say it. Pure."""
+
+from __future__ import annotations
+
+_DAY = 86400
+
+
+def span(seconds: float) -> str:
+    """Return at most two units: ``52 min``, ``1 h 5 min``, ``1 day 3 h``, ``20 days``."""
+    if 0 < seconds < 1:
+        return "less than 1 s"
+    if seconds >= 10 * _DAY:
+        return f"{round(seconds / _DAY)} days"
+    minutes, rest = divmod(int(seconds + (30 if seconds >= 570 else 0.5)), 60)
+    hours, minutes = divmod(minutes, 60)
+    days, hours = divmod(hours, 24)
+    if hours or days or minutes >= 10:
+        rest = 0
+    parts = [(days, "day" if days == 1 else "days"), (hours, "h"), (0 if days else minutes, "min"), (rest, "s")]
+    return " ".join(f"{amount} {unit}" for amount, unit in parts if amount) or "0 s"
