@@ -8,6 +8,7 @@
     dsm_if_outdated: follow
     dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, []) | first }}"]
     dsm_runs_on: "{{ dsm_needed_groups }}"
+    __dsm_tells_production: true
 
 - name: Read a cluster and write its inventory
   hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
@@ -31,3 +32,12 @@
           {{ groups[__dsm_second_store_group] | default([]) + groups[__dsm_watch_group] | default([])
              + ['dsm_control_host', 'dsm_api_host', 'dsm_isolate_host', 'dsm_open_service_host', 'dsm_client_host']
              | map('kmsops.fortanix_dsm._setting') | select('in', groups['all']) | list }}
+
+    - name: Find the next step of the site
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: outlook.yml
+        rolespec_validate: false
+      when: __dsm_store | length > 0 and inventory_hostname == ansible_play_hosts | first
+      vars:
+        __carry_out_has_changed: true

@@ -7,6 +7,7 @@
     dsm_if_outdated: report
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
+    __dsm_tells_production: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
@@ -29,6 +30,14 @@
         readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
         readiness_former_nodes: "{{ groups[__dsm_home_nodes_group] | default([]) + __dsm_nodes }}"
         readiness_second_store: "{{ groups[__dsm_second_store_group] | default([]) | first | default('') }}"
+
+    - name: Find the next step of the site
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: outlook.yml
+        rolespec_validate: false
+      vars:
+        __carry_out_looks: []
 
     - name: Write the page
       when:

@@ -15,6 +15,15 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Verify every byte of the stored backups
-      ansible.builtin.include_role:
-        name: kmsops.fortanix_dsm.backup_verify
+    - name: Verify, and if that fails, tell what the site needs
+      block:
+        - name: Verify every byte of the stored backups
+          ansible.builtin.include_role:
+            name: kmsops.fortanix_dsm.backup_verify
+      always:
+        - name: Find the next step of the site
+          ansible.builtin.include_role:
+            name: kmsops.fortanix_dsm.carry_out
+            tasks_from: outlook.yml
+            rolespec_validate: false
+          when: backup_verify_verdicts is not defined

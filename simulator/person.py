@@ -28,7 +28,7 @@ def do_as_asked(site: GuideSite, text: str, lost: frozenset[str] = frozenset()) 
     done: list[str] = []
     for words, action in _REQUESTS:
         for request in re.finditer(words, " ".join(text.split()), re.IGNORECASE):
-            asked = " ".join(word for word in request[0].split() if word.strip(",.:;") not in lost)
+            asked = " ".join(word for word in request[0].split() if lost.isdisjoint(_list_hosts(site, word)))
             done += action(site, asked)
     return done
 
@@ -78,21 +78,25 @@ def _install_release(site: GuideSite, asked: str) -> Iterator[str]:
 
 
 def _enter_serial(name: str, site: GuideSite) -> None:
-    site.enter_serial(name)
+    if site.world.hosts[name].exchanged:
+        site.enter_serial(name)
 
 
+_START = _do_to_hosts(failures.switch_on, "started {}")
 _SWITCH_OFF = _do_to_hosts(failures.switch_off, "switched off {}")
 _HOSTS = r"(?:[\w.-]*\w(?:, | and )?)+"
 #: The words of a request, and what he does then
 _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"ssh \S+ sudo poweroff", _SWITCH_OFF),
     (r"switch (the )?old production off|the old production is off", _switch_off_production),
-    (rf"\bstart (or repair )?{_HOSTS}", _do_to_hosts(failures.switch_on, "started {}")),
-    (r"no response from [^:]+: [^:]+: start what is down", _do_to_hosts(failures.switch_on, "started {}")),
+    (rf"\bstart (or repair )?{_HOSTS}", _START),
+    (r"no response from [^:]+: [^:]+: start what is down", _START),
     (r"\bon \S+, see why its database is down", _do_to_hosts(failures.start_database, "repaired the database of {}")),
     (rf"install DSM \S+ on {_HOSTS}", _install_release),
     (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
-    (r"dsm_serial of \S+", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
+    (r"SERIAL_MISMATCH: .*? correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
+    (r"\S+ cannot be reached: [^.]+\. What to do: start that host", _START),
+    (r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed space for deliveries")),
     (r"check the backup job", _do(failures.repair_backup_job, "repaired the backup job")),
     (r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),
     (r"check the path of the source", _do(failures.create_delivery_account, "created the directory for deliveries")),

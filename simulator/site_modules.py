@@ -278,7 +278,7 @@ class Network:
             try:
                 return RemoteFiles(TOP / "hosts" / self.reach(address, 22).name)
             except OSError as error:
-                remedy = "Check the name, the route and the firewall between the store and that host."
+                remedy = "Start that host if it is down, or check its name, the route and the firewall from the store."
                 raise Refused(f"{address!r} cannot be reached: {error}.", "SSH_UNREACHABLE", remedy) from None
         # The landing host is a directory on the store host.
         return Files(

@@ -217,6 +217,7 @@ def witnesses(
 #: Those that begin with an underscore are private, and can change at any time.
 FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_advice": advice.advise,
+    "_next_step": advice.find_next_step,
     "_api_port": _appliance_options.port,
     "_appliance_read": _appliance_check.read,
     "_appliance_tested": _appliance_check.tested,

@@ -19,7 +19,13 @@ from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary, terminal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.offers import offers_in
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Message, Part, Planned, Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import (
+    Message,
+    Outlook,
+    Part,
+    Planned,
+    Run,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _output
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._task_results import (
@@ -167,7 +173,10 @@ class Summarizer:
             return
         if task.action.endswith(".plan") and found.get("summary"):
             self._run.note_plan(host, Planned(**found["summary"]))
-        self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
+        facts = found.get("ansible_facts", {})
+        self._selection = facts.get("__dsm_selection", self._selection)
+        if outlook := facts.get("__carry_out_outlook"):
+            self._run.outlook = Outlook(*(list(map(terminal.as_text, outlook[name])) for name in Outlook._fields))
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)
         self._note_change(result)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .offers import Offer, beside
-from .reasons import FORMER_CODES, Reason, accepting, offered, split
+from .reasons import FORMER_CODES, Reason, accepting, describe_override, offered, split
 
 
 class DsmError(Exception):
@@ -127,5 +127,5 @@ def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[st
         for reason in reasons
     ]
     offer = accepting(reasons, accepted)
-    accept = f" To override: {offer.text} (option accept of a module)." if offer else ""
+    accept = describe_override(offer) if offer else ""
     return f"{message} {'; '.join(parts)}.{accept}"

@@ -180,6 +180,9 @@ def _carried_on(start: Start, playbook: str, named: t.Mapping[str, t.Any]) -> di
     if playbook == "fail_over" and backup:
         # What was chosen stays chosen.
         carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
+    if playbook == start.playbook:
+        # So does what was accepted, as from one stage of a move to the next.
+        carried.update({name: value for name, value in _shown(start).items() if name in _GROWING and value})
     host = named.get("dsm_confirm") or named.get("dsm_rehearsal_host")
     if host and carried.get("dsm_dr_host", host) != host:
         del carried["dsm_dr_host"]

@@ -82,3 +82,10 @@ def prepare(host: str = HOST) -> str:
 def rehearse(host: str = HOST) -> str:
     """Return the command that rehearses the recovery on a DR node."""
     return command("rehearse", dsm_rehearsal_host=host)
+
+
+#: What helps if backups are late
+CHECK_BACKUP_JOB = (
+    "Check the backup job of DSM, and its password and free space on the delivery host. Then start a backup: "
+    + command("ship_backups", dsm_backup_now="true")
+)

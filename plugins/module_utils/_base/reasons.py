@@ -97,6 +97,11 @@ def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | Non
     return adding("", dsm_accept=",".join(codes([*codes(accepted), *soft]))) if soft else None
 
 
+def describe_override(acceptance: Offer) -> str:
+    """Return the end of a module's message that has soft reasons."""
+    return f" To override: {acceptance.text} (option accept of a module)."
+
+
 def offered(reasons: t.Sequence[Reason], accepted: str | t.Iterable[str] | None = ()) -> list[Offer]:
     """Return the offers of a refusal. Those of one reason are alternatives, also to accepting it."""
     found = []

@@ -59,6 +59,13 @@ class Planned(t.NamedTuple):
     goes_on: bool = False
 
 
+class Outlook(t.NamedTuple):
+    """What a run has seen when it looked at the whole site after its work. Role ``carry_out`` sets it as a fact."""
+
+    standing: t.Sequence[str] = ()
+    next_step: t.Sequence[str] = ()
+
+
 @dataclass
 class Run(Start):
     """The results of a playbook run so far."""
@@ -73,6 +80,8 @@ class Run(Start):
     is_in_a_step: bool = False
     #: its plans in their order, each with its host
     plans: list[tuple[str, Planned]] = field(default_factory=list)
+    #: what it has seen since its last plan
+    outlook: Outlook = field(default_factory=Outlook)
     #: host that does not respond -> reason
     silent: dict[str, str] = field(default_factory=dict)
     #: hosts that have responded at least once
@@ -111,6 +120,7 @@ class Run(Start):
     def note_plan(self, host: str, planned: Planned) -> None:
         # A check leaves nothing half done.
         self.plans.append((host, planned._replace(alarm="") if self.check else planned))
+        self.outlook = Outlook()
         self.is_in_a_step = planned.goes_on and not self.check
 
     def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:

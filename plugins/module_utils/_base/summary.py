@@ -12,9 +12,10 @@ import typing as t
 from dataclasses import replace
 
 from . import launching, unreadable
-from .command_lines import pieces
+from .command_lines import Command, pieces
 from .offers import Offer
 from .playbooks import HOST, THIS_RUN, command, prepare, rehearse
+from .reasons import describe_override
 from .remedy_commands import Line, with_remedy_commands
 from .run_notes import Part, Run
 from .screen import for_the_screen
@@ -168,6 +169,11 @@ def _tell_success(run: Run, told: _Told) -> None:
 
 
 def _standing(run: Run) -> t.Sequence[str]:
+    """Return the state of the site. A job tells it only if the site needs something, which then comes first."""
+    if run.outlook.next_step and not run.plans:
+        return [*run.outlook.standing, *run.outlook.next_step]
+    if run.outlook.standing and run.plans:
+        return run.outlook.standing
     if run.is_in_a_step and run.last_plan.standing_meanwhile:
         return run.last_plan.standing_meanwhile
     return run.last_plan.standing or next(iter(run.messages(Part.STANDING)), [])
@@ -233,11 +239,20 @@ def _with_open_vault(run: Run, failed: t.Collection[str]) -> Run:
 def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
     """Yield the lines of each cause of failure, with its hosts if the hosts have different causes."""
     found = grouped((plain(run.failures[host]), host) for host in failed if host in run.failures)
-    for text, hosts in found.items():
+    for message, hosts in found.items():
+        text = _put_override_last(message, run.offers_of(message))
         where = f"{', '.join(hosts)}: " if len(found) > 1 and hosts != ["localhost"] else ""
         yield f"{where}{text}".split("\n")
         if "sudo password" in text and " -K " not in text:
             yield [f"What to do: {access(text, hosts)}."]
+
+
+def _put_override_last(message: str, offers: t.Sequence[Offer]) -> str:
+    """Return the failure of a module with its remedy before the way to override it, because people paste the first."""
+    for offer in offers:
+        if (sentence := describe_override(offer)) in message:
+            return f"{message.replace(sentence, '')}\nTo override this: {offer.text}"
+    return message
 
 
 def _offers(run: Run, failed: t.Collection[str]) -> list[Offer]:
@@ -253,7 +268,17 @@ def _after_a_failure(run: Run, failed: t.Collection[str]) -> list[str]:
     if run.has_started_over:
         return [_STARTED_OVER]
     is_said = bool(run.last_plan.alarm or _offers(run, failed))
-    return [_RESUMES] if run.is_in_a_step and not is_said else []
+    if is_said or not run.is_in_a_step:
+        return []
+    next_step = run.outlook.next_step
+    # This run goes on with its own work, and keeps what was chosen and accepted.
+    is_own_work = _find_first_playbook(next_step) in ("", run.playbook)
+    return [_RESUMES] if is_own_work else [*next_step, _RESUMES]
+
+
+def _find_first_playbook(texts: t.Sequence[str]) -> str:
+    commands = (piece for text in texts for piece in pieces(text) if isinstance(piece, Command))
+    return next((command.playbook for command in commands), "")
 
 
 def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:

@@ -162,9 +162,10 @@ def _some_are_silent(found: Status) -> list[Advice]:
     silent = _silent(found)
     if not silent:
         return []
+    replace = command("replace_node", dsm_broken_node=silent[0].name, dsm_new_node="NEW-HOST")
     following = (
-        f"Start the nodes that are down, then wait for them: {WAIT}. Replace only permanently broken nodes "
-        "(replace_node)."
+        f"Start {named(silent)}, then wait until the cluster is complete: {WAIT}. Replace a node only if it is broken "
+        f"for good: {replace}."
     )
     return [Advice(f"{subject(silent, 'does not work', 'do not work')}.", following)]
 

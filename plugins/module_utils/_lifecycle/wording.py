@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from .._base.offers import beside
 from .._base.reasons import Reason, accepting, offered
+from .._base.tables import grouped
 
 Given = t.Mapping[str, t.Any]
 Codes = t.Union[str, t.Iterable[str], None]
@@ -28,7 +29,7 @@ def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
     :param accepted: codes that this run already accepts; the suggested option repeats them
     """
     reasons = list(reasons)
-    found = [Reason.from_dict(given) for given in reasons]
+    found = _join_alike([Reason.from_dict(given) for given in reasons])
     lines = [explained(reason) for reason in found]
     acceptance = accepting(_with_tokens(reasons), accepted)
     if not acceptance:
@@ -40,6 +41,12 @@ def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
     else:
         lines.append(f"To accept {', '.join(soft[:-1])} and {soft[-1]}: {acceptance.text}.")
     return lines
+
+
+def _join_alike(reasons: t.Sequence[Reason]) -> list[Reason]:
+    """Return one reason for those that differ only in their messages, such as the same one for several hosts."""
+    messages = grouped((replace(reason, message=""), reason.message.rstrip(".")) for reason in reasons)
+    return [replace(reason, message="; ".join(alike)) for reason, alike in messages.items()]
 
 
 def refusal(reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()) -> dict[str, t.Any]:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells people which hosts ``cluster_status`` is about, and the one command that goes on with unfinished work. Pure.
+"""The next step of a site. The status, the scheduled jobs and runs that have failed all get it here. Pure.
 
 Advice never switches off what the service name leads to, or may lead to, and never goes on with an abandoned recovery.
 Switching off a cluster that works is never the only advice, and never the first.
@@ -13,18 +13,21 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from .._base.playbooks import YOUR_NAME, command, prepare
+from .._base.playbooks import CHECK_BACKUP_JOB, HOST, YOUR_NAME, command, prepare
 from .overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, REPLACED, Overview, Seen
 from .reports import Result
 from .second_cluster import alarm
 from .site import RECOVERY
-from .standing import describe_guest
 
 _DECLARE = command("declare_production", dsm_attested_by=YOUR_NAME)
 _SEE_ABOVE = "Deal with the other cluster first, as described above."
 _CANNOT_TELL = (
     "This run cannot tell which cluster clients use, because the service name points to a load balancer or to no known "
     "node. Look that up before you switch anything off."
+)
+_CARRY_ON = (
+    "If production is lost, carry on with the runbook, also if this run has failed. This shows which backup a failover "
+    f"restores: {command('fail_over', '--check', dsm_confirm=HOST)}"
 )
 _MAY_BE_REPLACED = (
     "Neither the store nor a node tells whether this is still production: after a failover, start none of its nodes."
@@ -69,6 +72,27 @@ def advise(
     overview = Overview.from_result(state) if state else None
     hosts, advice = _hosts_and_advice(compared, overview, Standby(dr_nodes, spare_nodes))
     return {"hosts": hosts, "told": list(advice.told), "urgent": advice.urgent, "alone": advice.alone}
+
+
+def find_next_step(
+    compared: Compared | None, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
+) -> list[str]:
+    """Return the same advice as lines, for a run that prints no report on the nodes. It is empty if all is well.
+
+    :param compared: empty if the run has not compared the inventory with the event log since it changed something
+    """
+    if not state:
+        return list(compared["told"]) if compared else []
+    overview = Overview.from_result(state)
+    standby = Standby(dr_nodes, spare_nodes)
+    if compared:
+        _hosts, advice = _hosts_and_advice(compared, overview, standby)
+    else:
+        # The inventory follows a failover later.
+        is_outdated = not overview.production.hosts.keys().isdisjoint(dr_nodes)
+        advice = _Adviser(overview, standby, is_outdated).advice()
+    step = advice.urgent or (_CARRY_ON if overview.is_silent else "")
+    return [line for line in dict.fromkeys([*advice.told, step]) if line and line != _SEE_ABOVE]
 
 
 def _hosts_and_advice(compared: Compared, overview: Overview | None, standby: Standby) -> tuple[list[str], Advice]:
@@ -176,7 +200,7 @@ class _Adviser:
             found = [*disputes, self._unfinished(), *undisputed]
         if any(part.urgent for part in found):
             return found
-        return [*found, self._growth() or self._isolation()]
+        return [*found, self._growth() or self._deliveries() or self._isolation()]
 
     # -- clusters beside production -----------------------------------------------------------------------------------
     def _about(self, other: Seen) -> Advice:
@@ -271,6 +295,8 @@ class _Adviser:
         wipe = f"If no client has used the recovery, wipe it: {self._abort(other)}"
         if not other.works:
             return Advice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
+        if other.is_isolated and not other.led:
+            return Advice(urgent=self._beside_production(other, wipe))
         two = f"TWO CLUSTERS RUN: production is back, and {other.named} has a recovery that was not accepted."
         if other.led and not production.led:
             back = f"To stay with {production.names}, point the service name back there. {wipe}"
@@ -279,6 +305,14 @@ class _Adviser:
         used = "The service name points to both." if other.led else _leads_to(production)
         instead = f"Or go on with the recovery, which lacks what clients wrote to production since its backup: {go_on}"
         return Advice((two, _CANNOT_TELL if self._is_unclear else used, wipe, instead), _SEE_ABOVE)
+
+    def _beside_production(self, recovery: Seen, wipe: str) -> str:
+        """Return both ways for a recovery that no client can reach. People who chose its backup are going to use it."""
+        waits = f"Production works, and {recovery.names} has a recovery that is isolated."
+        go_on = f"switch the old production off, then redirect clients: {self._open(recovery)}"
+        if recovery.was_chosen:
+            return f"{waits} To go back to its backup, {go_on}. {wipe}"
+        return f"{waits} {wipe}. Only if clients cannot use production, or its data is corrupt, {go_on}"
 
     def _abandoned(self, other: Seen) -> Advice:
         production = self._production
@@ -295,6 +329,10 @@ class _Adviser:
 
     # -- production, and hosts without a cluster ----------------------------------------------------------------------
     def _unfinished(self) -> Advice:
+        if emptied := self._overview.emptied:
+            empty = f"{', '.join(emptied)}: empty, but still a member of production. Starting it does not help."
+            replace = command("replace_node", dsm_broken_node=emptied[0])
+            return Advice(urgent=f"{empty} Remove it, and let it join again: {replace}", alone=True)
         if self._overview.move:
             return Advice(urgent=self._overview.move)
         if undone := self._overview.undone:
@@ -305,8 +343,8 @@ class _Adviser:
         if correction := self._overview.correction:
             return Advice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
         if guests := self._overview.guests:
-            finish = f"Unless a run is still on it, finish its preparation: {prepare(guests[0])}"
-            return Advice(urgent=f"{describe_guest(guests[0])} {finish}")
+            guest = guests[0]
+            return Advice(urgent=f"Unless a run is still on it, finish the preparation of {guest}: {prepare(guest)}")
         return Advice()
 
     def _growth(self) -> Advice | None:
@@ -317,6 +355,11 @@ class _Adviser:
         if silent := ", ".join(sorted(standby.intersection(self._overview.may_join))):
             return Advice(urgent=f"{too_small} Start {silent}, then add it: {command('expand_cluster')}")
         return None
+
+    def _deliveries(self) -> Advice | None:
+        if not self._overview.last_delivery:
+            return None
+        return Advice(urgent=f"DSM has delivered no backup since {self._overview.last_delivery}. {CHECK_BACKUP_JOB}")
 
     def _isolation(self) -> Advice:
         """An isolated, empty host is all that the first step of a failover leaves, or the last wipe of its end."""

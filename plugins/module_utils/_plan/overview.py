@@ -17,7 +17,14 @@ from .planner import plan
 from .reports import Reports, Result, endpoints_in
 from .rules.goal_rules import hosts_of_recoveries
 from .site import NONE, RECOVERING, RECOVERY, Cluster, Site, Stage
-from .site_facts import current_recovery, is_abandoned, list_guests, production_works, was_taken_back
+from .site_facts import (
+    current_recovery,
+    is_abandoned,
+    is_production_silent,
+    list_guests,
+    production_works,
+    was_taken_back,
+)
 from .steps.host_steps import LIFT_ISOLATION
 from .steps.service_steps import ENABLE_BACKUPS, REDIRECT
 
@@ -39,6 +46,8 @@ class Seen(t.NamedTuple):
     works: bool = False
     led: bool = False  # the service name is known to lead there
     requested: str = ""  # the backup that its unfinished failover was asked for
+    is_isolated: bool = False  # all of its hosts
+    was_chosen: bool = False  # a person asked for its backup, to go back in time
 
     @property
     def names(self) -> str:
@@ -68,6 +77,9 @@ class Overview(t.NamedTuple):
     kept: t.Sequence[str]  # lines about the copies of wiped databases
     may_join: t.Sequence[str] = ()  # silent hosts, while a recovered production is too small
     guests: t.Sequence[str] = ()  # hosts whose preparation has left them in production
+    emptied: t.Sequence[str] = ()  # hosts that production lists, and that have lost its data
+    is_silent: bool = False  # production was asked, and no member responds
+    last_delivery: str = ""  # when the newest backup was taken, if that is too long ago and no other one waits
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -107,6 +119,9 @@ def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Overview:
         can_join=_can_join(site),
         may_join=sorted(site.silent) if _is_too_small(site) else [],
         guests=list_guests(site),
+        emptied=_list_emptied_members(site),
+        is_silent=is_production_silent(site) and bool(site.silent),
+        last_delivery=_find_last_delivery(site),
         correction=elsewhere[0].remedy.text if elsewhere else "",
         store=site.store is not None,
         restarted=[] if site.production_cluster() else restarted,
@@ -172,6 +187,8 @@ def _other(cluster: Cluster, site: Site, hosts: t.Sequence[Host]) -> Seen:
         works=cluster.has_quorum,
         led=is_led_to(cluster.members.union(*recorded) - site.production().members, site),
         requested=next(filter(None, requests), ""),
+        is_isolated=all(site.nodes[host.name].is_cut_off for host in own_hosts),
+        was_chosen=cluster.backup_was_chosen and not cluster.is_old,
     )
 
 
@@ -197,6 +214,25 @@ def _undone(site: Site) -> dict[str, str]:
     # Only a backup in the store shows that a cluster makes them.
     visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if site.backups else (LIFT_ISOLATION, REDIRECT)
     return {step.summary(site): step.kind.name for step in steps if step.kind in visible}
+
+
+def _list_emptied_members(site: Site) -> list[str]:
+    """Return the members of production that were installed again, or whose hardware was exchanged."""
+    production = site.production_with_quorum()
+    if not production:
+        return []
+    empty = {host: node for host, node in site.nodes.items() if not node.cluster and not node.is_joining}
+    return [host for host, node in empty.items() if node.name in production.permanent_members - production.up]
+
+
+def _find_last_delivery(site: Site) -> str:
+    """Return the time of production's newest backup if DSM has stopped delivering, or ""."""
+    production = site.production_with_quorum()
+    if not production or site.unshipped != ():
+        return ""
+    backups = [backup for backup in site.backups if backup.cluster == production.name]
+    has_stopped = bool(backups) and all(backup.is_old for backup in backups)
+    return backups[-1].taken_text if has_stopped else ""
 
 
 def _is_too_small(site: Site) -> bool:

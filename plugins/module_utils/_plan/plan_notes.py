@@ -69,12 +69,7 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site) or _majority_moves_at_once(goal, site)
-    return (
-        is_not_saved(goal, planned, site)
-        or _no_backups_are_made(goal, site)
-        or _majority_moves_at_once(goal, site)
-        or _deliveries_have_stopped(goal, site)
-    )
+    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _majority_moves_at_once(goal, site)
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -94,17 +89,6 @@ def about_accepting(planned: Plan) -> list[str]:
     against_wipes = [refusal for refusal in planned.refusals if refusal.wipes and not refusal.is_hard]
     hosts = dict.fromkeys(refusal.step.host for refusal in against_wipes if refusal.step)
     return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if hosts else []
-
-
-def _deliveries_have_stopped(goal: Goal, site: Site) -> str:
-    """Return the warning for people who ship, while the newest backup is too old and nothing waits."""
-    production = site.production_with_quorum()
-    if goal.kind != "ship" or not production or site.unshipped != ():
-        return ""
-    backups = [backup for backup in site.backups if backup.cluster == production.name]
-    if not backups or not all(backup.is_old for backup in backups):
-        return ""
-    return f"DSM has delivered no backup since {backups[-1].taken_text}. What to do: {Remedy(Action.CHECK_JOB).text}"
 
 
 def _production_is_alive(goal: Goal, site: Site) -> str:

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from .._base.playbooks import HOST, command
+from .._base.playbooks import command
 from .._base.run_notes import Planned
 from . import move_wording, plan_notes, plan_wording
 from .copies import ENOUGH
@@ -16,7 +16,7 @@ from .plan_types import Goal, Plan
 from .remedies import Action, Remedy
 from .run_facts import Run
 from .site import Cluster, Site, Stage
-from .site_facts import current_recovery, is_production_silent, list_guests, production_works
+from .site_facts import current_recovery, list_guests, production_works
 from .standing import data_of, describe_guest, hosts_of, standing
 from .steps.host_steps import LIFT_ISOLATION
 from .steps.member_steps import JOIN_AS_GUEST, REMOVE
@@ -25,10 +25,6 @@ from .steps.service_steps import REDIRECT
 #: The goals of a disaster or a move
 _ABOUT_CLIENTS = frozenset({"fail_over", "open", "expand", "abort", "declare", "move"})
 _WHAT_IS_LEFT = f"Next: see what is left until production is protected again: {command('report_readiness')}"
-_CARRY_ON = (
-    "If production is lost, carry on even if shipping fails. This shows which backup a failover restores: "
-    + command("fail_over", "--check", dsm_confirm=HOST)
-)
 
 
 def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
@@ -59,11 +55,9 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
 
 
 def _standing(run: Run) -> list[str]:
-    """Return the state that the run leaves if it ends now. A shipment only tells it in a disaster."""
+    """Return the state that the run leaves if it ends now."""
     if run.goal.kind == "prepare":
         return [describe_guest(host) for host in list_guests(run.site)]
-    if run.goal.kind == "ship" and is_production_silent(run.site):
-        return [*standing(run.site, run.log, run.given.store), _CARRY_ON]
     is_told = run.goal.kind in _ABOUT_CLIENTS or run.goal.kind == "status"
     return standing(run.site, run.log, run.given.store) if is_told else []
 
@@ -152,6 +146,11 @@ def _to_open(goal: Goal, recovery: Cluster, site: Site) -> str:
     redirect = Remedy(Action.OPEN, host).text
     if not production_works(site):
         return f"Next: make sure that the old production is off, then redirect clients: {redirect}"
+    if recovery.backup_was_chosen:
+        return (
+            f"Next: to go back to this backup, switch the old production off, then redirect clients: {redirect}. "
+            f"If this recovery is not needed, call it off: {Remedy(Action.ABORT, host).text}"
+        )
     return (
         f"Next: production works. If this recovery is not needed, call it off: {Remedy(Action.ABORT, host).text}. Only "
         f"if clients cannot use production, or its data is corrupt, switch the old production off, then: {redirect}"

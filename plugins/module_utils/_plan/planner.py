@@ -18,6 +18,8 @@ from .goals.goal_table import next_step
 from .newer_data import predict_refusal
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules.goal_rules import against_the_goal
+from .rules.host_rules import is_the_right_host
+from .rules.join_rules import same_release
 from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
 from .steps.host_steps import RESET
@@ -28,6 +30,9 @@ from .steps.store_steps import TAKE_LAST_BACKUP
 MOST_STEPS = 100
 #: If one of these refuses a goal, what speaks against its steps would only mislead.
 _WITHOUT_STEPS = ("NODE_UNREADABLE", "NODE_IN_USE", "NAME_TAKEN", "NOT_A_RECOVERY", "PRODUCTION_RESTORED")
+
+#: The rules about what people have set up, and about the machine itself. No earlier step changes their verdict.
+_CERTAIN_RULES = SETUP_RULES | {is_the_right_host, same_release}
 
 
 def plan(goal: Goal, site: Site) -> Plan:
@@ -140,8 +145,8 @@ class _Draft:
         """Add a step with the reasons against it."""
         rules = [*step.kind.rules, is_set_up]
         if self._has_hard_refusal():
-            # From here on the steps are guesses. Only what people have not set up would surely refuse them.
-            rules = [rule for rule in rules if rule in SETUP_RULES]
+            # From here on the steps are guesses. Only some rules would surely refuse them.
+            rules = [rule for rule in rules if rule in _CERTAIN_RULES]
         else:
             self._steps.append(step)
         wipes = step.cluster if step.kind is RESET else ""
@@ -184,6 +189,7 @@ class _Draft:
 
 
 def _each_once(refusals: list[Refusal]) -> tuple[Refusal, ...]:
-    """Return the first refusal with each token, in the place of the last one."""
+    """Return the first refusal with each token, in the place of the last one. One that is hard counts more."""
     backwards = {refusal.token: refusal for refusal in reversed(refusals)}
+    backwards.update({refusal.token: refusal for refusal in reversed(refusals) if refusal.is_hard})
     return tuple(reversed(backwards.values()))

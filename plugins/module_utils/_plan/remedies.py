@@ -62,7 +62,6 @@ class Action(enum.Enum):
     )
     ABORT_ON_SPARE = _RUN + "abort_recovery -e dsm_dr_host={hosts} -e dsm_confirm={hosts} " + ATTESTED
     BACK_UP = _RUN + "ship_backups -e dsm_backup_now=true"
-    CHECK_JOB = "check the backup job of DSM and its password on the delivery host, then start a backup: " + BACK_UP
     CONFIGURE_BACKUP = _RUN + "configure_backup"
     DECLARE = (
         "take {hosts} and the other nodes of its cluster out of the service name. Only if clients are to stay there, "

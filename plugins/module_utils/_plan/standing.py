@@ -15,11 +15,11 @@ import typing as t
 from .._cluster.event_log import EventLog
 from .move_wording import half_done
 from .site import RECOVERING, Cluster, Site, Stage
-from .site_facts import is_abandoned, is_former_production, reached_by_clients, writing_out_of_reach
+from .site_facts import is_abandoned, is_former_production, list_guests, reached_by_clients, writing_out_of_reach
 
 
 def standing(site: Site, log: EventLog, store: str) -> list[str]:
-    """Return a line about clients and production, and one for each other cluster, and one for an unfinished move.
+    """Return a line about clients and production, one for each guest and other cluster, and one for a move.
 
     :param store: the host of the store
     """
@@ -28,7 +28,12 @@ def standing(site: Site, log: EventLog, store: str) -> list[str]:
     if not any(map(site.is_production, used)):
         sentences.append(_production(site, store))
     others = [cluster for cluster in site.clusters.values() if cluster not in used and not site.is_production(cluster)]
-    lines = [" ".join(filter(None, sentences)), *(_other(cluster, site) for cluster in others), *half_done(site)]
+    lines = [
+        " ".join(filter(None, sentences)),
+        *map(describe_guest, list_guests(site)),
+        *(_other(cluster, site) for cluster in others),
+        *half_done(site),
+    ]
     return list(filter(None, lines))
 
 

@@ -105,7 +105,9 @@ def _of_its_config(host: str, site: Site) -> Data:
 
 def _silence(host: str, reports: Reports) -> str:
     """Return the first line of the reason why a host has not reported."""
-    why = reports["silent"].get(host, {}).get("msg") or "it was not queried"
+    if host not in reports["silent"]:
+        return "it was not queried"
+    why = reports["silent"][host].get("msg") or "no answer over SSH"
     return str(why).strip().split("\n", 1)[0]
 
 
@@ -219,6 +221,8 @@ def _without(site: Site, nodes: frozenset[str]) -> Site:
 
 def _ahead_of_time(refusal: Refusal, site: Site) -> Refusal:
     """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
+    if refusal.code == "CONFIG_MISSING" and site.production_with_quorum():
+        return refusal._replace(remedy=Remedy(Action.PREPARE, refusal.about))
     if refusal.code != "CANARY_NOT_PROVED" or not site.canary_problems:
         return refusal
     return refusal._replace(remedy=in_words(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip()))

@@ -137,8 +137,8 @@ def facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
     found = []
     if not state:
         message = f"{name} does not respond: {dr_node.host.silence or 'no answer'}. This report relies on the event log"
-        ping = f"ansible -i inventory -m ping {shlex.quote(name)}"
-        found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, ping))
+        remedy = f"Start {name}, or check the network and SSH: ansible -i inventory -m ping {shlex.quote(name)}"
+        found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, remedy))
     elif state["kind"] in _OCCUPIED:
         remedy = state.get("wipe") or command(_OCCUPIED[state["kind"]], dsm_confirm=name)
         found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))

@@ -13,11 +13,10 @@ import shlex
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import YOUR_NAME, command, option, prepare, rehearse
+from .._base.playbooks import CHECK_BACKUP_JOB, YOUR_NAME, command, option, prepare, rehearse
 from .._plan.backups import certainty, newest_first, why_not_on
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
-from .._plan.remedies import Action, Remedy
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup, Site
 from .._report.formatting import between, count, duration, when
@@ -192,7 +191,7 @@ def _clock_facts(known: Situation) -> list[Fact]:
 def _how_to_get_a_backup(known: Situation) -> str:
     """Return the remedy for backups that are too old. Shipping only helps if one waits, or may."""
     if known.surroundings.get("has_shipped_all"):
-        return f"No backup waits to be shipped, so {Remedy(Action.CHECK_JOB).text}"
+        return CHECK_BACKUP_JOB
     return command("ship_backups")
 
 

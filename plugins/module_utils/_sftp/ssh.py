@@ -150,7 +150,7 @@ class Connection:
             raise Refused(f"No SSH server is listening at {target.place}.", "SSH_REFUSED", remedy) from None
         except (OSError, UnicodeError) as error:
             # Python raises UnicodeError for a host name with an empty or a too long part.
-            remedy = "Check the name, the route and the firewall between the store and that host."
+            remedy = "Start that host if it is down, or check its name, the route and the firewall from the store."
             raise Refused(f"{target.place!r} cannot be reached: {error}.", "SSH_UNREACHABLE", remedy) from None
         self.transport = library.Transport(self.socket)
         self.transport.banner_timeout = self.transport.auth_timeout = target.connect_timeout

@@ -20,7 +20,7 @@ from .._base.cron import Schedule
 from .._base.disk import pieces
 from .._base.documents import Problem, digest
 from .._base.errors import DsmError, Refused, Unreadable
-from .._base.playbooks import command
+from .._base.playbooks import CHECK_BACKUP_JOB, command
 from .._base.reasons import Reason, Reasons, split
 from . import archive_check, bundles, events, freshness, suspects
 from .backup_status import Entry, distinct, not_checked_sentence, suspect_since_last_good
@@ -28,11 +28,7 @@ from .manifest import Manifest
 from .sites import lag_problems, other_site, sites
 from .store import ClusterStore
 
-_NOTHING_NEW = (
-    "Check the backup job of the cluster and the last run of ship_backups. If no new backup can arrive now "
-    "(production is lost, or this store was filled from an old one), accept this. The results of the verification "
-    "are recorded anyway."
-)
+_NOTHING_NEW = f"{CHECK_BACKUP_JOB}. Override this only if no backup can arrive now, as while production is lost."
 _REMEDIES = {
     "NO_BACKUP": f"Ship one: {command('ship_backups')}.",
     "STALE": f"{_NOTHING_NEW} If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age.",
@@ -365,7 +361,7 @@ class Verification:
         entries = self.store.entries()
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
         summary = " ".join(filter(None, (self._summary(standing, entries), self._not_checked())))
-        remedy = "Transfer it again while the delivery host still has it."
+        remedy = f"Ship it again while the delivery host still has it: {command('ship_backups')}."
         damage = [
             Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
         ]

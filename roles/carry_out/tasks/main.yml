@@ -131,6 +131,13 @@
       ansible.builtin.include_tasks: record_time.yml
       when: carry_out_goal.goal == 'open'
 
+    # A rehearsal cleans up first.
+    - name: Find out what the failure has left
+      ansible.builtin.include_tasks: advise.yml
+      when: not __carry_out_cleans_up or carry_out_goal.ended | default(false)
+      vars:
+        __carry_out_has_changed: true
+
     - name: Fail with the error of the step
       ansible.builtin.fail:
         msg: "{{ __carry_out_failure }}"

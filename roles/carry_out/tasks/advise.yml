@@ -1,0 +1,31 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Gives the summary the state of the site and its next step. Nothing here fails a run.
+- name: Look at the site once more
+  ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
+  loop: "{{ __carry_out_looks | default(['ask_hosts', 'ask_api', 'ask_store']) }}"
+  loop_control:
+    loop_var: __carry_out_part
+  vars:
+    __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: "{{ 0 if __carry_out_has_changed | default(false) else 60 }}"}
+
+- name: Determine the state of the site
+  kmsops.fortanix_dsm.plan:
+    goal: status
+    store: "{{ __carry_out_store }}"
+  failed_when: false
+  vars:
+    __dsm_just_observed: true
+  register: __carry_out_status
+
+- name: Determine the next step
+  ansible.builtin.set_fact:
+    __carry_out_outlook:
+      standing: "{{ __carry_out_status.standing | default([]) }}"
+      next_step: >-
+        {{ __carry_out_compared | kmsops.fortanix_dsm._next_step(
+             __carry_out_status.state | default({}), groups.get(__carry_out_node_groups[1], []), groups.get(__carry_out_node_groups[2], [])) }}
+  vars:
+    __carry_out_compared: >-
+      {{ {} if __carry_out_has_changed | default(false) else hostvars.localhost.__dsm_production | default({}) | kmsops.fortanix_dsm._from_host }}

@@ -1,0 +1,219 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The cells of the table of ordinary failures: each failure on each occasion on which it makes sense."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from pathlib import Path
+from typing import NamedTuple
+
+from explore.on_call import OnCall, Stuck
+from explore.story import ServedSite
+from failures import DR_NODE, FAILURES, MEMBER, SPARE_NODE, Failure
+from guide_site import LANDING, LANDING_ADDRESS, GuideSite
+from playbook_site import NODES
+
+DAY, DISASTER, PREPARATION, WAY_HOME = "day", "disaster", "preparation", "way-home"
+HOUR = 3600
+LAST_KEY = "the last key"
+
+
+def _command(playbook: str) -> str:
+    return f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}"
+
+
+SHIP, READINESS = _command("ship_backups"), _command("report_readiness")
+#: The crontab of the first day, as far as it notices failures
+JOBS = (SHIP, _command("verify_backups"), READINESS)
+REHEARSE = _command("rehearse")
+PREPARE = _command(f"prepare_dr_node -e dsm_confirm={DR_NODE}")
+SERVE = _command(f"fail_over -e dsm_confirm={DR_NODE} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"")
+#: What the first day sets at its end, and the command that its first page asks the vendor for
+SETTINGS = {
+    "dsm_target_data_loss": 2 * HOUR,
+    "dsm_rehearsal_host": DR_NODE,
+    "dsm_fail_when": "at_risk",
+    "dsm_version_argv": ["dsm-release"],
+}
+#: How a summary names each part
+_NAMES = {
+    "member": f"{MEMBER}|5\\.6\\.2919",
+    "dr-node": DR_NODE,
+    "spare-node": SPARE_NODE,
+    "delivery-host": f"{LANDING}|{LANDING_ADDRESS}|delivery host",
+    "backup-job": "backup job",
+    "store": "[Ss]tore|event log",
+    "newest-backup": "00000002",
+    "api-key": "API key|dsm_api_key",
+    "certificate": "certificate",
+    "master-key": "master key",
+    "redirection": "switch DNS|service name",
+}
+_NO_RECOVERY = "No recovery is possible"
+_NODES = ("member", "dr-node", "spare-node")
+#: Failures that only show in later backups
+_IN_BACKUPS = ("member upgraded", "backup-job damaged", "api-key changed", "master-key changed")
+#: Cells in which nothing is left to restore on any node
+_HOPELESS = ("disaster: dr-node new-hardware", "disaster: store reinstalled")
+
+
+class Cell(NamedTuple):
+    """A failure, and when it happens."""
+
+    occasion: str
+    failure: Failure
+
+    @property
+    def name(self) -> str:
+        return f"{self.occasion}: {self.failure.name}"
+
+
+def _makes_sense(occasion: str, failure: Failure) -> bool:
+    if occasion == DAY:
+        # Only a failover runs a command that redirects clients. Readiness names it as untried.
+        return failure.part != "redirection"
+    if occasion == DISASTER:
+        # What happens to a single member does not matter once all are lost.
+        return failure.part != "member" or failure.event in ("off", "upgraded")
+    if occasion == PREPARATION:
+        return failure.part in ("member", "dr-node", "delivery-host") or failure.name in ("backup-job off", "store off")
+    return failure.part in _NODES and failure.event not in ("changed", "full")
+
+
+CELLS = tuple(
+    Cell(occasion, failure)
+    for occasion in (DAY, DISASTER, PREPARATION, WAY_HOME)
+    for failure in FAILURES
+    if _makes_sense(occasion, failure)
+)
+
+
+# -- the site before the failure --------------------------------------------------------------------------------------
+
+
+def _succeed(site: GuideSite, *lines: str) -> None:
+    for line in lines:
+        played = site.paste(line.replace("YOUR-NAME", "Ada"))
+        assert played.code == 0, played.output
+
+
+def make_ready(prepared: GuideSite) -> None:
+    """Ship a scheduled backup, and rehearse it."""
+    prepared.variables.update(SETTINGS)
+    prepared.deliver_scheduled(LAST_KEY)
+    _succeed(prepared, SHIP, REHEARSE)
+
+
+def begin_preparation(ready: GuideSite) -> None:
+    """Prepare the DR node again, until it is a member."""
+    ready.kill_before("backup_run", next(iter(NODES)))
+    ready.play("prepare_dr_node", dsm_confirm=DR_NODE, dr_node_rejoin=True)
+    assert ready.cluster_on(DR_NODE) == ready.production and not ready.world.scripted
+
+
+def begin_way_home(ready: GuideSite) -> None:
+    """Fail over, grow, and play the first stage of the way home."""
+    ready.lose_production()
+    _succeed(ready, SERVE, _command("expand_cluster"))
+    ready.bring_production_back()
+    leaving = [DR_NODE, *ready.groups["dsm_spare_nodes"]]
+    ready.groups.update(dsm_nodes=leaving, dsm_dr_nodes=[], dsm_spare_nodes=[], dsm_home_nodes=list(NODES))
+    _succeed(ready, _command(f"fail_back -e dsm_confirm={','.join(leaving)} -e dsm_attested_by=Ada"))
+
+
+#: What leads from a site that is ready to each occasion
+BEGINNINGS: dict[str, Callable[[GuideSite], None]] = {
+    DAY: lambda _ready: None,
+    DISASTER: lambda _ready: None,
+    PREPARATION: begin_preparation,
+    WAY_HOME: begin_way_home,
+}
+
+
+# -- from the failure on ----------------------------------------------------------------------------------------------
+
+
+def _deliver_hours_later(site: GuideSite, name: str) -> None:
+    """Let more time pass than the target for data loss allows, with a scheduled backup at its end if DSM can."""
+    site.wait(5 * HOUR)
+    site.write(name)
+    site.back_up(site.world.members(site.world.service)[0].name, name)
+
+
+def _spend_day(operator: OnCall, failure: Failure) -> None:
+    _deliver_hours_later(operator.site, "scheduled later")
+    operator.keep_jobs_green(JOBS)
+    # Only a restore shows these.
+    if failure.part in ("dr-node", "master-key") and not any("Passed on" in one for one in operator.summaries):
+        operator.keep_jobs_green([REHEARSE])
+    if failure.part == "master-key":
+        operator.keep_jobs_green([READINESS])
+
+
+def _meet_disaster(operator: OnCall, failure: Failure) -> None:
+    site = operator.site
+    if failure.name in _IN_BACKUPS or failure.part in ("backup-job", "delivery-host"):
+        _deliver_hours_later(site, "scheduled later")
+    if failure.name in _IN_BACKUPS:
+        site.paste(SHIP)
+    site.lose_production()
+    operator.lost = frozenset([*NODES, LANDING])
+
+    def is_served() -> bool:
+        serving = site.world.clusters.get(site.served_by())
+        return serving is not None and site.served_by() != site.production
+
+    # He decides that production is lost, and carries on if shipping fails, as the runbook says.
+    operator.run(SHIP)
+    while not is_served():
+        operator.follow(SERVE, operator.run(SERVE), is_served)
+    if failure.part == "spare-node":
+        grow = _command("expand_cluster")
+        operator.keep_jobs_green([grow])
+    if failure.part != "newest-backup" and LAST_KEY not in site.world.clusters[site.served_by()].keys:
+        raise Stuck("clients lack a key that the store has")
+
+
+def _finish_preparation(operator: OnCall, _failure: Failure) -> None:
+    operator.keep_jobs_green([PREPARE, READINESS])
+    if operator.site.cluster_on(DR_NODE):
+        raise Stuck("the DR node is still a member")
+
+
+def _go_home(operator: OnCall, _failure: Failure) -> None:
+    site = operator.site
+    status = _command("cluster_status")
+
+    def is_home() -> bool:
+        return set(site.world.clusters[site.world.service].nodes) == set(NODES)
+
+    while not is_home():
+        operator.follow(status, operator.run(status), is_home)
+    operator.keep_jobs_green([READINESS])
+    if site.world.clusters[site.world.service].backup["scp"]["server_ip"] != LANDING_ADDRESS:
+        raise Stuck("backups are not delivered at home")
+
+
+_SHIFTS = {DAY: _spend_day, DISASTER: _meet_disaster, PREPARATION: _finish_preparation, WAY_HOME: _go_home}
+
+
+def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
+    """Play a cell on a copy of the site of its occasion. The ``faults`` of the result are empty if it has passed."""
+    site = beginning.copy(top)
+    site.__class__ = ServedSite
+    assert isinstance(site, ServedSite)
+    site.rewind_clock()
+    operator = OnCall(site)
+    cell.failure.happen(site)
+    try:
+        _SHIFTS[cell.occasion](operator, cell.failure)
+    except Stuck as stuck:
+        if not (cell.name in _HOPELESS and _NO_RECOVERY in operator.summaries[-1]):
+            operator.faults.append(str(stuck))
+    finally:
+        site.close()
+    if operator.has_failed and not any(re.search(_NAMES[cell.failure.part], summary) for summary in operator.summaries):
+        operator.faults.append("no summary names the broken part")
+    return operator
