@@ -36,6 +36,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._transfers imp
 
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
+#: The file that copies a backup, and the variable of the loop in which it includes the rest of its round
+COPY_FILE, LATER_FILE = "copy_first", "__carry_out_later_part"
 #: On a terminal, the first line takes its place.
 _PLACEHOLDER = "Asking the hosts ..."
 #: So many characters show that a message repeats another one. It may leave out the remedy at the end.
@@ -52,7 +54,7 @@ class Step:
     """A step that is under way."""
 
     title: str
-    #: its number, and that of all steps
+    #: the number of the last step of its round, and that of all steps
     position: list[int]
     began: float
 
@@ -133,8 +135,12 @@ class StepView(Summarizer):
         """A step begins when its file is included."""
         super().v2_runner_item_on_ok(result)
         found = part(result, "result")
-        if found.get("ansible_loop_var") == ROUND_FILE and found[ROUND_FILE].startswith(STEP_FOLDER):
-            self._begin_step(part(result, "host").name)
+        host, variable = part(result, "host").name, found.get("ansible_loop_var")
+        if variable == ROUND_FILE and found[variable].startswith((STEP_FOLDER, COPY_FILE)):
+            self._begin_step(host, self._plans[host]["round"]["title"])
+        elif variable == LATER_FILE and found[variable].startswith(STEP_FOLDER):
+            self._end_step(host, is_done=True)
+            self._begin_step(host, self._plans[host]["round"]["then"]["title"])
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
@@ -172,7 +178,7 @@ class StepView(Summarizer):
         elif any(failure.host == host for failure in self._failures):
             self._end_step(host, is_done=False)
 
-    def _begin_step(self, host: str) -> None:
+    def _begin_step(self, host: str, title: str) -> None:
         with self._lock:
             if host in self._steps:
                 self._end_step(host, is_done=False)
@@ -180,8 +186,8 @@ class StepView(Summarizer):
             # The run goes on, perhaps with a long clean-up. People want to know why.
             self._print_failures(repeated=(), failed=())
             self.make_room()
-            planned = self._plans[host]["round"]
-            step = Step(terminal.as_text(planned["title"]), planned["after"]["position"], time.monotonic())
+            position = self._plans[host]["round"]["after"]["position"]
+            step = Step(terminal.as_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
             self._display.display(f"{step.title} ...", newline=False, screen_only=True)
             self._has_printed = True

@@ -68,7 +68,7 @@ def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None
     assert (played.code, modules(played)) == (0, ["restore"]), played.output
     (record,) = (json.loads(path.read_text()) for path in prepared.file("store1", STORE).glob("*/drills/*.json"))
     assert record["result"] == "passed" and "create" in [one["name"] for one in record["steps"]]
-    assert f"Step 1 of 2: restore backup {record['backup']['id']} on dr1" in played.output
+    assert f"Step 2 of 3: restore backup {record['backup']['id']} on dr1" in played.output
 
 
 def recorded(site: Site) -> dict[str, Any]:

@@ -33,7 +33,10 @@ def test_a_drill_that_was_cut_off_before_its_proof_is_not_continued(prepared: Si
     prepared.kill_before("restore", "dr1")
     prepared.play("rehearse", dsm_rehearsal_host="dr1")
     planned = prepared.play("rehearse", "--check", dsm_rehearsal_host="dr1")
-    assert "1. wipe dr1 2. isolate dr1 3. create a cluster on dr1 for a rehearsal" in planned.summary, planned.output
+    assert (
+        "1. wipe dr1 2. copy the backup to dr1 3. isolate dr1 4. create a cluster on dr1 for a rehearsal"
+        in planned.summary
+    ), planned.output
 
 
 def test_after_a_drill_that_was_cut_off_the_next_one_is_whole(cut_off: Site) -> None:

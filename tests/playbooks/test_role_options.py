@@ -75,14 +75,14 @@ def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
 def test_the_options_of_one_run_of_a_role_do_not_count_for_the_next(prepared: Site) -> None:
     first, second = role("node_state", {"store_path": "/srv/other"}), role("dr_restore", {})
     played = own(prepared, first, second, check=True)
-    assert played.code == 0 and "3. restore backup" in played.output, played.output
+    assert played.code == 0 and "4. restore backup" in played.output, played.output
 
 
 def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: GuideSite) -> None:
     usual = {name: prepared.setting(name) for name in ("dsm_restore_steps", "dsm_isolation", "dsm_api_key")}
     prepared.variables.update(dict.fromkeys(usual))
     played = own(prepared, role("dr_restore", {}, vars=usual), check=True)
-    assert played.code == 0 and "1. isolate dr1" in played.output, played.output
+    assert played.code == 0 and "2. isolate dr1" in played.output, played.output
 
 
 def test_fail_over_twice_in_one_playbook(prepared: Site) -> None:

@@ -55,7 +55,7 @@ def test_the_inventory_may_name_the_dr_node(prepared: Site, playbook: str, varia
     prepared.groups["dsm_dr_nodes"] = ["dr2", "dr1"]
     prepared.variables.update(variables)
     played = prepared.play(playbook, "--check")
-    assert played.code == 0 and "1. isolate dr1" in played.summary, played.output
+    assert played.code == 0 and "2. isolate dr1" in played.summary, played.output
 
 
 def test_two_names_for_one_group_are_refused(site: Site) -> None:

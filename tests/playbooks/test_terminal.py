@@ -18,12 +18,13 @@ def steps_of(played: Played) -> list[str]:
 def test_steps_are_numbered_as_in_the_plan_which_is_text(recovery: tuple[Site, Played]) -> None:
     played = recovery[1]
     assert steps_of(played) == [
-        "Step 1 of 4: isolate",
-        "Step 2 of 4: create",
-        "Step 3 of 4: restore",
-        "Step 4 of 4: check",
+        "Step 1 of 5: copy",
+        "Step 2 of 5: isolate",
+        "Step 3 of 5: create",
+        "Step 4 of 5: restore",
+        "Step 5 of 5: check",
     ]
-    assert "\n1. isolate dr1\n2. create a cluster on dr1 for a recovery\n" in played.output
+    assert "\n1. copy the backup to dr1\n2. isolate dr1\n3. create a cluster on dr1 for a recovery\n" in played.output
     assert '"msg"' not in played.output
 
 
@@ -56,7 +57,7 @@ def test_the_quiet_settings_keep_the_plan_the_steps_and_the_path_of_the_report(p
     (prepared.top / "ansible.cfg").write_text("[defaults]\ndisplay_ok_hosts = false\ndisplay_skipped_hosts = false\n")
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1", dsm_report_directory=str(prepared.top / "reports"))
-    assert "\n1. isolate dr1\n" in played.output and len(steps_of(played)) == 4
+    assert "\n2. isolate dr1\n" in played.output and len(steps_of(played)) == 5
     assert "skipping" not in played.output
     (page,) = (prepared.top / "reports").glob("*.html")
     assert f"Report: {page}" in played.summary

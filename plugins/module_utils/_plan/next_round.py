@@ -12,20 +12,32 @@ from . import next_look
 from .plan_types import Plan
 from .run_facts import Run
 from .site_facts import serves_clients
-from .steps.host_steps import RESET
+from .steps.copy_step import Copy, find_copy
+from .steps.host_steps import ISOLATE, RESET
 from .steps.recovery_steps import CHECK_KEYS, RESTORE
+from .task_arguments import task_arguments
 
 Data = t.Dict[str, t.Any]
 
 
-class Round(t.TypedDict):
-    """The result ``round`` of module ``plan``."""
+class Files(t.TypedDict):
+    """Files that are included under one title."""
 
     title: str
     #: without ``.yml``; none if the run is over
     files: list[str]
+
+
+class Round(Files):
+    """The result ``round`` of module ``plan``."""
+
+    #: what ``copy_first.yml`` goes on with
+    then: Files
     #: the option ``after`` for the plan that ends the round
     after: Data
+
+
+_NOTHING = Files(title="", files=[])
 
 
 class Chores(t.NamedTuple):
@@ -55,24 +67,58 @@ class Position(t.NamedTuple):
         total = max(self.total, self.number + steps_left)
         return Position(total - steps_left + 1, total)
 
+    def title(self, summary: str) -> str:
+        return f"Step {self.number} of {self.total}: {summary}"
+
 
 def next_round(run: Run, planned: Plan, chores: Chores, after: After, last: Position) -> Round:
     """Return what comes next: tries, else a refusal, else the first step, else the chores that are left."""
     if tries := [f"try_{name}" for name in next_look.tries(run, planned)]:
-        return Round(title="Try what later steps need", files=[*tries, "plan"], after=after.tries)
+        return Round(title="Try what later steps need", files=[*tries, "plan"], then=_NOTHING, after=after.tries)
     first = _chores(chores) if run.goal.done else _before_the_first_step(run, planned)
     if chores.clients_have_come:
         first = ["served", *first]
     if planned.refusals:
-        return Round(title="Stop before the next step", files=[*first, "refuse"], after={})
+        return Round(title="Stop before the next step", files=[*first, "refuse"], then=_NOTHING, after={})
     if planned.steps:
-        step = f"steps/{planned.steps[0].kind.name}"
-        asking = _asking(next_look.asked_next(run, planned.steps))
-        position = last.following(len(planned.steps))
-        title = f"Step {position.number} of {position.total}: {planned.steps[0].summary(run.site)}"
-        after_step = {**after.step, "position": list(position)}
-        return Round(title=title, files=[*first, step, *asking, "plan"], after=after_step)
-    return Round(title="Finish", files=[*first, "plan"] if first else [], after=after.chores)
+        return _round_of_a_step(run, planned, first, after, last)
+    return Round(title="Finish", files=[*first, "plan"] if first else [], then=_NOTHING, after=after.chores)
+
+
+def _round_of_a_step(run: Run, planned: Plan, first: list[str], after: After, last: Position) -> Round:
+    """Return the first step. If the backup has to be copied before it, the two share the round and its one plan."""
+    step = planned.steps[0]
+    files = [f"steps/{step.kind.name}", *_asking(next_look.asked_next(run, planned.steps)), "plan"]
+    copied = after.chores.get("copied", "")
+    copy = _copy_that_is_left(run, planned, copied)
+    position = last.following(len(planned.steps) + bool(copy))
+    if not copy or copy.before:
+        after_step = {**after.step, "position": list(position), "copied": copied}
+        return Round(
+            title=position.title(step.summary(run.site)), files=[*first, *files], then=_NOTHING, after=after_step
+        )
+    second = position.following(len(planned.steps))
+    return Round(
+        title=position.title(copy.summary),
+        files=[*first, "copy_first"],
+        then=Files(title=second.title(step.summary(run.site)), files=files),
+        after={**after.step, "position": list(second), "copied": _backup_id(run, copy)},
+    )
+
+
+def _copy_that_is_left(run: Run, planned: Plan, copied: str) -> Copy | None:
+    """Return the copy, unless this run has made it. A host that has to be isolated again was wiped since.
+
+    :param copied: the ID of the backup that this run has copied last
+    """
+    copy = find_copy(planned.steps, run.site)
+    if not copy or planned.steps[copy.before].kind is ISOLATE:
+        return copy
+    return None if _backup_id(run, copy) == copied else copy
+
+
+def _backup_id(run: Run, copy: Copy) -> str:
+    return str(task_arguments(run, copy.restore)["backup"]["id"])
 
 
 def recovery_serves(run: Run, planned: Plan) -> bool:

@@ -12,6 +12,7 @@ from .._base.reasons import Reason
 from .._lifecycle.wording import sentences
 from .plan_types import ACCEPTED_BY_NAME, Plan, Refusal
 from .site import Site
+from .steps.copy_step import find_copy
 
 
 def reason(refusal: Refusal) -> Reason:
@@ -49,6 +50,8 @@ def lines(planned: Plan, site: Site) -> list[str]:
 def numbered(planned: Plan, site: Site) -> list[str]:
     """Return a line for each step."""
     steps = [step.summary(site) for step in planned.steps]
+    if copy := find_copy(planned.steps, site):
+        steps.insert(copy.before, copy.summary)
     steps += [f"later: {step.summary(site)}" for step in planned.later]
     return [f"{number}. {step}" for number, step in enumerate(steps, 1)]
 

@@ -272,7 +272,7 @@ def _catalogue_entry(run: Run, host: str, backup: Backup) -> Data:
 
 
 def _staged_note(run: Run, host: str) -> Data:
-    """Return what ``copy.yml`` has noted on a host, or nothing."""
+    """Return what ``copy_first.yml`` has noted on a host, or nothing."""
     return dict(run.report(host).get("staged") or {})
 
 

@@ -19,7 +19,7 @@
         ansible_ssh_timeout: 5
         __dsm_skip_if_silent: true
         # Nothing from before a restore is reused, so this is the answer to the record at its end.
-        __carry_out_log_is_fresh: "{{ 'steps/restore' in carry_out_plan.round.files | default([]) }}"
+        __carry_out_log_is_fresh: "{{ 'steps/restore' in carry_out_plan.round.files | default([]) + carry_out_plan.round.then.files | default([]) }}"
         __dsm_reuse_seconds: "{{ 60 if __carry_out_log_is_fresh else __carry_out_ask.reuse | default(0) }}"
       register: carry_out_ledger
 

@@ -82,9 +82,8 @@ __carry_out_not_recorded: >-
   NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
   {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
   on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
-__carry_out_has_to_copy: "{{ carry_out_plan.restores | length > 0 and not carry_out_plan.restores.is_staged }}"
 # The call that begins the report then begins that phase, too.
-__carry_out_begins_with_copy: "{{ ['report', 'steps/isolate'] is subset(carry_out_plan.round.files) and __carry_out_has_to_copy }}"
+__carry_out_begins_with_copy: "{{ ['report', 'copy_first'] is subset(carry_out_plan.round.files) }}"
 # What record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
 # The cluster that a plan takes waiting deliveries for, if two share their directory

@@ -1,13 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Copied before, because the store may not reach an isolated host.
-- name: Copy the backup from the store to the host
-  ansible.builtin.include_tasks: copy.yml
-  vars:
-    __carry_out_restoring: "{{ carry_out_plan.restores }}"
-  when: __carry_out_has_to_copy
-
 # The copy takes long, and another run may have added the host to production meanwhile.
 - name: Check that the host still has no cluster
   kmsops.fortanix_dsm.cluster_info:

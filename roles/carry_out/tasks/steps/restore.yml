@@ -1,14 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Copy the backup from the store to the host
-  ansible.builtin.include_tasks: copy.yml
-  vars:
-    __carry_out_restoring: "{{ __carry_out_step }}"
-  when:
-    - not __carry_out_step.is_staged
-    - (carry_out_copy | default({})).id | default('') != __carry_out_step.backup.id
-
 - name: Record the phase
   ansible.builtin.import_tasks: ../record_phase.yml
   vars:

@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Copies the backup that the plan restores to its host, then carries out the first step of that plan.
 - name: Record the phase
   ansible.builtin.import_tasks: record_phase.yml
   vars:
@@ -40,10 +41,10 @@
       kmsops.fortanix_dsm.backup_ship:
         state: staged
         store: "{{ __carry_out_store_path }}"
-        cluster_id: "{{ __carry_out_restoring.backup.cluster_id }}"
-        id: "{{ __carry_out_restoring.backup.id }}"
+        cluster_id: "{{ carry_out_plan.restores.backup.cluster_id }}"
+        id: "{{ carry_out_plan.restores.backup.id }}"
         push:
-          host: "{{ carry_out_push_address | default(__carry_out_restoring.address, true) }}"
+          host: "{{ carry_out_push_address | default(carry_out_plan.restores.address, true) }}"
           port: "{{ carry_out_push_port }}"
           user: "{{ __carry_out_user }}"
           path: "{{ carry_out_staging }}"
@@ -62,9 +63,9 @@
       ansible.builtin.set_fact:
         carry_out_copy: "{{ __carry_out_copy }}"
         __carry_out_notes_of_copy:
-          staged.json: "{{ __carry_out_restoring.staged | combine({'copy': __carry_out_copy, 'production': __carry_out_restoring.production}) }}"
+          staged.json: "{{ carry_out_plan.restores.staged | combine({'copy': __carry_out_copy, 'production': carry_out_plan.restores.production}) }}"
       vars:
-        __carry_out_copy: "{{ __carry_out_restoring.backup | combine({'path': __carry_out_copied.staged.path, 'sha256': __carry_out_copied.staged.sha256}) }}"
+        __carry_out_copy: "{{ carry_out_plan.restores.backup | combine({'path': __carry_out_copied.staged.path, 'sha256': __carry_out_copied.staged.sha256}) }}"
       when: __carry_out_copied.staged is defined
   always:
     # With the note, the copy can be restored without the store.
@@ -78,11 +79,17 @@
 - name: Mark the backup as damaged, so that the next plan passes over it
   kmsops.fortanix_dsm.backup_verify:
     store: "{{ __carry_out_store_path }}"
-    cluster_id: "{{ __carry_out_restoring.backup.cluster_id }}"
-    ids: ["{{ __carry_out_restoring.backup.id }}"]
+    cluster_id: "{{ carry_out_plan.restores.backup.cluster_id }}"
+    ids: ["{{ carry_out_plan.restores.backup.id }}"]
     report_only: true
     run_id: "{{ __carry_out_run }}"
   delegate_to: "{{ __carry_out_store_host }}"
   # If the store cannot be written, the run still tries each backup only once.
   failed_when: false
   when: __carry_out_copied.staged is not defined
+
+- name: "{{ carry_out_plan.round.then.title }}"
+  ansible.builtin.include_tasks: "{{ __carry_out_later_part }}.yml"
+  loop: "{{ carry_out_plan.round.then.files }}"
+  loop_control:
+    loop_var: __carry_out_later_part
