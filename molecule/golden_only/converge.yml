@@ -30,14 +30,14 @@
       changed_when: true
       register: rehearsed
       failed_when: >-
-        rehearsed.rc != 0 or 'dr1 can only open golden backups' not in rehearsed.stdout
+        rehearsed.rc != 0 or 'dr1 can only decrypt golden backups' not in rehearsed.stdout
         or 'prepare it every 3 days' not in rehearsed.stdout
 
 - name: Check that other playbooks give the same advice
   ansible.builtin.import_playbook: ../ask.yml
   vars:
     asked:
-      - {playbook: cluster_status, rc: 0, says: [&only dr1 can only open golden backups, &advice prepare it every 3 days]}
+      - {playbook: cluster_status, rc: 0, says: [&only dr1 can only decrypt golden backups, &advice prepare it every 3 days]}
       - {playbook: prepare_dr_node, rc: 0, says: [*only, *advice, 1. join dr1 to production]}
 
 - name: Wait for another scheduled backup, which was never tried
