@@ -184,6 +184,11 @@ class EventLog:
         """Return the time by which a person has chosen the backup of a cluster, or ""."""
         return self._cluster(fingerprint).get("before", "")
 
+    def find_beginning(self, fingerprint: str) -> tuple[str, str]:
+        """Return when the failover to a cluster began, and who began it. What is not recorded is ""."""
+        record = self._cluster(fingerprint)
+        return record.get("begun_at", ""), record.get("begun_by", "")
+
     def is_proved(self, fingerprint: str | None) -> bool:
         return bool(self._cluster(fingerprint).get("proved"))
 

@@ -83,6 +83,8 @@ class ClusterRecord(t.TypedDict, total=False):
     accepted: bool
     called_off: bool
     drill: bool | None
+    begun_at: str  # when the rehearsal or the failover began that has created it
+    begun_by: str
     restored: str
     before: str  # the last good time, if a person has chosen the backup by that
     proved: bool

@@ -69,7 +69,7 @@ KINDS = {
     "verified": _Kind(_VERDICT, undone_by=("shipped", "pruned")),
     "removed": _Kind({}, undone_by=("joined", "restored", "expanded")),
     "set_aside": _Kind({}, undone_by=("joined", "restored", "expanded", "removed")),
-    "trial_created": _Kind({}, undone_by=("trial_reset",)),
+    "trial_created": _Kind({"by": str, "began": _TIME}, undone_by=("trial_reset",)),
     "restored": _Kind({**_PLACE, "fingerprint": str, "backup": str}, ("fingerprint", "backup"), ("trial_reset",)),
     "proved": _Kind({**_SEAL_TARGET, "backup": str}, needs=("backup",)),
     "expanded": _Kind({**_PLACE, "joined_at": _TIME}, undone_by=("trial_reset", "joined", "removed", "set_aside")),

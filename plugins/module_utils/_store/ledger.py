@@ -322,6 +322,9 @@ class Folded:
     def _on_trial_created(self, event: Event) -> None:
         self._note_drill(event)
         self.trials[event.subject] = _make_record(event, TrialRecord(open=True))
+        if event.data.get("fingerprint") and event.data.get("began"):
+            begun = self._cluster(str(event.data["fingerprint"]))
+            begun.update({"begun_at": event.data["began"], "begun_by": event.data.get("by") or ""})
 
     def _on_trial_reset(self, event: Event) -> None:
         fingerprint = event.data.get("fingerprint")

@@ -29,7 +29,11 @@
   vars:
     __carry_out_event:
       kind: trial_created
-      data: {fingerprint: "{{ carry_out_created.fingerprint }}", drill: "{{ __carry_out_step.purpose == 'rehearsal' }}"}
+      data:
+        fingerprint: "{{ carry_out_created.fingerprint }}"
+        drill: "{{ __carry_out_step.purpose == 'rehearsal' }}"
+        by: "{{ carry_out_reported.drill.operator | default('') | string }}"
+        began: "{{ carry_out_reported.drill.began | default('') | string }}"
 
 # The release decides which backups fit. Without a cluster, the host may not know its own.
 - name: Wait until the new cluster tells its release
