@@ -95,6 +95,11 @@ def texts(run: Run, failed: t.Collection[str]) -> set[str]:
     return _tell(_with_open_vault(run, failed), failed).said
 
 
+def waits_for_people(run: Run, failed: t.Collection[str]) -> bool:
+    """Return whether a run has only ended so that people can redirect clients."""
+    return bool(failed) and all(plain(run.failures.get(host, "")).startswith("REDIRECT_BY_HAND:") for host in failed)
+
+
 def _tell(run: Run, failed: t.Collection[str]) -> _Told:
     told = _Told()
     told.add(_standing(run))
@@ -137,7 +142,8 @@ class _Told:
 
 
 def _tell_failure(run: Run, failed: t.Collection[str], told: _Told) -> None:
-    told.add([_headline(run, "failed"), run.last_plan.alarm], [run.last_plan.warning])
+    headline = _waiting(run) if waits_for_people(run, failed) else _headline(run, "failed")
+    told.add([headline, run.last_plan.alarm], [run.last_plan.warning])
     causes = list(_causes(run, failed))
     new_lines: list[str] = []
     for cause in causes:
@@ -216,6 +222,11 @@ def _headline(run: Run, end: str) -> str:
     if run.check:
         return f"{name} {end} in check mode, which changes nothing."
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
+
+
+def _waiting(run: Run) -> str:
+    restored = "Restored. " if run.playbook == "fail_over" else ""
+    return f"{restored}Waiting for you to redirect clients."
 
 
 # -- failures ----------------------------------------------------------------------------------------------------------

@@ -37,6 +37,11 @@ def standing(site: Site, log: EventLog, store: str) -> list[str]:
     return list(filter(None, lines))
 
 
+def who_failed_over(site: Site, log: EventLog) -> list[str]:
+    """Return a line for each cluster that a failover has created, until it has moved or was replaced."""
+    return list(filter(None, (_who_failed_over(cluster, site, log) for cluster in site.clusters.values())))
+
+
 def describe_guest(host: str) -> str:
     """Return the state in which an unfinished preparation leaves its host."""
     return f"{host} is still a member of production, and counts towards the quorum."
@@ -94,6 +99,21 @@ def _since(cluster: str, log: EventLog) -> str:
     if not record.get("accepted_by") or not record.get("accepted_at"):
         return ""
     return f", production since {record['accepted_at']}, approved by {record['accepted_by']}"
+
+
+def _who_failed_over(cluster: Cluster, site: Site, log: EventLog) -> str:
+    """Return who began the failover to a cluster. Who approved it is added unless the line about clients has that."""
+    began, person = log.find_beginning(cluster.name)
+    record = log.generation(cluster.name)
+    is_history = log.is_retired(cluster.name) or record.get("moved_at")
+    if not began or log.is_drill(cluster.name) or is_history:
+        return ""
+    hosts = cluster.restored_on or ", ".join(sorted(site.hosts_with(cluster.name)))
+    sentence = f"The failover to {hosts} was begun{f' by {person}' if person else ''} at {began}"
+    is_said = site.is_production(cluster) and reached_by_clients(cluster, site)
+    if record.get("accepted_by") and not is_said:
+        return f"{sentence}, and approved by {record['accepted_by']} at {record['accepted_at']}."
+    return f"{sentence}."
 
 
 # -- production, unless clients are seen to use it ---------------------------------------------------------------------

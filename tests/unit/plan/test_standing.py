@@ -24,7 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, Accepted
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.standing import standing
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.standing import standing, who_failed_over
 
 ALL = "p1 p2 p3"
 OUT_OF_REACH = {"silent": ALL, "service": ALL, "api_responds": names(ALL), "api_writes": names(ALL)}
@@ -74,6 +74,21 @@ def test_it_names_who_has_accepted_production_and_when():
     assert "since 2026-01-01T13:25:00Z, approved by Ada" in told(
         site(production(), service=ALL), {"generations": [record]}
     )
+
+
+def test_it_names_who_began_a_failover_until_production_has_moved():
+    seen = site(recovery(), silent=ALL, backups=BACKUPS)
+    (name,) = seen.clusters
+    begun = {"clusters": {name: {"drill": False, "begun_at": "2026-01-01T13:00:00Z", "begun_by": "Bob"}}}
+    sentence = "The failover to d1 was begun by Bob at 2026-01-01T13:00:00Z"
+
+    def who(*generations):
+        return who_failed_over(seen, EventLog({**begun, "generations": list(generations)}))
+
+    assert who() == [f"{sentence}."]
+    record = {"fingerprint": name, "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
+    assert who(record) == [f"{sentence}, and approved by Ada at 2026-01-01T13:25:00Z."]
+    assert who({**record, "moved_at": "2026-02-01T00:00:00Z"}) == []
 
 
 def remedy(goal, seen):
