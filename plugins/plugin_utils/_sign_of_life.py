@@ -12,6 +12,8 @@ import queue
 import threading
 import typing as t
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _transfer_progress
+
 
 class SignOfLife:
     """One thread for the whole run, which only wakes when a task begins or a minute is over.
@@ -56,4 +58,5 @@ class SignOfLife:
                 return self._tasks.get(timeout=self._minute)
             except queue.Empty:
                 minutes += 1
-                self._display(f"Still running after {minutes} min: {self._later_task or task}")
+                doing = filter(None, (self._later_task or task, _transfer_progress.last_line()))
+                self._display(f"Still running after {minutes} min: {'. '.join(doing)}")

@@ -32,7 +32,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._task_results 
     part,
     shown_by,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._transfers import Transfers
 
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
@@ -100,7 +99,6 @@ class StepView(Summarizer):
         self._open: Step | None = None
         self._waiting: list[Shown] = []
         self._failures: list[Failure] = []
-        self._transfers = Transfers()
         self._has_printed = False
         self._has_placeholder = os.isatty(1)
 
@@ -123,7 +121,7 @@ class StepView(Summarizer):
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """The sign of life names the task, and goes on counting."""
         self._task = terminal.as_text(task.name or task.action)
-        self._sign_of_life.go_on(self._task + self._transfers.describe(task))
+        self._sign_of_life.go_on(self._task)
         if task.action in PAUSE:
             self.make_room()
 
@@ -146,7 +144,6 @@ class StepView(Summarizer):
         """A task succeeded."""
         super().v2_runner_on_ok(result)
         found, action, host = part(result, "result"), part(result, "task").action, part(result, "host").name
-        self._transfers.note(action, found)
         if action == "kmsops.fortanix_dsm.plan" and "round" in found:
             self._note_plan(host, found)
         for kind, lines in shown_by(result).items():
@@ -194,12 +191,12 @@ class StepView(Summarizer):
             sys.stdout.flush()
         self._sign_of_life.begin(self._task)
 
-    def _end_step(self, host: str, is_done: bool) -> None:
+    def _end_step(self, host: str, is_done: bool, why: str = "") -> None:
         self._sign_of_life.begin(self._task)
         with self._lock:
             step = self._steps.pop(host)
             took = duration(max(1.0, time.monotonic() - step.began))
-            end = took if is_done else f"stopped after {took}"
+            end = took if is_done else why or f"stopped after {took}"
             color = constants.COLOR_OK if is_done else constants.COLOR_CHANGED
             if self._open is not step:
                 self._end_line()
@@ -275,8 +272,9 @@ class StepView(Summarizer):
     # -- the screen ----------------------------------------------------------------------------------------------------
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
+        why = "waits for you" if summary.waits_for_people(self._run, failed) else ""
         for host in list(self._steps):
-            self._end_step(host, is_done=False)
+            self._end_step(host, is_done=False, why=why)
         self._end_line()
         repeated = summary.texts(self._run, failed)
         self._print_messages(repeated)

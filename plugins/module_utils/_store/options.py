@@ -9,6 +9,7 @@ from __future__ import annotations
 import syslog
 import typing as t
 
+from . import progress
 from .bundles import PARTS
 from .store import ClusterStore
 
@@ -82,5 +83,6 @@ def follow(module: str) -> t.Callable[[str], None]:
     def say(line: str) -> None:
         syslog.openlog(f"kmsops-{module.replace('_', '-')}", syslog.LOG_PID, syslog.LOG_DAEMON)
         syslog.syslog(syslog.LOG_INFO, line)
+        progress.keep(line)
 
     return say
