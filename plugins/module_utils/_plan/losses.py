@@ -43,7 +43,7 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
     verb = "Selected" if should_open(chosen, node) else "Can only try"
     yield f"{verb} backup {chosen.name or chosen.number}{_taken(chosen)}."
     newer = list(passed_over(site, node, number, choice))
-    yield from _why_skipped(newer)
+    yield from _why_skipped(chosen, newer)
     yield from _may_be_good(newer, choice)
     yield from _may_be_newer(chosen, choice, site)
     if newer:
@@ -62,12 +62,14 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
         )
 
 
-def _why_skipped(newer: t.Sequence[PassedOver]) -> t.Iterator[str]:
+def _why_skipped(chosen: Backup, newer: t.Sequence[PassedOver]) -> t.Iterator[str]:
     """Yield why newer backups are not restored. Those with the same reason share a sentence."""
     ruled_out = [other for other in newer if not other.is_untried]
     for code in dict.fromkeys(other.code for other in ruled_out):
         alike = [other for other in ruled_out if other.code == code]
-        yield f"Newer backups are skipped ({code}): {_named(alike)}, because {alike[0].why}."
+        is_of_another = all(other.backup.cluster != chosen.cluster for other in alike)
+        which = "Backups of a later production" if is_of_another else "Newer backups"
+        yield f"{which} are skipped ({code}): {_named(alike)}, because {alike[0].why}."
     if untried := [other for other in newer if other.is_untried]:
         yield (
             f"Newer backups are not tried ({untried[0].code}): {_named(untried)}, because {untried[0].why}. If the "
@@ -172,7 +174,10 @@ def time_between(older: Backup, newer: Backup) -> str:
     """Return the time between two backups, to the minute."""
     if not older.taken or not newer.taken:
         return "an unknown time"
-    if older.taken.is_newer_than(newer.taken):
+    # Each time is a range, and backups of a later production count as newer whenever they were taken.
+    if older.taken.earliest > newer.taken.latest and older.cluster == newer.cluster:
         return "an unknown time, because a clock was wrong"
+    if older.taken.is_newer_than(newer.taken):
+        return "an unknown time"
     minutes = max(0, int(older.taken.age(newer.taken.earliest))) // 60
     return span(minutes * 60) if minutes else "less than a minute"
