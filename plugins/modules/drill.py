@@ -22,8 +22,8 @@ options:
     description:
       - V(begun) starts the record, or continues that of an earlier run. V(step) ends the current step and starts
         O(step). V(failed) ends the current step with O(problem). V(ended) determines the result.
-      - V(served) adds the time until clients were served to the record of a recovery, whose result stays as it is.
-        V(timed) only adds O(run).
+      - V(served) adds the time until clients were served to the record of a recovery, and who has approved it. Its
+        result stays as it is. V(timed) only adds O(run).
       - V(redirected) is private. It adds that a rehearsal has tried the redirection, and O(problem) if that failed.
     type: str
     choices: [begun, step, failed, ended, served, timed, redirected]
@@ -286,6 +286,8 @@ def body(shell: Shell) -> Outcome:
     if params["state"] == "served" and not found.get("served"):
         found = time_to_serve.served(found, now, is_complete=bool(params["run"]), proved=params["proved"])
         found["log"] = _end_of_log(store)
+    if params["state"] == "served" and not found.get("approved"):
+        found = drill.with_approval(found, store.ledger.chain().events)
     if not shell.check_mode:
         drills.write(store, found)
     return Outcome(False, drill=found)

@@ -314,6 +314,7 @@ def test_without_an_api_key_a_person_vouches_for_the_recovery(prepared: Site) ->
     opened = prepared.play("fail_over", dsm_accept=["CANARY_NOT_PROVED"], **OPENING)
     assert (opened.code, modules(opened)) == (0, ["isolate", "cluster_create", "restore"]), opened.output
     assert prepared.events("restored", "proved") == [("restored", "dr1")]
+    assert "Its keys were not checked." in opened.summary and "Failed on" not in opened.output
     assert prepared.world.service == prepared.cluster_on("dr1") and prepared.events("accepted")
 
 

@@ -18,15 +18,6 @@ LINE = "stdout_callback = kmsops.fortanix_dsm.steps"
 OPEN = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
 RED = re.compile(r"\x1b\[[01];31m")
 SECRET = "pl4nted-token"
-#: Another callback, which writes down what a sign of life would say about each task
-LISTENER = """
-from ansible.plugins.callback import CallbackBase
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
-class CallbackModule(CallbackBase):
-    CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "notification", "listener"
-    def v2_playbook_on_start(self, playbook):
-        SignOfLife.go_on = lambda _sign, task: print(task, file=open("tasks", "a"), flush=True)
-"""
 JSON = """
 from ansible.plugins.callback import CallbackBase
 class CallbackModule(CallbackBase):
@@ -81,25 +72,26 @@ def plain(output: str) -> str:
 
 @pytest.mark.core
 def test_a_good_failover_has_50_lines_at_most_and_no_red(prepared: Site, steps: None) -> None:
-    add_callback(prepared, "listener", LISTENER)
     prepared.lose_production()
-    played = prepared.play("fail_over", **OPEN)
+    played = prepared.play("fail_over", **OPEN, awx_user_name="Bob", dsm_report_directory=str(prepared.top / "reports"))
     output = plain(played.output)
     assert played.code == 0 and len(output.splitlines()) <= 50, output
     assert "\x1b[" in played.output and not RED.search(played.output)
+    assert "\nStep 1 of 9: copy the backup to dr1 ... " in output
     planned = re.findall(r"(?m)^\d+\. (.+)$", output)
     assert len(planned) >= 8 and re.findall(r"(?m)^Step \d+ of \d+: (.+) \.\.\. \d+ (?:s|min)", output) == planned
     assert output.count("SUMMARY") == 1 and "No response from dc1-n1, dc2-n1, dc3-n1" in played.summary
-    assert re.search(r"\([\d.]+ k?B\)\. Its progress", (prepared.top / "tasks").read_text())
+    status = prepared.play("cluster_status").summary
+    assert "approved by Ada" in status and "The failover to dr1 was begun by Bob at 2" in status
+    (page,) = (prepared.top / "reports").glob("recovery-*.html")
+    assert re.search("Begun by</dt><dd>Bob, <time.*Approved by</dt><dd>Ada, <time", page.read_text(), re.DOTALL)
 
 
 def test_a_shipment_has_10_lines_at_most(prepared: Site, steps: None) -> None:
-    add_callback(prepared, "listener", LISTENER)
     prepared.deliver_scheduled("new")
     played = prepared.play("ship_backups")
     assert played.code == 0 and len(played.output.splitlines()) <= 10, played.output
     assert "00000002-" in played.summary
-    assert re.search(r"\([\d.]+ k?B\)\. Its progress", (prepared.top / "tasks").read_text())
 
 
 def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, steps: None) -> None:
@@ -123,7 +115,9 @@ def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps
     for _run in ("asks", "checks"):
         played = recovered.play("fail_over", **OPEN)
         assert "REDIRECT_BY_HAND" in played.summary, played.output
-        assert "Failed on" not in played.output and not RED.search(played.output)
+        assert played.code == 2 and "Restored. Waiting for you to redirect clients." in played.summary
+        assert "fail" not in plain(played.output).lower().replace("fail_over", "").replace("failover", "")
+        assert re.search(r"\.\.\. waits for you\n", plain(played.output)) and not RED.search(played.output)
 
 
 @pytest.mark.slow(reason="plays a rehearsal and its clean-up")

@@ -88,7 +88,9 @@ def next_round(run: Run, planned: Plan, chores: Chores, after: After, last: Posi
 def _round_of_a_step(run: Run, planned: Plan, first: list[str], after: After, last: Position) -> Round:
     """Return the first step. If the backup has to be copied before it, the two share the round and its one plan."""
     step = planned.steps[0]
-    files = [f"steps/{step.kind.name}", *_asking(next_look.asked_next(run, planned.steps)), "plan"]
+    is_last_phase = step.kind is RESTORE and all(later.kind is not CHECK_KEYS for later in planned.steps)
+    ending = ["end_unchecked"] if is_last_phase and run.goal.is_failover else []
+    files = [f"steps/{step.kind.name}", *ending, *_asking(next_look.asked_next(run, planned.steps)), "plan"]
     copied = after.chores.get("copied", "")
     copy = _copy_that_is_left(run, planned, copied)
     position = last.following(len(planned.steps) + bool(copy))

@@ -198,7 +198,7 @@ def endpoints_of(members: t.Sequence[Result], names: Names) -> list[Answer]:
 
 def _since(record: GenerationRecord) -> str:
     when = f" since {record['accepted_at']}" if record.get("accepted_at") else ""
-    return when + (f" (accepted by {record['accepted_by']})" if record.get("accepted_by") else "")
+    return when + (f" (approved by {record['accepted_by']})" if record.get("accepted_by") else "")
 
 
 def _why_unread(ledger: Result) -> list[str]:

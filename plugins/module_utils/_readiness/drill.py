@@ -13,7 +13,8 @@ import typing as t
 
 from .._base.documents import utc_seconds, utc_text
 from .._report.formatting import duration, when
-from .._report.heading import is_rehearsal
+from .._report.heading import is_rehearsal, is_restored_unchecked
+from .._store.events import Event
 from .._store.freshness import age, is_in_the_future
 from .duration import against_target
 
@@ -158,6 +159,18 @@ def end(
     return _summarised(record)
 
 
+def with_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
+    """Return the record of a recovery with who has made its cluster production, if the event log has that."""
+    restored = None
+    for event in events:
+        cluster = event.data.get("fingerprint")
+        if event.kind in ("trial_created", "restored") and event.subject == drill["node"]:
+            restored = cluster
+        elif event.kind == "accepted" and cluster == restored and event.time >= drill["began"]:
+            return {**drill, "approved": {"by": str(event.data.get("by") or ""), "at": event.time}}
+    return dict(drill)
+
+
 def _not_measured(drill: Drill, production_was_compared: bool) -> list[str]:
     """Return what a drill does not prove because it could not be measured."""
     unproved = []
@@ -277,8 +290,11 @@ def _summarised(drill: dict[str, t.Any]) -> dict[str, t.Any]:
         sentence = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
         if not is_rehearsal(drill):
             sentence = f"Restored on {where}: the backup of {taken}, in {took}. Its keys work."
+    elif is_restored_unchecked(drill):
+        sentence = f"Restored on {where}: the backup of {taken}. Its keys were not checked."
     elif drill["result"] == FAILED:
-        why = "; ".join(drill["differences"]) or ("nothing was proved" if drill["steps"] else "it could not begin")
+        has_begun = drill["steps"] and drill["steps"][-1]["name"] != PAUSE
+        why = "; ".join(drill["differences"]) or ("nothing was proved" if has_begun else "it could not begin")
         sentence = f"Failed on {where}: {STEPS[failed['name']][1] if failed else why}."
     else:
         stopped = f"at '{failed['name']}'" if failed else "before its first step"

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._report.formatting import between, duration, when
-from .._report.heading import DEFAULT_DATA_LOSS
+from .._report.heading import DEFAULT_DATA_LOSS, describe_completeness
 from .situation import UNTRIED
 
 Report = t.Mapping[str, t.Any]
@@ -28,8 +28,8 @@ def lines(reports: t.Sequence[Report]) -> list[str]:
     time = first["recovery_time"]
     where = f" Recovery on {found['node']} from the backup of {when(found['taken_at'])}." if found["node"] else ""
     printed = [line({**first, "sentence": f"{first['verdict'].upper().replace('_', ' ')}.{where}"})]
-    if found.get("not_checked"):
-        printed.append(f"That backup is not checked for completeness: {found['not_checked']}.")
+    if completeness := describe_completeness(first):
+        printed.append(completeness)
     if loss["seconds"] is not None:
         target = f" (default target {duration(DEFAULT_DATA_LOSS)})" if loss["target"] is None else _target(loss)
         printed.append(f"Data loss: {duration(loss['seconds'])}{target}")

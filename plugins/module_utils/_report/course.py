@@ -70,6 +70,7 @@ def time_spent(document: Record) -> Html | None:
         # A step includes the checks around it, so its shares would contradict those that were measured.
         shares = None
         intro = "The steps until the keys worked, each with the checks around it."
+        steps = [{**step, "spent_on": "people" if step.get("spent_on") == "people" else "step"} for step in steps]
     return section("Timeline", shares, _steps(steps, document), intro=intro)
 
 
@@ -98,7 +99,8 @@ def _steps(steps: list[Record], document: Record) -> Html | None:
     at = begins or 0.0
     for step in steps:
         began = seconds_of(step.get("began"))
-        start = at if began is None else began
+        # A beginning is recorded in whole seconds, so it can seem to lie within the step before.
+        start = at if began is None or 0 < at - began < 2 else began
         length = max(number(step.get("seconds")) or 0.0, 0.0)
         placed.append((start, length, step))
         at = start + length
@@ -124,7 +126,7 @@ def _step(start: float, length: float, step: Record) -> Html:
     return tag(
         "li",
         tag("span", tag("span", icon(state), class_=state), " ", "check keys" if name == "prove" else name),
-        bars([] if result == "skipped" else [(start, length, kind if kind in SPENT else "own")]),
+        bars([] if result == "skipped" else [(start, length, kind if kind in (*SPENT, "step") else "own")]),
         tag("span", took, class_="took"),
         tag("p", message, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if message else None,
     )

@@ -49,6 +49,13 @@ def is_rehearsal(drill: Record) -> bool:
     return drill.get("scenario") == "rehearsal"
 
 
+def is_restored_unchecked(drill: Record) -> bool:
+    """Return whether a real recovery has ended with a good restore, because a person has vouched for its keys."""
+    last = (records(drill.get("steps")) or [{}])[-1]
+    ends_with_a_restore = (last.get("name"), last.get("result")) == ("restore", "ok")
+    return drill.get("result") == "failed" and ends_with_a_restore and not is_rehearsal(drill)
+
+
 def purpose(drill: Record) -> str:
     """Return what a drill was, with its scenario: ``Rehearsal (region lost)``."""
     scenario = text(drill.get("scenario"))
@@ -62,6 +69,8 @@ def verdict(document: Record) -> tuple[str, str]:
     state, word = STATES.get(found, ("unknown", "result unknown"))
     if found == "passed" and not is_rehearsal(document):
         word = "restored"
+    if is_restored_unchecked(document):
+        state, word = "at_risk", "restored"
     return state, word.capitalize()
 
 
@@ -106,17 +115,29 @@ def targets(document: Record) -> Html:
         time = {"target": time.get("target")}
     estimate = f" Estimated from {text(time['based_on'])}." if text(time.get("based_on")) else ""
     cards = (_data_loss_card(loss), _card("Recovery time (RTO)", time, RECOVERY_TIME + estimate))
-    return section("Targets", tag("div", cards, class_="cards"), intro=_plan(record(document.get("recovery"))))
+    return section("Targets", tag("div", cards, class_="cards"), intro=_plan(document))
 
 
-def _plan(recovery: Record) -> Html | None:
+def describe_completeness(document: Record) -> str:
+    """Return what is known of the backup that a recovery would use, if verification could not read it to its end."""
+    recovery = record(document.get("recovery"))
+    why = text(recovery.get("not_checked"))
+    if not why:
+        return ""
+    passed = [drill for drill in records(document.get("drills")) if drill.get("result") == "passed"]
+    if any(is_rehearsal(drill) and record(drill.get("backup")).get("id") == recovery.get("backup") for drill in passed):
+        return "That backup was restored in a rehearsal."
+    return f"That backup is not checked for completeness: {why}."
+
+
+def _plan(document: Record) -> Html | None:
     """Name the backup and the node that a recovery would use now."""
+    recovery = record(document.get("recovery"))
     backup = text(recovery.get("backup"))
     node = text(recovery.get("node"))
     if not backup or not node:
         return None
-    why = text(recovery.get("not_checked"))
-    doubt = f" That backup is not checked for completeness: {why}." if why else ""
+    doubt = f" {describe_completeness(document)}".rstrip()
     return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".", doubt)
 
 

@@ -91,6 +91,7 @@ def _blank(columns: tuple[str, ...], rows: int) -> Html:
 def _origin(document: Record) -> Html:
     """Show where the report comes from, and how to verify it."""
     log, backup, versions = (record(document.get(name)) for name in ("log", "backup", "versions"))
+    approved = record(document.get("approved"))
     return tag(
         "footer",
         tag("h2", "Evidence"),
@@ -101,7 +102,8 @@ def _origin(document: Record) -> Html:
                 ("Node", text(document.get("node"))),
                 ("Backup", _backup(backup) if backup else None),
                 ("DSM", ", ".join(f"{name} {text(value)}" for name, value in versions.items() if text(value))),
-                ("Run by", text(document.get("operator"))),
+                ("Begun by", _by_whom(document.get("operator"), document.get("began"))),
+                ("Approved by", _by_whom(approved.get("by"), approved.get("at"))),
                 ("Job", text(document.get("job"))),
                 ("Ended", moment(document["ended"]) if document.get("ended") else None),
                 ("Event log", _events(log)),
@@ -110,6 +112,10 @@ def _origin(document: Record) -> Html:
             )
         ),
     )
+
+
+def _by_whom(person: object, time: object) -> Html | None:
+    return join(text(person), ", ", moment(time)) if text(person) else None
 
 
 def _events(log: Record) -> str:

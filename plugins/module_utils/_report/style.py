@@ -52,6 +52,7 @@ code{font:.875em/1.45 ui-monospace,SFMono-Regular,Menlo,Consolas,monospace}
 .value{fill:currentColor}.value.range{opacity:.45}.target{fill:var(--ink)}
 svg .good{fill:var(--good)}svg .bad{fill:var(--bad)}svg .unknown{fill:var(--unknown)}
 .vendor{fill:var(--work);background:var(--work)}.own{fill:var(--own);background:var(--own)}
+.step{fill:var(--soft)}
 .site{fill:var(--risk);background:var(--risk)}
 .people{fill:var(--people);background:var(--people)}
 .waiting{fill:var(--page);stroke:var(--soft);stroke-width:2;background:var(--page)}

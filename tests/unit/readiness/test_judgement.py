@@ -292,7 +292,7 @@ def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
     former = (StandBy("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
     first = judgement.judge(replace(READY, folded=folded, standby=former))["facts"][0]
-    assert "on dr1, spare1 since 22 Dec 2026 (accepted by Ada), with no DR node" in first["message"]
+    assert "on dr1, spare1 since 22 Dec 2026 (approved by Ada), with no DR node" in first["message"]
     assert 'dsm_confirm=dc2-n1 -e "dsm_attested_by' in first["remedy"]
     assert first["remedy"].endswith("fail_back --check")
 
@@ -315,6 +315,10 @@ def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> N
     assert sentence in readiness_wording.lines([found])
     assert sentence in str(heading.targets(found))
     assert str(nodes.all_backups(found)).count("not checked") == len(backups)
+
+    found["drills"][-1]["backup"] = {"id": found["recovery"]["backup"]}
+    for told in (readiness_wording.lines([found]), str(heading.targets(found))):
+        assert "That backup was restored in a rehearsal." in told and sentence not in told
 
 
 def test_a_refusal_of_all_nodes_is_told_once_and_leaves_none_to_recover_on() -> None:

@@ -26,3 +26,7 @@
     generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.generation}]) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
+
+- name: Add the approval to the record of a recovery that clients use already
+  ansible.builtin.include_tasks: ../served.yml
+  when: carry_out_plan.progress.served
