@@ -15,6 +15,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Shell, result_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._durations import require_clear_steps
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation import (
     accepted_by_name,
     accepted_now,
@@ -52,6 +53,9 @@ class ActionModule(ActionBase):
             params = _checked(self._task.args)
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
+            is_first_plan = not params["after"]
+            if is_first_plan and params["goal"] != "status":
+                require_clear_steps(settings, known, self._templar.template)
             window = window_of(params, known)
             observations = collect_planner_input(known, settings, params, window)
             if self._task.check_mode and params["goal"] == "prepare":

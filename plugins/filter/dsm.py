@@ -37,7 +37,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import advice, preflight, released
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import scenarios
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import formatting
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     awx,
     backup_size,
@@ -54,6 +53,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _appliance_options,
     _become,
     _controller_files,
+    _durations,
     _failed_commands,
     _host_keys,
     _host_text,
@@ -178,7 +178,17 @@ def scenario_problems(scenario: t.Any) -> list[dict[str, t.Any]]:
 def store_plan(seen: dict[str, t.Any], wish: dict[str, t.Any]) -> dict[str, t.Any]:
     """Plan the setup of a store. Delivery hosts print their ``authorized_keys`` after their host keys."""
     shown = [result["stdout"].partition("authorized:")[2] for result in seen["host_keys"] if "stdout" in result]
-    return store_setup.plan(wish, {**seen, "authorized_keys": [{"content": lets_in} for lets_in in shown]})
+    plan = store_setup.plan(wish, {**seen, "authorized_keys": [{"content": lets_in} for lets_in in shown]})
+    return {**plan, "reasons": [*plan["reasons"], *timer_problems(wish)]}
+
+
+def timer_problems(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
+    """Return the durations and counts at which the timers of a store would fail, when nobody is watching."""
+    if not wish.get("timers"):
+        return []
+    given = wish.get("timer_variables") or {}
+    checked = {name: given.get(name) for name in (*variables.DURATIONS, "dsm_keep_history")}
+    return value_problems(checked) + _durations.problems({"backup_store_timer_spread": wish.get("timer_spread")})
 
 
 def value_problems(given: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
@@ -230,7 +240,8 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_become": _become.uses_become,
     "_command_seconds": _stopwatch.seconds_of_commands,
     "_dns_records": dns_records.records,
-    "_duration": formatting.duration,
+    "_duration": _durations.in_words,
+    "_duration_problems": _durations.problems,
     "_failed_commands": _failed_commands.described,
     "_failed_tasks": _task_files.failure,
     "_former_cluster": ship_plan.former_cluster,
@@ -261,6 +272,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,
     "_scenario_problems": scenario_problems,
+    "_seconds": _durations.seconds,
     "_selection": _selection.selection,
     "_setting": _settings.setting,
     "_vault_passwords": _recovery_kit.vault_passwords,

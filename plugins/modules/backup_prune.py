@@ -48,7 +48,7 @@ options:
     description: Delete a backup once this many newer verified backups exist. Unlimited by default.
     type: int
   max_age:
-    description: Delete backups older than this, in seconds. No age limit by default.
+    description: Delete backups older than this, in seconds or with a unit, such as V(30d). No age limit by default.
     type: float
   keep_within:
     description:
@@ -58,6 +58,15 @@ options:
         first. Pin backups that must survive that, or keep them in a second store. Golden backups are kept.
     type: float
     default: 0
+  keep_history:
+    description:
+      - Numbers of C(daily), C(weekly) and C(monthly) backups that stay after they have expired. It deletes nothing.
+      - The first verified backup that arrived stands for its day, week and month in UTC, one for each cluster. Failed
+        and suspect ones never do. Only periods that have a backup count.
+      - If the next backup would not fit, these are deleted, daily ones first. No other backup goes in their place.
+    type: dict
+    default: {}
+    version_added: 0.4.0
   failed_grace:
     description: Time that a copy which failed verification is kept for repair, in seconds.
     type: float
@@ -106,11 +115,12 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Keep backups for a month, and always the seven newest verified copies
+- name: Keep the 48 newest backups and one a month for a year, and always the seven newest verified copies
   kmsops.fortanix_dsm.backup_prune:
     store: /srv/dsm-store
     keep: 7
-    max_age: 2592000
+    max_copies: 48
+    keep_history: {monthly: 12}
 
 - name: Show which backups would be deleted
   kmsops.fortanix_dsm.backup_prune:
@@ -245,6 +255,7 @@ def argument_spec() -> dict[str, t.Any]:
         "max_copies": {"type": "int"},
         "max_age": {"type": "float"},
         "keep_within": {"type": "float", "default": 0},
+        "keep_history": {"type": "dict", "default": {}},
         "failed_grace": {"type": "float", "default": 604800},
         "fresh_within": {"type": "float", "default": 259200},
         "need": {"type": "int"},
@@ -259,7 +270,7 @@ def body(shell: Shell) -> Outcome:
     """Remove the backups that the retention policy does not keep."""
     params = shell.params
     policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
-    remedy = "keep is the number of verified copies that are always kept: use 1 or more, preferably 3."
+    remedy = "Correct it. keep is the number of verified copies that are always kept: use 1 or more, preferably 3."
     wrong = as_reasons(policy.problems(), remedy) + rotation_problems(policy.rotated_at)
     if wrong:
         raise Refused("This retention policy is refused; nothing was removed.", wrong[0].code, reasons=wrong)
@@ -272,6 +283,7 @@ def body(shell: Shell) -> Outcome:
             metrics.remember_policy(store, run.policy)
             if params["metrics"]:
                 metrics.write(store, params["metrics"], needed)
+    lost_history = results.pop("lost_history")
     deleted = len(results["removed"])
     codes = {failure.code for failure in run.failures}
     if codes:
@@ -282,6 +294,8 @@ def body(shell: Shell) -> Outcome:
         error.changed = any(run.before.values())
         raise error
     summary = f"{'Would delete' if shell.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
+    if lost_history:
+        summary += f" The store is too small for the history, which loses {len(lost_history)} of them."
     results.update(summary=summary, cluster_id=store.identity.cluster_id)
     return Outcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)
 

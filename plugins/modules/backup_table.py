@@ -34,6 +34,10 @@ options:
     description: As for M(kmsops.fortanix_dsm.backup_prune).
     type: float
     default: 0
+  keep_history:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: dict
+    default: {}
   failed_grace:
     description: As for M(kmsops.fortanix_dsm.backup_prune).
     type: float
@@ -46,6 +50,11 @@ options:
     description: As for M(kmsops.fortanix_dsm.backup_prune).
     type: str
     default: ''
+  unclear:
+    description: Why durations of the task are not understood. The action plugin sets this, and leaves them out.
+    type: list
+    elements: dict
+    default: []
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -86,6 +95,7 @@ summary:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import rotation_problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import Contents, lines, listing
@@ -106,9 +116,11 @@ def argument_spec() -> dict[str, t.Any]:
         "max_copies": {"type": "int"},
         "max_age": {"type": "float"},
         "keep_within": {"type": "float", "default": 0},
+        "keep_history": {"type": "dict", "default": {}},
         "failed_grace": {"type": "float", "default": 604800},
         "fresh_within": {"type": "float", "default": 259200},
         "rotated_at": {"type": "str", "default": ""},
+        "unclear": {"type": "list", "elements": "dict", "default": []},
     }
 
 
@@ -137,9 +149,12 @@ def body(shell: Shell) -> Outcome:
     """Make the table."""
     params = shell.params
     policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
+    if (policy.max_age or 0) <= 0:
+        policy = policy._replace(max_age=None)
+    unclear = [Reason(reason["code"], reason["message"], "") for reason in params["unclear"]]
     # In a disaster people need the IDs, so wrong variables only cost the column that depends on them.
     wrong_time = rotation_problems(policy.rotated_at)
-    wrong = [*as_reasons(policy.problems(), ""), *wrong_time]
+    wrong = [*unclear, *as_reasons(policy.problems(), ""), *wrong_time]
     remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse." for reason in wrong]
     if not params["dr_nodes"]:
         remarks.append("The inventory has no DR node, so there is none that could decrypt a backup.")

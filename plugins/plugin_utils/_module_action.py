@@ -6,8 +6,8 @@
 
 """Runs a module, and keeps its result for plans and safety checks, as its row in ``_module_table.py`` says.
 
-A module gets the arguments of its task. Only two things are added, for every task alike: the observations of this run,
-and the contents of ``dsm_api_ca``. A task asks for anything else with the variables below.
+A module gets the arguments of its task, with durations in seconds. Only two things are added, for every task alike: the
+observations of this run, and the contents of ``dsm_api_ca``. A task asks for anything else with the variables below.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _api_ca,
     _controller_files,
     _controller_probe,
+    _durations,
     _reuse,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_table import MODULES, Kind
@@ -68,6 +69,11 @@ class ModuleAction(ActionBase):
         self._module = str(self._task.action).rpartition(".")[2]
         self._handling = MODULES[self._module]
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
+        self._task.args, unclear = _durations.convert_options(self._task.args, self._vars)
+        if unclear and not self._handling.reports_unclear_durations:
+            return {**result, **_durations.refused(unclear).as_result(), "failed": True, "changed": False}
+        if unclear:
+            self._task.args["unclear"] = [reason.as_dict() for reason in unclear]
         handlers: dict[Kind, t.Callable[[], Data]] = {
             Kind.REPORTS: self._report,
             Kind.PROBES: self._probe,

@@ -46,6 +46,8 @@ class Handling(t.NamedTuple):
     gets_api_ca: bool = False
     #: Its result that has the seconds in which it has waited for DSM during a recovery
     vendor_seconds: str = ""
+    #: It runs without the durations that are not understood, and gets the reasons in its option ``unclear``.
+    reports_unclear_durations: bool = False
 
 
 MODULES = {
@@ -58,7 +60,7 @@ MODULES = {
     "backup_replicate": Handling(Kind.CHANGES_STORE),
     "backup_run": Handling(Kind.UNRELATED),
     "backup_ship": Handling(Kind.SHIPS),
-    "backup_table": Handling(Kind.CHANGES_STORE),
+    "backup_table": Handling(Kind.CHANGES_STORE, reports_unclear_durations=True),
     "backup_verify": Handling(Kind.CHANGES_STORE),
     "canary": Handling(Kind.USES_CANARY),
     "cluster_copies": Handling(Kind.COUNTS_COPIES),

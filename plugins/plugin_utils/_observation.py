@@ -49,7 +49,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.st
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_backups, _task_files, _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
+    _durations,
+    _recovery_backups,
+    _task_files,
+    _variables,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import (
     WHOLE_RUN,
     ObservationCache,
@@ -158,7 +163,7 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
         },
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets and not closed_secrets,
-        "times": _times(known, is_move),
+        "times": _times(known, is_move, task_vars),
         "this_run": _this_run(reports["cluster_info"]),
     }
 
@@ -212,13 +217,14 @@ def _this_run(reports: t.Mapping[str, NodeReport]) -> tuple[str, list[str]]:
     return cache.for_guards()["process"], [cache.last("found", host)["cluster"] for host in reports]
 
 
-def _times(known: t.Mapping[str, Variables], is_move: bool) -> tuple[str, str, float, float]:
+def _times(known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables) -> tuple[str, str, float, float]:
     """Return when the master key was rotated, the present time, the maximum age of a backup, and the target loss."""
     rotated_at = str(_first_value(_ROTATED, known) or "")
     now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-    max_age = _first_value(_LOSS if is_move else _MAX_AGE, known) or _DEFAULT_MAX_AGE
-    target_data_loss = _first_value(_LOSS, known) or _DEFAULT_MAX_AGE
-    return rotated_at, now, float(max_age), float(target_data_loss)
+    max_age = _LOSS if is_move else _MAX_AGE
+    given = {name: _first_value(name, known) or _DEFAULT_MAX_AGE for name in (max_age, _LOSS)}
+    seconds = _durations.read_all(given, task_vars)
+    return rotated_at, now, float(seconds[max_age]), float(seconds[_LOSS])
 
 
 def _host(

@@ -29,7 +29,7 @@ CALLING_ROLE = "carry_out_entry"
 #: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see _selection.py)
 SELECTION = "__dsm_selection"
 #: Types for which 0 and false are values
-_COUNTED = ("int", "float", "bool")
+_COUNTED = ("int", "float", "bool", variables.DURATION)
 Evaluate = t.Callable[[t.Any], t.Any]
 
 
@@ -152,10 +152,10 @@ def _is_set(name: str, value: t.Any) -> bool:
 
 
 # Since ansible-core 2.19, a filter ends when it reads an undefined variable, unless it has this decorator.
-_reads_undefined = getattr(template, "accept_lazy_markers", lambda function: function)
+reads_undefined = getattr(template, "accept_lazy_markers", lambda function: function)
 
 
-@_reads_undefined
+@reads_undefined
 @jinja2.pass_context
 def setting(context: t.Any, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
     """Return :meth:`Settings.value` for a template: ``'dsm_store_path' | kmsops.fortanix_dsm._setting(store)``."""

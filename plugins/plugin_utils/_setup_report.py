@@ -433,9 +433,10 @@ def _room(setup: _Setup) -> tuple[list[str], list[Reason]]:
     try:
         size = backup_size.backup_size(counts, sizes)
         kept = backup_size.copies({**known, "schedule": _schedule(known)}, datetime.now(timezone.utc))
+        history = sum(backup_size.history_counts(known).values())
     except ValueError as error:
         return [f"The size of backups cannot be estimated: {error}."], []
-    lines, reasons = backup_size.forecast(size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host)
+    lines, reasons = backup_size.forecast(size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history)
     return assumptions + lines, reasons
 
 

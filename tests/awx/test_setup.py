@@ -256,7 +256,7 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
     holders("workflow_job_templates", name, "approval")["users"] = [ada]
     holders("organizations", applied.prefix, "execute")["users"] = [ada]
     old = applied.objects("workflow_job_templates")[name]["id"]
-    done = run(place, applied, dsm_awx_approval_timeout=120)
+    done = run(place, applied, dsm_awx_approval_timeout="2m")
     assert done.returncode == 0, done.stdout
     new = applied.objects("workflow_job_templates")[name]["id"]
     assert new != old
@@ -264,7 +264,7 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
 
     # The run is killed before the new workflow has its name.
     simulated.objects["workflow_job_templates"][new]["name"] += kit.UNFINISHED
-    done = run(place, applied, dsm_awx_approval_timeout=120)
+    done = run(place, applied, dsm_awx_approval_timeout="2m")
     assert done.returncode == 0, done.stdout
     assert holders("workflow_job_templates", name, "execute")["teams"] == [on_call]
     assert holders("workflow_job_templates", name, "approval")["users"] == [ada]
@@ -325,7 +325,7 @@ def test_all_that_is_missing_is_told_at_once(place: Path) -> None:
     wrong = {
         "dsm_awx_schedules": {"rehearse": {"day": 31, "hour": 9}, "reherse": False},
         "dsm_awx_credentials": ["hosts"],
-        "dsm_awx_approval_timeout": "4h",
+        "dsm_awx_approval_timeout": "4M",
         "dsm_awx_time_zone": "CET; now",
         "dsm_awx_notification": {"recipients": ["oncall@example.com"]},
         "dsm_dr_nodes_group": "nobody",
@@ -344,7 +344,7 @@ def test_all_that_is_missing_is_told_at_once(place: Path) -> None:
         "dsm_awx_schedules has reherse",
         "use every, day and at instead of hour; day must be a number from 1 to 28",
         "dsm_awx_credentials is no dictionary",
-        "dsm_awx_approval_timeout is no number",
+        "dsm_awx_approval_timeout is 4M",
         "dsm_awx_time_zone is CET; now",
         "dsm_awx_notification has no type",
     ):

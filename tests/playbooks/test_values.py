@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from playbook_site import STORE, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
@@ -90,3 +92,40 @@ def test_a_placeholder_is_no_person(recovered: Site, typed: str) -> None:
 def test_the_time_of_a_rotation_needs_a_zone(prepared: Site) -> None:
     played = prepared.play("prepare_dr_node", dsm_confirm="dr1", dsm_master_key_rotated_at="2030-01-01")
     assert played.code != 0 and "ROTATION_TIME_INVALID" in played.summary, played.output
+
+
+def test_durations_have_units_or_are_refused_before_the_first_change(prepared: Site) -> None:
+    prepared.lose_production()
+    unclear = {"dsm_start_timeout": "1M", "dr_restore_prove_timeout": "1h30"}
+    refused = prepared.play("fail_over", dsm_confirm="dr1", **unclear)
+    assert refused.code != 0 and not refused.ran("isolate"), refused.output
+    assert all(f"{name} is {text}" in refused.summary for name, text in unclear.items()), refused.output
+    # A failover does not need retention.
+    given = {**dict.fromkeys(variables.DURATIONS, "90m"), "dsm_backup_quiet": "0s", "dsm_max_age": "1M"}
+    played = prepared.play("fail_over", dsm_confirm="dr1", dr_restore_prove_timeout="7m", **given)
+    assert played.code == 0 and played.ran("restore") and "(at most 7 min)" in played.output, played.output
+
+
+def test_an_unclear_retention_deletes_nothing_and_hides_no_backup(prepared: Site) -> None:
+    pruned = prepared.play("prune_backups", dsm_max_age="1M")
+    assert pruned.code != 0 and "backup_prune" not in [call.module for call in pruned.calls], pruned.output
+    assert "VARIABLE_TYPE: dsm_max_age is 1M" in pruned.summary and "filter" not in pruned.summary, pruned.output
+    listed = prepared.play("list_backups", dsm_max_age="1M")
+    assert listed.code == 0 and "dsm_max_age is 1M" in listed.summary and "(golden)" in listed.summary, listed.output
+
+
+@pytest.mark.slow(reason="It plays eight playbooks")
+def test_every_role_takes_durations_with_units(site: Site) -> None:
+    given: dict[str, Any] = {**dict.fromkeys(variables.DURATIONS, "2d"), "dsm_backup_quiet": "0s", "dsm_max_lag": "0h"}
+    for path in (Path(__file__).resolve().parents[2] / "roles").glob("*/meta/argument_specs.yml"):
+        for name, option in yaml.safe_load(path.read_text("utf-8"))["argument_specs"]["main"]["options"].items():
+            if option["type"] == "raw" and isinstance(option.get("default"), int):
+                given[name] = f"{option['default']}s"
+    assert {"join_node_approval_interval", "witnesses_connect_timeout"} <= set(given)
+    given.update(dsm_confirm="dr1", dsm_fail_when="never", dsm_keep_history={"daily": 7})
+    upkeep = ("verify_backups", "prune_backups", "clean_sources", "report_readiness", "recover_nodes", "cluster_status")
+    for playbook in ("prepare_dr_node", *upkeep):
+        played = site.play(playbook, **given)
+        assert played.code == 0, played.output
+    checked = site.play("check_setup", **{**given, "dsm_start_timeout": "1M", "dsm_keep_history": {"dayly": 7}})
+    assert "dsm_start_timeout is 1M" in checked.output and "no key dayly" in checked.output, checked.output

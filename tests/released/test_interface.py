@@ -47,7 +47,8 @@ def changed_options(released: Mapping[str, Any], now: Mapping[str, Any], where: 
         if before is None:
             continue
         for key in ("type", "elements", "default"):
-            if before.get(key) != after.get(key):
+            takes_more = key == "type" and before.get(key) in ("int", "float") and after.get(key) == "raw"
+            if before.get(key) != after.get(key) and not takes_more:
                 yield f"{place}: {key} was {before.get(key)!r}, is {after.get(key)!r}"
         for key in ("choices", "aliases"):
             fewer = set(before.get(key, ())) - set(after.get(key, ()))

@@ -42,8 +42,17 @@ def _variable_tables() -> list[str]:
         for variable in rows:
             article = f" See [the vendor's article]({variables.ARTICLES}{variable.article})."
             meaning = variable.meaning + (article if variable.article else "")
-            lines.append(f"| `{variable.name}` | {variable.type} | {_documented(variable.default)} | {meaning} |")
+            default = _with_unit(variable.default) if variable.type == variables.DURATION else variable.default
+            lines.append(f"| `{variable.name}` | {variable.type} | {_documented(default)} | {meaning} |")
     return lines
+
+
+def _with_unit(seconds: Any) -> Any:
+    """Return a number of seconds as people would write it, and any other default as it is."""
+    if not isinstance(seconds, int) or not seconds:
+        return seconds
+    unit, length = next(pair for pair in (("h", 3600), ("m", 60), ("s", 1)) if seconds % pair[1] == 0)
+    return f"{seconds // length}{unit}"
 
 
 def _documented(default: Any) -> str:

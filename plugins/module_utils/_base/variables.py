@@ -16,6 +16,8 @@ import typing as t
 ARTICLES = "https://support.fortanix.com/docs/"
 #: Types that Ansible does not have: a command as a list of arguments, and steps, each with ``name`` and ``argv``.
 COMMAND, STEPS = "command", "steps"
+#: Nor has it this one: a number of seconds, or a text such as ``30d`` (see ``durations.py``).
+DURATION = "duration"
 
 
 class SameAs(t.NamedTuple):
@@ -325,10 +327,10 @@ SUBJECTS = {
         ),
         Variable(
             "dsm_rejoin_timeout",
-            "int",
+            DURATION,
             1800,
             OPEN,
-            "Time that `recover_nodes` waits for all nodes to rejoin, in seconds.",
+            "Time that `recover_nodes` waits for all nodes to rejoin.",
         ),
     ),
     "Shipping and verification": (
@@ -360,10 +362,10 @@ SUBJECTS = {
         ),
         Variable(
             "dsm_backup_quiet",
-            "int",
+            DURATION,
             60,
             OPEN,
-            "A backup is considered complete once its files have not changed for this many seconds.",
+            "A backup is considered complete once its files have not changed for this long.",
         ),
         Variable(
             "dsm_backup_scheduled",
@@ -391,17 +393,17 @@ SUBJECTS = {
         ),
         Variable(
             "dsm_backup_grace",
-            "int",
+            DURATION,
             3600,
             OPEN,
-            "Time that a backup may take from its scheduled time until it is in the store, in seconds.",
+            "Time that a backup may take from its scheduled time until it is in the store.",
         ),
         Variable(
             "dsm_backup_max_age",
-            "int",
-            Derived("`259200` without a schedule"),
+            DURATION,
+            Derived("`3d` without a schedule"),
             OPEN,
-            "Maximum age of the newest backup, in seconds. Not checked when 0.",
+            "Maximum age of the newest backup. Not checked when 0.",
         ),
         Variable(
             "dsm_backup_min_ratio",
@@ -448,9 +450,7 @@ SUBJECTS = {
         ),
     ),
     "Retention": (
-        Variable(
-            "dsm_max_age", "int", 0, ADJUSTMENT, "Delete backups older than this, in seconds. No age limit when 0."
-        ),
+        Variable("dsm_max_age", DURATION, 0, ADJUSTMENT, "Delete backups older than this. No age limit when 0."),
         Variable(
             "dsm_max_copies",
             "int",
@@ -461,17 +461,25 @@ SUBJECTS = {
         Variable("dsm_keep", "int", 3, ADJUSTMENT, "Number of newest verified copies that are always kept."),
         Variable(
             "dsm_keep_within",
-            "int",
+            DURATION,
             0,
             OPEN,
-            "`dsm_max_copies` deletes no backups that are newer than this, in seconds.",
+            "`dsm_max_copies` deletes no backups that are newer than this.",
+        ),
+        Variable(
+            "dsm_keep_history",
+            "dict",
+            None,
+            OPEN,
+            "Numbers of `daily`, `weekly` and `monthly` backups that [stay after they have expired]"
+            "(backups.md#thinned-history).",
         ),
         Variable(
             "dsm_source_clean_older_than",
-            "int",
+            DURATION,
             0,
             ADJUSTMENT,
-            "Minimum age of backups that `clean_sources` deletes, in seconds. Refused when 0.",
+            "Minimum age of backups that `clean_sources` deletes. Refused when 0.",
         ),
         Variable(
             "dsm_source_clean_keep",
@@ -566,10 +574,10 @@ SUBJECTS = {
         ),
         Variable(
             "dsm_max_lag",
-            "int",
+            DURATION,
             0,
             OPEN,
-            "Maximum time that a second store may lag behind the first, in seconds. Not checked when 0.",
+            "Maximum time that a second store may lag behind the first. Not checked when 0.",
         ),
     ),
     "Rehearsal and failover": (
@@ -651,10 +659,10 @@ SUBJECTS = {
         ),
         Variable(
             "dsm_start_timeout",
-            "int",
+            DURATION,
             1800,
             OPEN,
-            "Time that a run waits for DSM to start, in seconds. The next run goes on waiting.",
+            "Time that a run waits for DSM to start. The next run goes on waiting.",
         ),
         Variable(
             "dsm_tries",
@@ -675,13 +683,13 @@ SUBJECTS = {
     "Readiness and reports": (
         Variable(
             "dsm_target_data_loss",
-            "int",
-            Derived("`259200`"),
+            DURATION,
+            Derived("`3d`"),
             OPEN,
-            "Recovery point objective (RPO), in seconds. Set it to at least the time between two backups. "
+            "Recovery point objective (RPO). Set it to at least the time between two backups. "
             "A failover that gives up more [asks first](failover.md#the-gate-before-clients).",
         ),
-        Variable("dsm_target_recovery_time", "int", None, OPEN, "Recovery time objective (RTO), in seconds."),
+        Variable("dsm_target_recovery_time", DURATION, None, OPEN, "Recovery time objective (RTO)."),
         Variable(
             "dsm_fail_when",
             "str",
@@ -821,9 +829,7 @@ SUBJECTS = {
             OPEN,
             "Port of the DSM API at `dsm_probe_address`.",
         ),
-        Variable(
-            "dsm_probe_timeout", "float", 30, OPEN, "Time that `read_only_probe` waits for each response, in seconds."
-        ),
+        Variable("dsm_probe_timeout", DURATION, 30, OPEN, "Time that `read_only_probe` waits for each response."),
         Variable(
             "dsm_probe_api_key", "str", SameAs("dsm_api_key"), HIDDEN, "API key of a crypto app. Keep it in a vault."
         ),
@@ -894,9 +900,7 @@ SUBJECTS = {
             HIDDEN,
             "Where AWX reports failures and pending approvals: `type`, and the fields that AWX has for it.",
         ),
-        Variable(
-            "dsm_awx_approval_timeout", "int", 14400, OPEN, "Time after which an approval in AWX expires, in seconds."
-        ),
+        Variable("dsm_awx_approval_timeout", DURATION, 14400, OPEN, "Time after which an approval in AWX expires."),
     ),
     "For one run, with `-e`": (
         Variable(
@@ -1032,6 +1036,7 @@ NEEDED = {
     "a failover": ("dsm_open_service_steps", "dsm_recovery_sources"),
 }
 BY_NAME = {variable.name: variable for variable in VARIABLES}
+DURATIONS = tuple(variable.name for variable in VARIABLES if variable.type == DURATION)
 
 
 def default_of(name: str) -> t.Any:

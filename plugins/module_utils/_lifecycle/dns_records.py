@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base import names, site_tasks
+from .._base import durations, names, site_tasks
 from .._base.site_tasks import Findings
 
 Data = t.Mapping[str, t.Any]
@@ -48,13 +48,14 @@ def records(step: Data) -> Records:
     """Return the records that ``dsm_step`` asks for."""
     settings = step["settings"]
     name = _name(step)
-    ttl = str(_TTL if settings.get("ttl") in (None, "") else settings["ttl"]).strip()
+    written = str(_TTL if settings.get("ttl") in (None, "") else settings["ttl"]).strip()
+    ttl = str(durations.seconds(written))
     given = site_tasks.addresses(step)
     targets = {text: text for text in given} or {f"the node {node['name']}": node["address"] for node in step["nodes"]}
     problems = [
         _of_name(name, names.spelling(str(settings.get("zone") or ""))),
         _of_targets(targets, are_given=bool(given)),
-        "" if ttl.isdecimal() else f"The setting ttl is {ttl}: write a number of seconds.",
+        "" if ttl.isdecimal() else f"The setting ttl is {written}: write a number of seconds, or a duration like 5m.",
     ]
     if any(problems):
         return Records(problem=" ".join(filter(None, problems)), name="", ttl=_TTL, present={}, absent=[])

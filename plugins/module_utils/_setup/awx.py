@@ -7,12 +7,13 @@
 from __future__ import annotations
 
 import json
+import math
 import posixpath
 import re
 import string
 import typing as t
 
-from .._base import launching, line_ends, pasting
+from .._base import durations, launching, line_ends, pasting
 from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
 from . import known_keys
@@ -182,15 +183,21 @@ def _schedule_reasons(kit: Data, wish: Data) -> list[Reason]:
     return found
 
 
+def _approval_timeout(wish: Data) -> int | None:
+    """Return the time limit of approvals in seconds, or None if it is unclear or negative."""
+    seconds = durations.seconds(text(wish.get("approval_timeout")) or "4h")
+    return None if seconds is None or seconds < 0 else math.ceil(seconds)
+
+
 def _invalid_values(wish: Data) -> list[Reason]:
     """Return what is wrong with the time zone, the time limit of approvals and the notification."""
     found = Reasons()
     if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _zone(wish)):
         remedy = "use a name such as Europe/Madrid"
         found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is {wish['time_zone']}", remedy)
-    if not (text(wish.get("approval_timeout")) or "0").isdigit():
-        remedy = "write it in seconds, such as 14400"
-        found.add("VARIABLE_INVALID", "dsm_awx_approval_timeout is no number", remedy)
+    if _approval_timeout(wish) is None:
+        unclear = durations.refusal("dsm_awx_approval_timeout", wish["approval_timeout"])
+        found.add("VARIABLE_INVALID", unclear.message, unclear.remedy)
     notification = wish.get("notification") or {}
     if notification and not (isinstance(notification, t.Mapping) and notification.get("type")):
         remedy = (
@@ -534,7 +541,7 @@ def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str,
                 "name": step["step"],
                 "description": " ".join(step["approval"].split()),
                 "type": "workflow_approval",
-                "timeout": int(text(wish.get("approval_timeout")) or 14400),
+                "timeout": _approval_timeout(wish),
             }
         else:
             node["unified_job_template"] = job(step["template"])

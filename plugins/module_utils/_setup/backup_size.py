@@ -14,15 +14,17 @@ import math
 import typing as t
 from datetime import datetime, timedelta
 
-from .._base import cron
+from .._base import cron, durations
 from .._base.reasons import Reason
 from .._report.formatting import size as readable
-from .._store import space
+from .._store import retention_history, space
 
 GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "accounts": 1_000}
 GUIDELINE_BYTES = 800_000_000
 #: Additional free space, as a fraction of the size of the backups
 HEADROOM = 0.1
+#: In seconds. A longer limit makes no difference, and may lead beyond the last date that Python has.
+_CENTURY = 36500 * durations.DAY
 
 
 def backup_size(
@@ -45,15 +47,43 @@ def backup_size(
 
 
 def copies(known: t.Mapping[str, t.Any], now: datetime) -> int | None:
-    """Return how many backups retention keeps, or None if it does not delete any.
+    """Return how many backups retention keeps at most, or None if it does not delete any.
 
-    :param known: ``dsm_keep``, ``dsm_max_age``, ``dsm_max_copies`` and ``schedule``
+    :param known: the variables of retention, and ``schedule``
     """
-    keep, most, age = (int(known.get(name) or 0) for name in ("dsm_keep", "dsm_max_copies", "dsm_max_age"))
-    limits = [most] if most else []
-    if age and known.get("schedule"):
-        limits.append(_firings(cron.parse(str(known["schedule"])), now, timedelta(seconds=age)))
-    return max(keep or 3, min(limits)) if limits else None
+    keep, most = (int(known.get(name) or 0) for name in ("dsm_keep", "dsm_max_copies"))
+    max_age, keep_within = (_duration(known, name) for name in ("dsm_max_age", "dsm_keep_within"))
+    counts = history_counts(known)
+    schedule = cron.parse(str(known["schedule"])) if known.get("schedule") else None
+    limits = [max(most, _firings(schedule, now, keep_within) if schedule else 0)] if most else []
+    if max_age and schedule:
+        limits.append(_firings(schedule, now, max_age))
+    if not limits:
+        return None
+    recent = max(keep or 3, min(limits))
+    interval = _interval(schedule, now) if schedule and counts else 0.0
+    return recent + retention_history.count_beyond(counts, recent * interval, interval)
+
+
+def history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
+    """Return ``dsm_keep_history`` with numbers. Raises ValueError if it is wrong."""
+    counts = known.get("dsm_keep_history") or {}
+    for problem in retention_history.problems("dsm_keep_history", counts):
+        raise ValueError(problem)
+    return {kind: int(count or 0) for kind, count in counts.items()}
+
+
+def _duration(known: t.Mapping[str, t.Any], name: str) -> timedelta:
+    """Return a variable that is a duration, 0 if it has no value. Raises ValueError if it is unclear."""
+    if durations.is_unclear(known.get(name)):
+        raise ValueError(durations.refusal(name, known[name]).message)
+    return timedelta(seconds=min(durations.seconds(known.get(name)) or 0, _CENTURY))
+
+
+def _interval(schedule: cron.Schedule, now: datetime) -> float:
+    """Return the mean number of seconds between two backups, over four weeks."""
+    period = timedelta(weeks=4)
+    return period.total_seconds() / max(1, _firings(schedule, now, period))
 
 
 def _firings(schedule: cron.Schedule, now: datetime, within: timedelta) -> int:
@@ -68,10 +98,13 @@ def _firings(schedule: cron.Schedule, now: datetime, within: timedelta) -> int:
     return fired
 
 
-def forecast(size: int, kept: int | None, free: int, stored: int, store: str) -> tuple[list[str], list[Reason]]:
+def forecast(
+    size: int, kept: int | None, free: int, stored: int, store: str, history: int = 0
+) -> tuple[list[str], list[Reason]]:
     """Return lines about the space that the backups need, and a reason if the store is too small.
 
     :param free: free bytes in the store; ``stored``: bytes of its current backups
+    :param history: the sum of the counts in ``dsm_keep_history``
     """
     if kept is None:
         number = int((free / (1 + HEADROOM)) // size) if size else 0
@@ -81,11 +114,12 @@ def forecast(size: int, kept: int | None, free: int, stored: int, store: str) ->
     line += f"{readable(free + stored)}."
     if need <= free + stored:
         return [line], []
-    fitting = int((free + stored) / (1 + HEADROOM) // size)
+    fitting = int((free + stored) / (1 + HEADROOM) // size) - history
+    fewer = f"dsm_max_copies: {fitting}" if fitting > 0 or not history else "lower the counts in dsm_keep_history"
     reason = Reason(
         "STORE_TOO_SMALL",
         line.rstrip("."),
-        f"give {store} {readable(need - free - stored)} more, or keep fewer backups: dsm_max_copies: {fitting}",
+        f"give {store} {readable(need - free - stored)} more, or keep fewer backups: {fewer}",
         hard=False,
     )
     return [], [reason]

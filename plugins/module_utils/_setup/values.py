@@ -11,11 +11,12 @@ import re
 import typing as t
 
 from .._api import canary_rules, watch_rules
-from .._base import appliance, names, unquoted, variables
+from .._base import appliance, durations, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules, firewall_policy
 from .._plan.requests import TIME_FORM, asks_for_older, wish_problems
 from .._readiness import scenarios
+from .._store import retention_history
 from . import entries
 
 Known = t.Mapping[str, t.Any]
@@ -134,6 +135,8 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     if name not in variables.BY_NAME or value is None or value == "":
         return []
     kind = variables.BY_NAME[name].type
+    if kind == variables.DURATION:
+        return [durations.refusal(name, value)] if durations.is_unclear(value) else []
     mistake = _wrong_command(name, kind, value) or _misread(name, kind, value) or _wrong_type(name, kind, value)
     if mistake:
         return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
@@ -141,6 +144,9 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
         return appliance.problems(value)
     if name == firewall_policy.VARIABLE:
         return firewall_policy.problems(names.items(value))
+    if name == "dsm_keep_history":
+        remedy = f"write {name}: {{daily: 14, weekly: 8, monthly: 12}}"
+        return [Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.problems(name, value)]
     if name == "dsm_scenario":
         return scenarios.problems(value)
     if name in _CHOICES and value not in _CHOICES[name]:
@@ -215,8 +221,6 @@ def _wrong_type(name: str, kind: str, value: t.Any) -> _Mistake | None:
         remedy = f"""on the command line write -e '{{"{name}": ["..."]}}'"""
         return _Mistake("is a string that looks like a list", remedy)
     if kind in ("int", "float") and not _is_number(value):
-        if "in seconds" in variables.BY_NAME[name].meaning:
-            return _Mistake("must be a number of seconds", "write it without a unit, for example 3600 for an hour")
         return _Mistake("must be a number", "write it without a unit or text")
     if kind == "bool" and str(value).lower() not in _TRUTH:
         return _Mistake("must be true or false", f"write {name}: true or {name}: false")

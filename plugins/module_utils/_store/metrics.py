@@ -93,8 +93,13 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
 
 
 def remember_policy(store: ClusterStore, policy: Policy) -> None:
-    if policy != _last_policy(store):
-        write_to_store(os.path.join(store.path, "retention.json"), canonical({"schema": 1, **policy._asdict()}))
+    if policy == _last_policy(store):
+        return
+    remembered = {"schema": 1, **policy._asdict()}
+    if not policy.keep_history:
+        # Timers may run an older release, which ignores a file with a key that it does not know.
+        del remembered["keep_history"]
+    write_to_store(os.path.join(store.path, "retention.json"), canonical(remembered))
 
 
 def _last_policy(store: ClusterStore) -> Policy | None:

@@ -237,6 +237,7 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
             copy_of=counted if is_duplicate else "",
             complete=manifest.fingerprint not in incomplete,
             suspect=bool(entry.suspect),
+            cluster=manifest.fingerprint,
         )
 
 
@@ -307,6 +308,7 @@ class Pruning:
         return {
             **_described(plan),
             "removed": removed,
+            "lost_history": [name for name in removed if name in plan.lost_history],
             "cleared": self._cleared,
             "freed": total(self._freed).bytes,
             "notes": notes,
@@ -512,7 +514,7 @@ def _relied_on(plan: Plan) -> set[str]:
     needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
     in_their_place = {name for item in plan.going.values() for name in (item.copy_of, item.part_of)}
     staying = {item.id for item in plan.items if item.id not in plan.going and item.verdict != "failed"}
-    return in_floor | needed | (in_their_place & staying)
+    return in_floor | needed | (in_their_place & staying) | set(plan.standing_in)
 
 
 def _distrusted(entry: Entry, problem: Problem) -> Entry:

@@ -7,14 +7,17 @@
 Only verified copies count. The age of a backup is measured up to the newest verified one, so that nothing gets older
 during an outage. Where the clocks of store and source differ, the lowest possible age counts. What a recovery needs is
 not decided here: the planner says that, and it arrives as :attr:`Item.needed`.
+
+The thinned history comes last, and only takes backups off the list of those that go.
 """
 
 from __future__ import annotations
 
 import math
-from typing import Container, Iterable, Iterator, Mapping, NamedTuple, Sequence
+from typing import Collection, Container, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.documents import Problem, utc_text
+from . import retention_history
 from .space import Room, total
 
 
@@ -32,6 +35,7 @@ class Item(NamedTuple):
     needed: Sequence[Problem] = ()  # why it stays although it has expired
     suspect: bool = False
     part_of: str = ""  # a backup that has all its files, and more
+    cluster: str = ""  # that made it
 
     @property
     def counts(self) -> bool:
@@ -53,6 +57,7 @@ class Policy(NamedTuple):
     incoming_grace: float = 604800.0
     require: Sequence[str] = ()
     rotated_at: str = ""
+    keep_history: retention_history.Counts = {}
 
     def problems(self) -> Iterator[Problem]:
         """Yield all reasons why it is dangerous or contradictory."""
@@ -65,6 +70,8 @@ class Policy(NamedTuple):
         for name in ("keep_within", "failed_grace", "fresh_within", "need", "need_files", "headroom", "incoming_grace"):
             if not 0 <= (getattr(self, name) or 0) < math.inf:
                 yield Problem("BAD_POLICY", f"{name} is {getattr(self, name):g}: it cannot be negative")
+        for problem in retention_history.problems("keep_history", self.keep_history):
+            yield Problem("BAD_POLICY", problem)
 
 
 class Plan(NamedTuple):
@@ -77,6 +84,8 @@ class Plan(NamedTuple):
     frozen: str  # why deletion by age is suspended, "" if it is not
     missing: Room  # for the next backup, afterwards
     next_expiry: float | None  # when the next backup expires by age if new ones keep arriving
+    standing_in: Collection[str] = ()  # those that stand for a period of which another backup goes
+    lost_history: Collection[str] = ()  # those that stand for a period, but go to make room
 
 
 def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
@@ -110,7 +119,8 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
 
     lacking_now = Room((policy.need or 0) - free.bytes, policy.need_files - free.files)
     lacking_after_expiry = _still_needed(lacking_now, going.values())
-    expendable = _expendable(spare, suspects_arrive=bool(items) and max(items, key=lambda item: item.id).suspect)
+    suspects_arrive = bool(items) and max(items, key=lambda item: item.id).suspect
+    expendable = _expendable(spare, suspects_arrive)
     missing = _still_needed(lacking_after_expiry, expendable)
     # If deleting all of them would not be enough, none is deleted in vain.
     if not any(missing):
@@ -119,11 +129,47 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
             message = f"the next backup needs {lacking_after_expiry} more than retention frees"
             reasons[item.id] = [Problem("SPACE", message)]
 
+    periods = retention_history.choose(_candidates(items), policy.keep_history, now)
+    history = _reasons_of_history(periods)
+    rescued = [going.pop(name) for name in history if name in going]
+    reasons.update({item.id: history[item.id] for item in rescued})
+    # The next backup matters more than an old one. Taking the room from other backups would keep fewer of those.
+    lacking_with_history = _still_needed(lacking_now, going.values())
+    if suspects_arrive and not any(missing):
+        missing = lacking_with_history
+    if not any(missing):
+        for item in _for_room(rescued, lacking_with_history):
+            going[item.id] = item
+            reasons[item.id] = [Problem("SPACE", "it belongs to the history, but the next backup needs its space")]
+
     # Newer backups will push these out of the floor, so they can expire as the spare ones can.
     in_floor_for_now = [item for item in items if item.id in floor and not item.holds]
-    will_expire = [item for item in (*spare, *in_floor_for_now) if item.id not in going]
+    will_expire = [item for item in (*spare, *in_floor_for_now) if item.id not in going and item.id not in history]
     next_expiry = None if frozen else _next_expiry(will_expire, ages, policy, now)
-    return Plan(items, _in_order_of_deletion(items, going), reasons, ages, frozen, missing, next_expiry)
+    standing_in = {first for first, *others in periods.values() if not going.keys().isdisjoint(others)} - going.keys()
+    in_order = _in_order_of_deletion(items, going)
+    return Plan(items, in_order, reasons, ages, frozen, missing, next_expiry, standing_in, going.keys() & history)
+
+
+def _candidates(items: Iterable[Item]) -> Iterator[retention_history.Candidate]:
+    """Yield the items that may stand for a period, the best first: those that count, in the order of their arrival.
+
+    One that lacks a part or a verification is better than none.
+    """
+    sound = [item for item in items if item.verdict != "failed" and not (item.suspect or item.copy_of or item.part_of)]
+    for item in sorted(sound, key=lambda item: (not item.counts, item.verdict != "ok", item.id)):
+        yield retention_history.Candidate(item.id, item.times[0], item.cluster)
+
+
+def _reasons_of_history(periods: Mapping[retention_history.Period, Sequence[str]]) -> dict[str, list[Problem]]:
+    """Return the reasons to keep the backups that stand for periods, by their ids.
+
+    Those that are missed least come first: of days, then of weeks, then of months, each oldest first.
+    """
+    found: dict[str, list[Problem]] = {}
+    for period, (first, *_others) in periods.items():
+        found[first] = [*found.pop(first, ()), Problem("HISTORY", f"{period.kind} history")]
+    return found
 
 
 def _protections(item: Item, floor_reasons: Sequence[Problem]) -> list[Problem]:

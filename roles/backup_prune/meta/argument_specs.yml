@@ -40,26 +40,31 @@ argument_specs:
         type: int
       backup_prune_max_age:
         description:
-          - Delete backups older than this, in seconds. No age limit when 0.
+          - Delete backups older than this, in seconds or with a unit. No age limit when 0.
           - Defaults to the variable C(dsm_max_age).
-        type: int
+        type: raw
       backup_prune_keep_within:
         description:
-          - Backups younger than this are not deleted because of C(backup_prune_max_copies), in seconds.
+          - Backups younger than this are not deleted because of C(backup_prune_max_copies), in seconds or with a unit.
           - With C(0), C(dsm_keep_within) applies.
-        type: int
+        type: raw
         default: 0
+      backup_prune_keep_history:
+        description:
+          - Numbers of C(daily), C(weekly) and C(monthly) backups that stay after they have expired.
+          - Defaults to the variable C(dsm_keep_history).
+        type: dict
       backup_prune_failed_grace:
-        description: Time that a copy which failed verification is kept for repair, in seconds.
-        type: int
+        description: Time that a copy which failed verification is kept for repair, in seconds or with a unit.
+        type: raw
         default: 604800
       backup_prune_fresh_within:
-        description: Suspend age-based deletion while the newest verified copy is older than this, in seconds.
-        type: int
+        description: Suspend age-based deletion while the newest verified copy is older than this, in seconds or with a unit.
+        type: raw
         default: 259200
       backup_prune_incoming_grace:
-        description: Delete unfinished transfers that have not changed for this long, in seconds.
-        type: int
+        description: Delete unfinished transfers that have not changed for this long, in seconds or with a unit.
+        type: raw
         default: 604800
       backup_prune_headroom:
         description:

@@ -120,14 +120,14 @@ argument_specs:
         type: str
         version_added: 0.2.0
       backup_ship_wait:
-        description: Time to wait until a started backup arrives, in seconds.
-        type: int
+        description: Time to wait until a started backup arrives, in seconds or with a unit.
+        type: raw
         default: 3600
       backup_ship_quiet:
         description:
-          - A backup is considered complete once its files have not changed for this many seconds.
+          - A backup is considered complete once its files have not changed for this long, in seconds or with a unit.
           - Defaults to the variable C(dsm_backup_quiet).
-        type: int
+        type: raw
       backup_ship_exclude:
         description:
           - File names on the delivery hosts to ignore, with wildcards.

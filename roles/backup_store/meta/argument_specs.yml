@@ -187,8 +187,8 @@ argument_specs:
         type: dict
         default: {}
       backup_store_timer_spread:
-        description: Maximum random delay of a timer job, in seconds.
-        type: int
+        description: Maximum random delay of a timer job, in seconds or with a unit.
+        type: raw
         default: 300
       backup_store_timer_on_failure:
         description:

@@ -44,9 +44,9 @@ argument_specs:
         type: str
       backup_verify_max_age:
         description:
-          - Maximum age of the newest backup, in seconds. Not checked when 0.
+          - Maximum age of the newest backup, in seconds or with a unit. Not checked when 0.
           - Defaults to the variable C(dsm_backup_max_age).
-        type: int
+        type: raw
       backup_verify_cron_schedule:
         description:
           - Cron schedule of the backups, in UTC.
@@ -54,14 +54,14 @@ argument_specs:
         type: str
       backup_verify_grace:
         description:
-          - Time that a backup may take from its scheduled time until it is in the store, in seconds.
+          - Time that a backup may take from its scheduled time until it is in the store, in seconds or with a unit.
           - Defaults to the variable C(dsm_backup_grace).
-        type: int
+        type: raw
       backup_verify_max_lag:
         description:
-          - Maximum time that a second store may lag behind the first, in seconds. Not checked when 0.
+          - Maximum time that a second store may lag behind the first, in seconds or with a unit. Not checked when 0.
           - Defaults to the variable C(dsm_max_lag).
-        type: int
+        type: raw
       backup_verify_min_ratio:
         description:
           - Minimum size of the newest backup, as a fraction of the previous one. Not checked when 0.

@@ -49,14 +49,14 @@ argument_specs:
       carry_out_staging: {type: path, default: /var/lib/kmsops-staging, description: Directory for backups on the node.}
       carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: Public SSH host key of the node.}
       carry_out_forbidden_paths: {type: list, elements: path, description: Directories that backups are never copied to.}
-      carry_out_prove_timeout: {type: int, default: 300, description: "Time for the sign-in to the restored cluster, in seconds."}
+      carry_out_prove_timeout: {type: raw, default: 300, description: "Time for the sign-in to the restored cluster, in seconds or with a unit."}
       carry_out_isolate_become: {type: bool, default: false, description: Whether the commands that isolate a node run as root.}
-      carry_out_join_timeout: {type: int, default: 3600, description: "Time for a join, in seconds."}
-      carry_out_remove_timeout: {type: int, default: 1800, description: "Time for a removal, in seconds."}
+      carry_out_join_timeout: {type: raw, default: 3600, description: "Time for a join, in seconds or with a unit."}
+      carry_out_remove_timeout: {type: raw, default: 1800, description: "Time for a removal, in seconds or with a unit."}
       carry_out_minimum_size: {type: int, default: 3, description: Number of members that production keeps when a node leaves.}
-      carry_out_backup_wait: {type: int, default: 3600, description: "Time for a backup to be delivered, in seconds."}
+      carry_out_backup_wait: {type: raw, default: 3600, description: "Time for a backup to be delivered, in seconds or with a unit."}
       carry_out_push_address: {type: str, description: Address at which the store reaches the node. C(ansible_host) if not set.}
       carry_out_push_port: {type: int, description: SSH port at which the store reaches the node. C(ansible_port) if not set.}
       carry_out_push_user: {type: str, default: '', description: SSH user with which the store reaches the node.}
       carry_out_port: {type: int, default: 443, description: Port of the service.}
-      carry_out_timeout: {type: int, default: 120, description: "Time for the service name to point to the recovery, in seconds."}
+      carry_out_timeout: {type: raw, default: 120, description: "Time for the service name to point to the recovery, in seconds or with a unit."}

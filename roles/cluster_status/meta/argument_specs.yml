@@ -61,6 +61,6 @@ argument_specs:
         type: list
         elements: str
       cluster_status_timeout:
-        description: Time to wait for the response of one node, in seconds.
-        type: int
+        description: Time to wait for the response of one node, in seconds or with a unit.
+        type: raw
         default: 3

@@ -136,16 +136,16 @@ argument_specs:
         type: list
         elements: str
       dr_node_backup_wait:
-        description: Time to wait until the golden backup arrives, in seconds.
-        type: int
+        description: Time to wait until the golden backup arrives, in seconds or with a unit.
+        type: raw
         default: 3600
       dr_node_join_timeout:
-        description: Maximum duration of a join, in seconds, including the time until a person approves it.
-        type: int
+        description: Maximum duration of a join, in seconds or with a unit, including the time until a person approves it.
+        type: raw
         default: 3600
       dr_node_remove_timeout:
-        description: Maximum duration of the removal, in seconds.
-        type: int
+        description: Maximum duration of the removal, in seconds or with a unit.
+        type: raw
         default: 1800
       dr_node_minimum_size:
         description: Minimum number of nodes that must remain in production after the removal. Only checked if it is set.

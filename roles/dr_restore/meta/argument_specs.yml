@@ -213,14 +213,14 @@ argument_specs:
           - Defaults to the variable C(dsm_canary_name).
         type: str
       dr_restore_prove_timeout:
-        description: Time to wait until every replica of the restored cluster responds, in seconds.
-        type: int
+        description: Time to wait until every replica of the restored cluster responds, in seconds or with a unit.
+        type: raw
         default: 300
       dr_restore_start_timeout:
         description:
-          - Time that a run waits for DSM to start, in seconds.
+          - Time that a run waits for DSM to start, in seconds or with a unit.
           - Defaults to the variable C(dsm_start_timeout).
-        type: int
+        type: raw
       dr_restore_reference_time:
         description:
           - Time of the disaster in UTC.

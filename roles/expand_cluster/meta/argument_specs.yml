@@ -56,8 +56,8 @@ argument_specs:
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       expand_cluster_join_timeout:
-        description: Maximum duration of a join, in seconds, including the time until a person approves it.
-        type: int
+        description: Maximum duration of a join, in seconds or with a unit, including the time until a person approves it.
+        type: raw
         default: 3600
       expand_cluster_accept:
         description:

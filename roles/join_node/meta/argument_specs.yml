@@ -73,16 +73,16 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       join_node_timeout:
-        description: Maximum duration of the join, in seconds, including the time until a person approves it.
-        type: int
+        description: Maximum duration of the join, in seconds or with a unit, including the time until a person approves it.
+        type: raw
         default: 3600
       join_node_object_timeout:
-        description: Time to wait until the node appears in Kubernetes, in seconds.
-        type: int
+        description: Time to wait until the node appears in Kubernetes, in seconds or with a unit.
+        type: raw
         default: 3600
       join_node_approval_interval:
-        description: Time between two checks while the join waits for approval, in seconds.
-        type: int
+        description: Time between two checks while the join waits for approval, in seconds or with a unit.
+        type: raw
         default: 20
       join_node_version:
         description: DSM release of the cluster, if known.
@@ -108,8 +108,8 @@ argument_specs:
         type: bool
         default: false
       join_node_token_ttl:
-        description: Minimum remaining validity of an existing token, in seconds.
-        type: int
+        description: Minimum remaining validity of an existing token, in seconds or with a unit.
+        type: raw
         default: 3600
       join_node_extra_args:
         description:

@@ -6,6 +6,10 @@
 
 - name: Forget an earlier join in this play
   ansible.builtin.set_fact:
+    # Read here, so that an unclear duration is refused before the join begins.
+    __join_node_timeout: "{{ 'join_node_timeout' | kmsops.fortanix_dsm._seconds }}"
+    __join_node_object_timeout: "{{ 'join_node_object_timeout' | kmsops.fortanix_dsm._seconds }}"
+    __join_node_approval_interval: "{{ 'join_node_approval_interval' | kmsops.fortanix_dsm._seconds }}"
     __join_node_started: {}
     __join_node_joined: {}
     __join_node_waited: 0
@@ -59,8 +63,8 @@
       delegate_to: "{{ join_node_host }}"
       register: __join_node_joined
       until: __join_node_joined.state | default('') != 'awaiting_approval'
-      retries: "{{ (join_node_timeout | int) // join_node_approval_interval | int }}"
-      delay: "{{ join_node_approval_interval }}"
+      retries: "{{ (__join_node_timeout | int) // __join_node_approval_interval | int }}"
+      delay: "{{ __join_node_approval_interval }}"
 
     - name: Wait until the cluster reports the node as healthy (at most {{ join_node_timeout | kmsops.fortanix_dsm._duration }})
       kmsops.fortanix_dsm.cluster_wait_for:

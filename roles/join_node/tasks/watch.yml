@@ -11,10 +11,10 @@
 - name: Fail if the time is over
   ansible.builtin.fail:
     msg: >-
-      TIMED_OUT: {{ join_node_name }} has not appeared in Kubernetes within {{ join_node_object_timeout }} s. Its command said last:
+      TIMED_OUT: {{ join_node_name }} has not appeared in Kubernetes within {{ __join_node_object_timeout }} s. Its command said last:
       {{ (__join_node_started.vendor_words | default('nothing', true))[-300:] | trim }} What to do: have the node approved if it waits for
       that, then run this again, which attaches to the join.
-  when: __join_node_waited | int >= join_node_object_timeout | int
+  when: __join_node_waited | int >= __join_node_object_timeout | int
 
 - name: Go on waiting
   ansible.builtin.include_tasks: await_node.yml

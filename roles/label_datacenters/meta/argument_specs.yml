@@ -55,8 +55,8 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       label_datacenters_timeout:
-        description: Time to wait until all nodes are healthy, before and after each move, in seconds.
-        type: int
+        description: Time to wait until all nodes are healthy, before and after each move, in seconds or with a unit.
+        type: raw
         default: 3600
       label_datacenters_accept:
         description:

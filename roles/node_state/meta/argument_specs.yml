@@ -90,6 +90,6 @@ argument_specs:
         default: true
       node_state_max_age:
         description:
-          - Maximum age of the newest backup, in seconds. Not checked when 0.
+          - Maximum age of the newest backup, in seconds or with a unit. Not checked when 0.
           - Defaults to the variable C(dsm_backup_max_age).
-        type: float
+        type: raw

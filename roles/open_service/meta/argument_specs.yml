@@ -118,8 +118,8 @@ argument_specs:
           - Defaults to the variable C(dsm_node_name).
         type: str
       open_service_timeout:
-        description: Time to wait until the service name points to the restored cluster, in seconds.
-        type: int
+        description: Time to wait until the service name points to the restored cluster, in seconds or with a unit.
+        type: raw
         default: 120
       open_service_kubeconfig:
         description:

@@ -59,19 +59,19 @@ argument_specs:
         elements: str
       quorum_watch_interval:
         description:
-          - Time between two checks, in seconds. A change is reported after two checks with the same result. That writes
+          - Time between two checks, in seconds or with a unit. A change is reported after two checks with the same result. That writes
             fail is reported even if the results differ otherwise.
-        type: int
+        type: raw
         default: 60
       quorum_watch_heartbeat:
         description:
-          - Send a report after this many seconds without a change, so that a stopped watcher is noticed. C(0) disables
+          - Send a report after this long without a change, in seconds or with a unit, so that a stopped watcher is noticed. C(0) disables
             these reports.
-        type: int
+        type: raw
         default: 86400
       quorum_watch_timeout:
-        description: Time to wait for the response of one node, in seconds.
-        type: int
+        description: Time to wait for the response of one node, in seconds or with a unit.
+        type: raw
         default: 10
       quorum_watch_metrics:
         description:

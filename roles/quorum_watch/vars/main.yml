@@ -27,7 +27,12 @@ __quorum_watch_references: "{{ [quorum_watch_references] | select | flatten(leve
 __quorum_watch_reasons: >-
   {{ __quorum_watch_references | kmsops.fortanix_dsm.dsm_watch_reasons(
        quorum_watch_metrics, quorum_watch_ca,
-       [quorum_watch_notify_on] | select | flatten(levels=1)) }}
+       [quorum_watch_notify_on] | select | flatten(levels=1))
+     + __quorum_watch_durations | kmsops.fortanix_dsm._duration_problems }}
+__quorum_watch_durations:
+  quorum_watch_heartbeat: "{{ quorum_watch_heartbeat }}"
+  quorum_watch_interval: "{{ quorum_watch_interval }}"
+  quorum_watch_timeout: "{{ quorum_watch_timeout }}"
 __quorum_watch_config:
   endpoints: "{{ quorum_watch_endpoints }}"
   replaced: "{{ quorum_watch_replaced }}"
@@ -36,7 +41,7 @@ __quorum_watch_config:
   references: "{{ __quorum_watch_references }}"
   notify_argv: "{{ quorum_watch_notify_argv }}"
   notify_on: "{{ quorum_watch_notify_on }}"
-  heartbeat: "{{ quorum_watch_heartbeat | int }}"
-  timeout: "{{ quorum_watch_timeout | int }}"
+  heartbeat: "{{ 'quorum_watch_heartbeat' | kmsops.fortanix_dsm._seconds | int }}"
+  timeout: "{{ 'quorum_watch_timeout' | kmsops.fortanix_dsm._seconds | int }}"
   metrics: "{{ quorum_watch_metrics or '' }}"
   memory: /var/lib/kmsops-quorum-watch/memory.json

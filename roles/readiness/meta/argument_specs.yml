@@ -73,9 +73,9 @@ argument_specs:
         type: str
       readiness_grace:
         description:
-          - Time that a backup may take from its scheduled time until it is in the store, in seconds.
+          - Time that a backup may take from its scheduled time until it is in the store, in seconds or with a unit.
           - Defaults to the variable C(dsm_backup_grace).
-        type: int
+        type: raw
       readiness_require:
         description:
           - Parts that a backup must have besides its data, for example C(config).
@@ -84,14 +84,14 @@ argument_specs:
         elements: str
       readiness_target_data_loss:
         description:
-          - Recovery point objective (RPO), in seconds.
+          - Recovery point objective (RPO), in seconds or with a unit.
           - Defaults to the variable C(dsm_target_data_loss).
-        type: int
+        type: raw
       readiness_target_recovery_time:
         description:
-          - Recovery time objective (RTO), in seconds.
+          - Recovery time objective (RTO), in seconds or with a unit.
           - Defaults to the variable C(dsm_target_recovery_time).
-        type: int
+        type: raw
       readiness_attested:
         description:
           - Your answers to the questions of C(report_readiness), each with C(code), C(subject), C(by) and C(at) (in UTC).

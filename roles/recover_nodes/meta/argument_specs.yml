@@ -43,14 +43,14 @@ argument_specs:
         type: str
       recover_nodes_timeout:
         description:
-          - Time that C(recover_nodes) waits for all nodes to rejoin, in seconds.
+          - Time that C(recover_nodes) waits for all nodes to rejoin, in seconds or with a unit.
           - Defaults to the variable C(dsm_rejoin_timeout).
-        type: int
+        type: raw
       recover_nodes_pod_timeout:
-        description: Time to wait for the pods and the database of a node that responds, in seconds.
-        type: int
+        description: Time to wait for the pods and the database of a node that responds, in seconds or with a unit.
+        type: raw
         default: 300
       recover_nodes_interval:
-        description: Time between two checks, in seconds.
-        type: int
+        description: Time between two checks, in seconds or with a unit.
+        type: raw
         default: 10

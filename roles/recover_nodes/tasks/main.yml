@@ -10,7 +10,7 @@
 
 - name: Determine when the wait ends
   ansible.builtin.set_fact:
-    __recover_nodes_deadline: "{{ now(utc=true).timestamp() + recover_nodes_timeout | int }}"
+    __recover_nodes_deadline: "{{ now(utc=true).timestamp() + 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds | int }}"
   run_once: true
 
 # Nodes rejoin by themselves when they start. Nothing is removed or restarted here. Without the second condition, Ansible
@@ -31,9 +31,9 @@
   register: __recover_nodes_health
   until: >-
     __recover_nodes_health.summary.state | default('') == 'full'
-    or now(utc=true).timestamp() + recover_nodes_interval | int > __recover_nodes_deadline | float
-  retries: "{{ (recover_nodes_timeout | int) // (recover_nodes_interval | int) + 2 }}"
-  delay: "{{ recover_nodes_interval }}"
+    or now(utc=true).timestamp() + 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds | int > __recover_nodes_deadline | float
+  retries: "{{ ('recover_nodes_timeout' | kmsops.fortanix_dsm._seconds | int) // ('recover_nodes_interval' | kmsops.fortanix_dsm._seconds | int) + 2 }}"
+  delay: "{{ 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds }}"
 
 - name: Show the state of the cluster after the wait
   ansible.builtin.include_role:
@@ -50,7 +50,7 @@
     kubeconfig: "{{ recover_nodes_kubeconfig }}"
     condition: member_ready
     node: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(__recover_nodes_node) | default(__recover_nodes_node, true) }}"
-    timeout: "{{ recover_nodes_pod_timeout }}"
+    timeout: "{{ 'recover_nodes_pod_timeout' | kmsops.fortanix_dsm._seconds }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
     api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
     ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"

@@ -51,12 +51,12 @@ argument_specs:
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       replace_node_remove_timeout:
-        description: Maximum duration of the removal, in seconds.
-        type: int
+        description: Maximum duration of the removal, in seconds or with a unit.
+        type: raw
         default: 1800
       replace_node_join_timeout:
-        description: Maximum duration of the join, in seconds, including the time until a person approves it.
-        type: int
+        description: Maximum duration of the join, in seconds or with a unit, including the time until a person approves it.
+        type: raw
         default: 3600
       replace_node_accept:
         description:

@@ -35,9 +35,9 @@ argument_specs:
         default: []
       source_clean_older_than:
         description:
-          - Minimum age of backups that C(clean_sources) deletes, in seconds. Refused when 0.
+          - Minimum age of backups that C(clean_sources) deletes, in seconds or with a unit. Refused when 0.
           - Defaults to the variable C(dsm_source_clean_older_than).
-        type: int
+        type: raw
       source_clean_keep:
         description:
           - Number of newest backups that C(clean_sources) always keeps on a delivery host.

@@ -12,14 +12,15 @@ __source_clean_unmanaged: >-
   {{ source_clean_sources | selectattr('address', 'defined') | rejectattr('name', 'defined') | map(attribute='address') | list
      + source_clean_sources | selectattr('name', 'defined') | rejectattr('name', 'in', groups['all']) | map(attribute='name')
        | list }}
+__source_clean_older_than: "{{ 'source_clean_older_than' | kmsops.fortanix_dsm._seconds }}"
 __source_clean_checks:
-  - refuse: "{{ source_clean_older_than | int < 3600 }}"
+  - refuse: "{{ __source_clean_older_than | int < 3600 }}"
     code: CLEAN_NOT_ALLOWED
     message: >-
-      {{ (source_clean_older_than | int == 0) | ternary('deleting backups from the delivery hosts is not enabled',
-      'backups younger than an hour cannot be deleted (the configured minimum age is ' ~ source_clean_older_than ~ ' seconds)') }}
+      {{ (__source_clean_older_than | int == 0) | ternary('deleting backups from the delivery hosts is not enabled',
+      'backups younger than an hour cannot be deleted (the configured minimum age is ' ~ __source_clean_older_than ~ ' seconds)') }}
     remedy: >-
-      set dsm_source_clean_older_than to 3600 seconds or more, for example 604800 for a week, if only the store should keep backups
+      set dsm_source_clean_older_than to 1h or more, for example 7d, if only the store should keep backups
   - refuse: "{{ source_clean_keep | int < 1 }}"
     code: KEEP_NOTHING
     message: "dsm_source_clean_keep is {{ source_clean_keep }}, so all backups could be deleted"

@@ -34,13 +34,13 @@ argument_specs:
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       witnesses_timeout:
-        description: Time to wait for the state of one member, in seconds.
-        type: int
+        description: Time to wait for the state of one member, in seconds or with a unit.
+        type: raw
         default: 60
       witnesses_connect_timeout:
         description:
-          - SSH connection timeout for an unreachable member, in seconds. Unreachable members are tried one at a time.
-        type: int
+          - SSH connection timeout for an unreachable member, in seconds or with a unit. Unreachable members are tried one at a time.
+        type: raw
         default: 5
       witnesses_node_api_ca:
         description:

@@ -4,7 +4,7 @@
 - name: Read the cluster state on every member
   kmsops.fortanix_dsm.cluster_info:
     kubeconfig: "{{ witnesses_kubeconfig }}"
-    timeout: "{{ witnesses_timeout }}"
+    timeout: "{{ 'witnesses_timeout' | kmsops.fortanix_dsm._seconds }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__witnesses_member) | default(omit, true) }}"
     ca_path: "{{ witnesses_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__witnesses_member), true) | default(omit, true) }}"
     api_host: "{{ witnesses_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(__witnesses_member), true) | default(omit, true) }}"
@@ -20,7 +20,7 @@
   failed_when: false
   vars:
     __dsm_skip_if_silent: true
-    ansible_ssh_timeout: "{{ witnesses_connect_timeout }}"
+    ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds | int }}"
     __dsm_reuse_seconds: 60
     __dsm_one_of: "{{ witnesses_one_is_enough | ternary(witnesses_members, []) }}"
   register: __witnesses_asked

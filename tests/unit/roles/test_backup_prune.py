@@ -9,7 +9,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+import yaml
 from many_backups import Filler
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import timer_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")
@@ -23,6 +27,7 @@ def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, p
         "dsm_store_path": str(tmp_path / "store"),
         "dsm_keep": 2,
         "dsm_max_copies": 3,
+        "dsm_max_age": "30d",
         "dsm_store_metrics": str(metrics),
     }
     planned = play_store("prune_backups", "--check", **wanted)
@@ -38,3 +43,15 @@ def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, p
     refused = play_store("prune_backups", **{**wanted, "dsm_keep": 0})
     assert "KEEP_NOTHING" in refused and "failed=1" in refused, refused
     assert sorted(os.listdir(filler.backups)) == filler.ids[2:]
+
+
+def test_timers_get_every_variable_of_retention_and_none_that_they_would_refuse() -> None:
+    path = Path(__file__).resolve().parents[3] / "roles/backup_store/vars/main.yml"
+    passed = yaml.safe_load(path.read_text("utf-8"))["__backup_store_timer_names"]
+    retention = {one.name for one in variables.SUBJECTS["Retention"] if one.name.startswith(("dsm_keep", "dsm_max"))}
+    assert retention <= set(passed)
+    given = {"dsm_max_age": "1M", "dsm_backup_grace": "2h", "dsm_keep_history": {"yearly": 1}}
+    wish = {"timers": [{"job": "prune"}], "timer_spread": "5M", "timer_variables": given}
+    named = [reason["message"].split()[0] for reason in timer_problems(wish)]
+    assert named == ["dsm_max_age", "dsm_keep_history", "backup_store_timer_spread"]
+    assert timer_problems({**wish, "timers": []}) == []

@@ -32,13 +32,17 @@ def test_settings_as_people_type_them(decide_all: Callable[..., list[dict[str, A
             "quorum_watch_metrics": path,
             "quorum_watch_notify_on": kinds,
             "quorum_watch_ca": "",
+            "quorum_watch_heartbeat": "1d",
+            "quorum_watch_interval": "1m",
+            "quorum_watch_timeout": 10,
         }
         for references, path, kinds in given
     ]
+    cases[-1]["quorum_watch_interval"] = "1M"
     found = decide_all("quorum_watch", cases, "__quorum_watch_references", "__quorum_watch_reasons")
     assert [len(one["__quorum_watch_references"]) for one in found] == [2, 1, 0, 0, 2]
     codes = [[reason["code"] for reason in one["__quorum_watch_reasons"]] for one in found]
-    assert codes == [[], [], [], [], ["BAD_REFERENCE", "BAD_METRICS", "BAD_NOTIFY_ON"]]
+    assert codes == [[], [], [], [], ["BAD_REFERENCE", "BAD_METRICS", "BAD_NOTIFY_ON", "VARIABLE_TYPE"]]
 
 
 def test_a_mail_program_can_send_from_the_unit(decide: Callable[..., dict[str, Any]]) -> None:

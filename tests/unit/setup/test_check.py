@@ -35,7 +35,7 @@ def test_a_mistyped_name_gets_the_nearest_one(name: str, near: str) -> None:
         ("dsm_restore_steps", ["/opt/restore"]),
         ("dsm_backup", "hourly"),
         ("dsm_accept", '["AUDIT_LOG_LOST"]'),
-        ("dsm_max_age", "30d"),
+        ("dsm_max_age", "1M"),
         ("dsm_keep", True),
         ("dsm_source_hashes", "maybe"),
         ("dsm_store_path", ["/srv"]),
