@@ -4,5 +4,5 @@
 # Production's data is corrupted, and so are the newest backups. Give the last good time on the command line:
 # ansible-playbook ... -e @examples/scenarios/corrupted.yml -e dsm_backup_id=before:2026-11-22T12:00:00Z
 dsm_scenario: corrupted
-dsm_target_data_loss: 86400
-dsm_target_recovery_time: 7200
+dsm_target_data_loss: 1d
+dsm_target_recovery_time: 2h

@@ -4,5 +4,5 @@
 # The region of production is lost. The newest backup that the DR node can open is restored.
 dsm_scenario: region_lost
 dsm_backup_id: latest
-dsm_target_data_loss: 7200
-dsm_target_recovery_time: 3600
+dsm_target_data_loss: 2h
+dsm_target_recovery_time: 1h

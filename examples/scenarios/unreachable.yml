@@ -4,7 +4,7 @@
 # Production is running, but clients cannot reach it. Before a real recovery, production has to be stopped at its site.
 dsm_scenario: unreachable
 dsm_backup_id: latest
-dsm_target_data_loss: 7200
-dsm_target_recovery_time: 3600
+dsm_target_data_loss: 2h
+dsm_target_recovery_time: 1h
 # For fail_over, once it is stopped:
 # dsm_fence_attested: {by: YOUR-NAME, reason: powered off by the data centre}

@@ -44,8 +44,8 @@ dsm_recovery_backup:                   # where that cluster delivers; it inherit
 dsm_recovery_sources:                  # where the store finds these backups
   - path: /home/dsmbackup/recovery/*
 
-# For the scheduled jobs; times in seconds
-dsm_target_data_loss: 7200             # RPO: the newest backup in the store may be two hours old
-dsm_max_age: 2592000                   # the store keeps backups for 30 days
-dsm_source_clean_older_than: 604800    # the delivery host keeps them for a week
+# For the scheduled jobs
+dsm_target_data_loss: 2h               # RPO: the newest backup in the store may be two hours old
+dsm_max_age: 30d                       # the store keeps backups for 30 days
+dsm_source_clean_older_than: 7d        # the delivery host keeps them for a week
 dsm_rehearsal_host: oor-dsm1           # scheduled rehearsals may wipe this node
