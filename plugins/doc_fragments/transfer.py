@@ -23,7 +23,9 @@ options:
     type: int
     default: 8
   rate_limit:
-    description: Maximum transfer rate of all connections together, in bytes per second. Unlimited by default.
+    description:
+      - Maximum transfer rate of all connections and sources together, in bytes per second. Unlimited by default.
+      - Waiting for it does not count for O(stall_timeout). Below 2 MiB per second, fewer than 8 connections are used.
     type: int
   connect_timeout:
     description: Time to wait for a connection, in seconds.

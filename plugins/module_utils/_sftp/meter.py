@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Counts the bytes of a run, limits their rate, and reports the progress."""
+"""Counts the bytes of a run, and reports the progress."""
 
 from __future__ import annotations
 
@@ -13,25 +13,17 @@ import typing as t
 
 from ansible.module_utils.common.text.formatters import bytes_to_human
 
+from .throttle import Throttle
+
 
 class Meter:
     """The figures of all transfers of a run. ``rate_limit`` is in bytes per second."""
 
     def __init__(self, say: t.Callable[[str], None], rate_limit: int | None = None) -> None:
         self.say = say
-        self.rate_limit = rate_limit
-        #: bytes of one request. 512 of them may be under way, which should not be a burst of many seconds.
-        self.longest = max(4096, rate_limit // 512) if rate_limit else 1 << 30
+        self.throttle = Throttle(rate_limit)
         self.bytes = self.resent = self.workers = 0
-        self.seconds = self._due = 0.0
-
-    def delay(self, count: int) -> float:
-        """Return the seconds to wait before so many more bytes are transferred."""
-        now = time.monotonic()
-        wait = max(0.0, self._due - now)
-        if self.rate_limit:
-            self._due = now + wait + count / self.rate_limit
-        return wait
+        self.seconds = 0.0
 
     @contextlib.contextmanager
     def timing(self, name: str, total: int) -> t.Iterator[None]:
@@ -40,6 +32,7 @@ class Meter:
         self._total = total
         self._done = 0
         self._began = self._reported_at = time.monotonic()
+        self.throttle.begin()
         self.say(f"{name}: {bytes_to_human(total)} to transfer")
         try:
             yield

@@ -19,6 +19,7 @@ import struct
 import typing as t
 
 from .._base.errors import DsmError
+from .throttle import UNLIMITED, Throttle
 
 _INIT, _OPEN, _CLOSE, _READ, _WRITE, _LSTAT, _OPENDIR, _READDIR, _REMOVE = 1, 3, 4, 5, 6, 7, 11, 12, 13
 _MKDIR, _RMDIR, _REALPATH, _STAT, _RENAME, _EXTENDED = 14, 15, 16, 17, 18, 200
@@ -328,16 +329,24 @@ class Sftp:
         return values[1] * values[4], values[7]
 
     # -- files ------------------------------------------------------------------------------------------------------
-    def read(self, path: str, limit: int) -> bytes:
+    def read(self, path: str, limit: int, throttle: Throttle = UNLIMITED) -> bytes:
         """Read a small file. Raises OSError (EFBIG if it has more than ``limit`` bytes)."""
         size = self._call(_STAT, text(path), _ATTRS, path).attributes().size
         if size > limit:
             raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
-        return b"".join(self.stream(path, size))
+        return b"".join(self.stream(path, size, throttle))
 
-    def stream(self, path: str, size: int) -> t.Iterator[bytes]:
+    def stream(self, path: str, size: int, throttle: Throttle = UNLIMITED) -> t.Iterator[bytes]:
         """Yield the first ``size`` bytes of a file, in order."""
-        pieces = (Piece(path, start, min(start + LONGEST, size)) for start in range(0, size, LONGEST))
+        length = min(LONGEST, throttle.size_request(TOGETHER))
+
+        def cut() -> t.Iterator[Piece]:
+            for start in range(0, size, length):
+                end = min(start + length, size)
+                throttle.wait_for(end - start)
+                yield Piece(path, start, end)
+
+        pieces = cut()
         at = 0
         early = {}
         for piece, data in self.fetch(lambda _longest: next(pieces, None)):

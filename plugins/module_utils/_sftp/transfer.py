@@ -23,7 +23,7 @@ from pathlib import Path
 
 from .endpoint import Item, Link, at_source
 from .meter import Meter
-from .sftp import LONGEST, Piece
+from .sftp import LONGEST, TOGETHER, Piece
 from .ssh import TRANSIENT
 
 #: Bytes for which another connection is worth its login, and attempts without progress before one is given up
@@ -136,8 +136,6 @@ class Transfer:
         self.noted = time.monotonic()
         self.unhashed: collections.deque[_Copy] = collections.deque()
         self.connected: set[Link] = set()
-        #: connections that take long pieces, and so keep to the rate limit while these arrive
-        self.streaming: set[Link] = set()
         self.ended = False
         self.error: Exception | None = None
 
@@ -151,7 +149,8 @@ class Transfer:
         bytes(16 << 20)
         with self.meter.timing(name, self.missing):
             work = self.missing + len(self.todo) * link.endpoint.cost_of_a_file
-            for _more in range(min(most - 1, work // WORTH) if link.endpoint.host else 0):
+            connections = self.meter.throttle.cap_connections(min(most, 1 + work // WORTH))
+            for _more in range(connections - 1 if link.endpoint.host else 0):
                 threading.Thread(target=self._help, args=(Link(link.endpoint, responded=True),), daemon=True).start()
             try:
                 while self.missing:
@@ -185,7 +184,7 @@ class Transfer:
             session = link.session
             self.connected.add(link)
             try:
-                yield from session.fetch(lambda longest: self._take(longest, taken, link))
+                yield from session.fetch(lambda longest: self._take(longest, taken))
             except OSError as error:
                 raise at_source(error) from None
 
@@ -202,9 +201,6 @@ class Transfer:
                 with self.lock:
                     self.missing -= len(data)
                     self.meter.count(len(data), len(self.connected))
-                    wait = self.meter.delay(len(data)) if link in self.streaming else 0.0
-                if wait:
-                    time.sleep(wait)
                 if hashes:
                     self._hash()
         finally:
@@ -212,25 +208,21 @@ class Transfer:
                 self.todo.extendleft(sorted(taken, reverse=True))
                 self.lock.notify()
 
-    def _take(self, longest: int, taken: set[Piece], link: Link) -> Piece | None:
+    def _take(self, longest: int, taken: set[Piece]) -> Piece | None:
         """Return the next piece, when the rate limit allows it."""
+        throttle = self.meter.throttle
+        # A session that takes long pieces asks for one at a time.
+        allowed = throttle.size_request(together=1 if longest > LONGEST else TOGETHER)
         with self.lock:
             if not self.todo or self.ended:
                 return None
             piece = self.todo.popleft()
-            if longest > LONGEST:
-                self.streaming.add(link)
-                length = min(longest, piece.end - piece.start)
-                wait = 0.0
-            else:
-                length = min(longest, self.meter.longest, piece.end - piece.start)
-                wait = self.meter.delay(length)
+            length = min(longest, allowed, piece.end - piece.start)
             if piece.start + length < piece.end:
                 self.todo.appendleft(piece._replace(start=piece.start + length))
                 piece = piece._replace(end=piece.start + length)
         taken.add(piece)
-        if wait:
-            time.sleep(wait)
+        throttle.wait_for(length)
         return piece
 
     def _hash(self) -> None:

@@ -166,7 +166,7 @@ class _Copy:
     def _content(self, file: FileEntry) -> t.Iterator[bytes]:
         """Read a file of the backup in the store, no faster than the limit."""
         for piece in read_published_file(self.data, self.manifest.id, file):
-            time.sleep(self.meter.delay(len(piece)))
+            self.meter.throttle.wait_for(len(piece))
             yield piece
             self.meter.count(len(piece))
 

@@ -12,7 +12,8 @@ import typing as t
 from .._base.documents import Invalid, Problem
 from .._base.errors import DsmError, Refused, Unreadable
 from .._sftp.endpoint import Item, Link
-from .._sftp.sftp import Attributes
+from .._sftp.sftp import Attributes, Sftp
+from .._sftp.throttle import UNLIMITED, Throttle
 from .._store import sidecar_files
 from .._store.catalogue import StoreIdentity, parse_identity
 from .._store.formats import as_reasons
@@ -25,13 +26,14 @@ _Answer = t.TypeVar("_Answer")
 class Remote:
     """A directory of the other store. What is missing is empty or None, other errors are :class:`Unreadable`."""
 
-    def __init__(self, link: Link, path: str) -> None:
+    def __init__(self, link: Link, path: str, throttle: Throttle = UNLIMITED) -> None:
         self.link = link
         self.path = path
+        self._throttle = throttle
         self.label = f"{link.endpoint.label}:{path}"
 
     def __truediv__(self, name: str) -> Remote:
-        return Remote(self.link, f"{self.path}/{name}")
+        return Remote(self.link, f"{self.path}/{name}", self._throttle)
 
     def _ask(self, act: t.Callable[[], _Answer]) -> _Answer | None:
         try:
@@ -50,7 +52,16 @@ class Remote:
         return [name for name, _attributes in found if "/" not in name and not path_problem(name)]
 
     def read(self, name: str, limit: int = 64 << 20) -> bytes | None:
-        return self._ask(lambda: self.link.session.read(f"{self.path}/{name}", limit))
+        return self._ask(lambda: self._read_file(f"{self.path}/{name}", limit))
+
+    def _read_file(self, path: str, limit: int) -> bytes:
+        """Read a document within the rate limit: an event log or a bundle can be large."""
+        session = self.link.session
+        if isinstance(session, Sftp):
+            return session.read(path, limit, self._throttle)
+        data = session.read(path, limit)
+        self._throttle.wait_for(len(data))
+        return data
 
 
 def clusters(root: Remote) -> dict[str, StoreIdentity]:

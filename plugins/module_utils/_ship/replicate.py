@@ -98,10 +98,10 @@ class Replication(Intake):
 
     def __init__(self, options: arguments.Options, store: ClusterStore, write: bool, other: Remote, site: str) -> None:
         super().__init__("backup_replicate", options, store, write)
-        self.other = other
+        self.other = Remote(other.link, other.path, self.meter.throttle)
         self.site = site
         self.only_repair = options["state"] == "repaired"
-        self.log = other.read("ledger.jsonl", 1 << 30) or b""
+        self.log = self.other.read("ledger.jsonl", 1 << 30) or b""
         self.chain, self.doubts = replica_rules.follow(store.other_ledger(), self.log)
         reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")

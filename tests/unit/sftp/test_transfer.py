@@ -14,11 +14,12 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
+from fake_clock import FakeClock
 from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import sftp, ssh, transfer
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import sftp, ssh, throttle, transfer
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import Item, Link
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.meter import Meter
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.sftp.server import Server
@@ -115,8 +116,28 @@ def test_the_rate_limit_holds_for_all_connections_together(tmp_path: Path, monke
     monkeypatch.setattr(time, "monotonic", lambda: 1.0)
     monkeypatch.setattr(time, "sleep", waits.append)
     monkeypatch.setattr(transfer, "WORTH", 10_000)
-    pull(Host({"/f": CONTENT}), tmp_path, workers=3, rate=10_000)
-    assert 29.5 < max(waits) < 30
+    monkeypatch.setattr(throttle, "SMALLEST_BURST", 3000)
+    pull(Host({"/f": CONTENT[:30_000]}), tmp_path, workers=3, rate=10_000)
+    assert max(waits) == pytest.approx(3)
+
+
+def test_a_low_rate_takes_one_connection(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    FakeClock(monkeypatch)
+    monkeypatch.setattr(transfer, "WORTH", 10_000)
+    host = Host({"/f": CONTENT})
+    assert pull(host, tmp_path, workers=8, rate=100_000).seconds == pytest.approx(3)
+    assert len(host.servers) == 1
+
+
+@pytest.mark.parametrize(("held_up", "lost"), [(0.15, 0), (60, 59.8)])
+def test_only_a_short_delay_is_caught_up(monkeypatch: pytest.MonkeyPatch, held_up: float, lost: float) -> None:
+    clock = FakeClock(monkeypatch)
+    limit = throttle.Throttle(1000)
+    limit.begin()
+    clock.now += held_up
+    for _piece in range(100):
+        limit.wait_for(100)
+    assert clock.now == pytest.approx(10 + lost)
 
 
 # -- going on ------------------------------------------------------------------------------------------------------

@@ -21,6 +21,7 @@ from typing import Any
 import module_run
 import pytest
 from bucket_mock import KEYS, NAME, Answer, Asked, Bucket, Metadata, error
+from fake_clock import FakeClock
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
@@ -603,3 +604,21 @@ def test_if_the_condition_is_refused_the_etag_of_the_answer_decides(filled: Plac
     filled.bucket.instead = refuse_conditions
     filled.ship()
     assert list(filled.stored().values()) == ([content(1)] if etag is None else [])
+
+
+def test_nothing_is_asked_for_before_the_rate_limit_allows_it(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A server would end an answer that the store does not read, so the store waits between its requests."""
+    delivered = random.Random(1).randbytes(1_000_000)
+    place.bucket.put("production/backup_1", delivered)
+    clock = FakeClock(monkeypatch)
+    reads: list[tuple[float, int]] = []
+
+    def note(asked: Asked) -> None:
+        if asked.key:
+            last = int((asked.headers["Range"] or asked.headers["x-ms-range"]).rpartition("-")[2])
+            reads.append((clock.now, last + 1))
+
+    place.bucket.instead = note
+    assert place.ship(rate_limit=1000)["seconds"] == pytest.approx(1000)
+    assert place.stored() == {"backup_1": delivered}
+    assert reads == [(pytest.approx(end / 1000), end) for end in (256 << 10, 512 << 10, 768 << 10, 1_000_000)]

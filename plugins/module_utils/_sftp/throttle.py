@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Keeps all connections of a run together to a rate.
+
+A connection waits before it asks for bytes, never while they arrive. So no server waits for the store to read, and
+no time limit runs during a wait.
+"""
+
+from __future__ import annotations
+
+import math
+import sys
+import threading
+import time
+
+#: Seconds of the rate that one connection may have asked for at a time. Eight of them make a burst of a second.
+BURST = 1 / 8
+#: Bytes that it may always ask for, or round trips would hold it up. A low rate has fewer connections instead.
+SMALLEST_BURST = 256 << 10
+#: Seconds that a transfer may catch up after it was held up
+CATCHING_UP = 0.1
+
+
+class Throttle:
+    """A limit in bytes per second, or none. Any thread may use it."""
+
+    def __init__(self, rate: int | None = None) -> None:
+        self._rate = rate
+        self._lock = threading.Lock()
+        #: when the rate allows all bytes that were asked for so far
+        self._due = -math.inf
+
+    def begin(self) -> None:
+        """Begin a transfer. It does not catch up the time before it."""
+        with self._lock:
+            self._due = max(self._due, time.monotonic())
+
+    def cap_connections(self, wanted: int) -> int:
+        """Return how many of these connections to use."""
+        return min(wanted, max(1, self._rate // SMALLEST_BURST)) if self._rate else wanted
+
+    def size_request(self, together: int) -> int:
+        """Return the most bytes for one request, on a connection that has so many requests under way."""
+        return max(SMALLEST_BURST, int(self._rate * BURST)) // together if self._rate else sys.maxsize
+
+    def wait_for(self, count: int) -> None:
+        """Wait until the rate allows so many more bytes."""
+        if not self._rate:
+            return
+        with self._lock:
+            now = time.monotonic()
+            self._due = max(self._due + count / self._rate, now - CATCHING_UP)
+            wait = self._due - now
+        if wait > 0:
+            time.sleep(wait)
+
+
+UNLIMITED = Throttle()
