@@ -26,7 +26,8 @@ BUILD = Path(__file__).resolve().parents[2] / "build"
 LOOPBACK = "127.0.0.1"
 #: Credentials that can list and read. Tests search for them in everything that a run leaves.
 READER = {"access_key_id": "canary-key-id-7f3a", "secret_access_key": "canary/secret+9b1c"}
-_OWNER = {"access_key_id": "owner", "secret_access_key": "owner-secret"}
+OWNER = {"access_key_id": "owner", "secret_access_key": "owner-secret"}
+WRITER = {"access_key_id": "writer", "secret_access_key": "writer-secret"}
 _ACCOUNT, _ACCOUNT_KEY = "dsm", b"the key of a test account"
 _DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -82,7 +83,7 @@ class S3:
     def put(self, key: str, data: bytes, **headers: str) -> None:
         request("PUT", self.url(key), data, {name.replace("_", "-"): value for name, value in headers.items()})
 
-    def rclone(self, *arguments: str, credentials: dict[str, str] = _OWNER) -> subprocess.CompletedProcess[str]:
+    def rclone(self, *arguments: str, credentials: dict[str, str] = OWNER) -> subprocess.CompletedProcess[str]:
         """Run rclone, for which this server is the remote ``s3:``."""
         remote = {"type": "s3", "provider": "Other", "endpoint": self.endpoint, "env_auth": "false", **credentials}
         environment = {f"RCLONE_CONFIG_S3_{name.upper()}": value for name, value in remote.items()}
@@ -97,7 +98,8 @@ def s3_server(directory: Path) -> Iterator[S3]:
     services = ("master", "volume", "filer", "s3")
     names = [*(f"{one}.port{kind}" for one in services for kind in ("", ".grpc")), "s3.port.https"]
     ports = dict(zip(names, free_ports(len(names))))
-    users = [_identity("owner", _OWNER, "Admin", "Read", "Write", "List"), _identity("reader", READER, "Read", "List")]
+    users = [_identity("owner", OWNER, "Admin", "Read", "Write", "List"), _identity("reader", READER, "Read", "List")]
+    users.append(_identity("writer", WRITER, "Read", "Write", "List"))
     (directory / "s3.json").write_text(
         json.dumps({"identities": [*users, {"name": "anonymous", "actions": ["Write"]}]})
     )
@@ -109,7 +111,7 @@ def s3_server(directory: Path) -> Iterator[S3]:
         check=True,
     )
     argv = [str(BUILD / "seaweedfs/bin/weed"), "server", f"-dir={directory}", f"-ip={LOOPBACK}", f"-ip.bind={LOOPBACK}"]
-    argv += ["-master.telemetry=false", "-master.peers=none", "-master.volumeSizeLimitMB=1024", "-volume.max=16"]
+    argv += ["-master.telemetry=false", "-master.peers=none", "-master.volumeSizeLimitMB=1024", "-volume.max=32"]
     argv += ["-s3", f"-s3.ip.bind={LOOPBACK}", "-s3.config=s3.json", "-s3.port.iceberg=0"]
     argv += ["-s3.cert.file=ca.pem", "-s3.key.file=key.pem", "-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock"]
     argv += [f"-{name}={port}" for name, port in ports.items()]

@@ -11,7 +11,6 @@ import json
 import os
 import random
 import re
-import syslog
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -19,19 +18,13 @@ from typing import Any
 import module_run
 import pytest
 from bucket_mock import Tunnel
-from bucket_servers import READER, S3, Azure, azure_server, free_ports, request, s3_server
+from bucket_servers import READER, S3, Azure, azure_server, free_ports, request
 from playbook_site import DROP, STORE, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import meter, transfer
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket
 
 MEBI = 1 << 20
-
-
-@pytest.fixture(scope="session")
-def s3(tmp_path_factory: pytest.TempPathFactory) -> Iterator[S3]:
-    with s3_server(tmp_path_factory.mktemp("s3")) as server:
-        yield server
 
 
 @pytest.fixture(scope="session")
@@ -61,11 +54,6 @@ class Place:
     def stored(self) -> dict[str, bytes]:
         files = self.store.glob("*/backups/*/data/**/*")
         return {str(path).partition("/data/")[2]: path.read_bytes() for path in files if path.is_file()}
-
-
-@pytest.fixture(autouse=True)
-def no_system_log(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(syslog, "syslog", lambda _level, _line: None)
 
 
 @pytest.fixture(params=["s3", pytest.param("azure", marks=pytest.mark.slow(reason="needs Azurite"))])
