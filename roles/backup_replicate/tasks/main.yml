@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Fail if the limit on bandwidth is not clear
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __backup_replicate_limit_problems }}"
+  when: __backup_replicate_limit_problems | length > 0
+
 - name: Replicate backups from the other store and repair damaged copies
   kmsops.fortanix_dsm.backup_replicate:
     store: "{{ backup_replicate_store_path }}"
@@ -16,7 +21,8 @@
       key_file: "{{ backup_replicate_key_file }}"
       known_hosts: "{{ backup_replicate_known_hosts }}"
     workers: "{{ backup_replicate_workers }}"
-    rate_limit: "{{ (backup_replicate_rate_limit | int == 0) | ternary(omit, backup_replicate_rate_limit) }}"
+    rate_limit: >-
+      {{ backup_replicate_rate_limit | int | default(__backup_replicate_limit | kmsops.fortanix_dsm._bytes_per_second, true) | default(omit, true) }}
     accept: "{{ backup_replicate_accept }}"
     run_id: "{{ backup_replicate_run_id }}"
   delegate_to: "{{ backup_replicate_store }}"

@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Fail if the limit on bandwidth is not clear
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __backup_ship_limit_problems }}"
+  when: __backup_ship_limit_problems | length > 0
+
 - name: Reset the results of an earlier backup in this play
   ansible.builtin.set_fact:
     __backup_ship_started: {}
@@ -103,7 +108,8 @@
         complete: "{{ __backup_ship_hashing.complete if __backup_ship_waited | bool else [] }}"
         patience: "{{ __backup_ship_patience }}"
         workers: "{{ backup_ship_workers }}"
-        rate_limit: "{{ (backup_ship_rate_limit | int == 0) | ternary(omit, backup_ship_rate_limit) }}"
+        rate_limit: >-
+          {{ backup_ship_rate_limit | int | default(__backup_ship_limit | kmsops.fortanix_dsm._bytes_per_second, true) | default(omit, true) }}
         extend_exclude: "{{ backup_ship_exclude }}"
         accept: "{{ backup_ship_accept }}"
         run_id: "{{ backup_ship_run_id }}"

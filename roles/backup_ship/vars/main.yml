@@ -36,3 +36,5 @@ __backup_ship_report: >-
 # Two backups end a doubt about their cluster. A scheduled time in between spoils up to two more.
 __backup_ship_most_attempts: 4
 __backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster).reasons }}"
+__backup_ship_limit: "{{ 'dsm_bandwidth_limit' | kmsops.fortanix_dsm._setting(backup_ship_store) }}"
+__backup_ship_limit_problems: "{{ {'dsm_bandwidth_limit': __backup_ship_limit} | kmsops.fortanix_dsm.dsm_value_problems }}"

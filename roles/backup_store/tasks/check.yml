@@ -24,7 +24,9 @@
 - name: Compute the plan  # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     backup_store_plan: "{{ __backup_store_decided.steps }}"
-    __backup_store_reasons: "{{ __backup_store_decided.reasons }}"
+    __backup_store_reasons: >-
+      {{ __backup_store_decided.reasons
+         + {'dsm_bandwidth_limit': 'dsm_bandwidth_limit' | kmsops.fortanix_dsm._setting} | kmsops.fortanix_dsm.dsm_value_problems }}
     __dsm_changed_host_keys: >-
       {{ __backup_store_decided.changed_keys | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) }}
 

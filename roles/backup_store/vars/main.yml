@@ -115,6 +115,7 @@ __backup_store_timer_names:
   - dsm_backup_provenance
   - dsm_backup_quiet
   - dsm_backup_schedule
+  - dsm_bandwidth_limit
   - dsm_cluster_id
   - dsm_keep
   - dsm_keep_within
@@ -132,6 +133,10 @@ __backup_store_timer_variables: >-
      | combine({'dsm_backup_schedule': __backup_store_schedule} if __backup_store_schedule else {},
                __backup_store_timer_given, backup_store_timer_variables) }}
 __backup_store_schedule: "{{ ('dsm_backup' | kmsops.fortanix_dsm._setting).cron_schedule | default('', true) }}"
+# A job waits two hours for the others. Behind a limited transfer, which may take any time, it does not give up.
+__backup_store_lock_options: >-
+  {{ '' if __backup_store_timer_variables.dsm_bandwidth_limit | default('', true) | kmsops.fortanix_dsm._bytes_per_second
+     else '--timeout 7200 --conflict-exit-code 75 ' }}
 __backup_store_timer_paths:
   ansible_connection: local
   ansible_python_interpreter: "{{ __backup_store_python }}"

@@ -232,6 +232,14 @@ def test_systemd_understands_the_units_and_they_may_do_little(decide_all, tmp_pa
         assert [line for line in done.stderr.splitlines() if "kmsops-store" in line] == []
 
 
+@pytest.mark.parametrize(("limit", "gives_up"), [("100Mbit/s", False), (0, True)])
+def test_the_timers_get_the_limit_on_bandwidth_and_wait_for_a_limited_job(decide_all, limit, gives_up):
+    files = rendered(decide_all, dsm_bandwidth_limit=limit)
+    assert yaml.safe_load(files["timers.yml"])["dsm_store"]["hosts"]["this-store"]["dsm_bandwidth_limit"] == limit
+    options = "--timeout 7200 --conflict-exit-code 75 " if gives_up else ""
+    assert f"ExecStart=/usr/bin/flock {options}/var/lib/kmsops-store/lock /" in files["kmsops-store-prune.service"]
+
+
 def test_a_collection_is_packed_whole_and_the_same_everywhere(tmp_path):
     place = tmp_path / "here"
     for name in ("galaxy.yml", "plugins/_core/a.py", "roles/r/tasks/main.yml", "playbooks/p.yml", "tests/t.py"):
