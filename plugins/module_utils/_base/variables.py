@@ -368,6 +368,15 @@ SUBJECTS = {
             "A backup is considered complete once its files have not changed for this long.",
         ),
         Variable(
+            "dsm_bandwidth_limit",
+            "str",
+            None,
+            ADJUSTMENT,
+            "[Limit](backups.md#limit-the-bandwidth) for all that a store pulls, with its unit: `100Mbit/s` or "
+            "`12.5MB/s`. The copy to the DR node is never limited.",
+            scope=Scope.STORE,
+        ),
+        Variable(
             "dsm_backup_scheduled",
             "str",
             "backup",

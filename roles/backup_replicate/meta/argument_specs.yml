@@ -62,7 +62,9 @@ argument_specs:
         type: int
         default: 8
       backup_replicate_rate_limit:
-        description: Maximum transfer rate in bytes per second. C(0) means no limit.
+        description:
+          - Maximum transfer rate in bytes per second.
+          - With C(0), there is no limit unless the variable C(dsm_bandwidth_limit) sets one.
         type: int
         default: 0
       backup_replicate_accept:
