@@ -233,7 +233,7 @@ bench-playbooks: venv ## What the playbooks of a disaster cost on the simulated 
 	@$(BIN)/python bench/playbooks $(ARGS)
 
 bench-store: venv ## Shipping from a bucket against rclone, and what plans and shipments cost in a large store
-	@requirements/system rclone
+	@requirements/system rclone openssh-server
 	@requirements/bucket-server s3
 	@$(BIN)/python bench/store
 

@@ -377,6 +377,7 @@ Why a backup is kept or deleted:
   FAILED: It is deleted, because it failed verification and enough verified copies are newer.
   FEW_VERIFIED: It is kept, because too few verified copies are newer.
   FLOOR: It is kept, because it is among the verified copies that always stay.
+  HISTORY: It is kept, because it stands for a day, a week or a month of the thinned history.
   FROZEN: It is kept, because deletion by age is suspended.
   GOLDEN: It is kept, because it is known to decrypt on a DR node.
   KEEP_NOTHING: The settings would keep no copy at all.

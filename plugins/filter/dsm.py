@@ -13,6 +13,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import watch_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import (
+    bandwidth,
     line_ends,
     names,
     pem,
@@ -238,6 +239,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_clock_hosts": clocks.hosts_to_ask,
     "_clock_skews": clocks.skews,
     "_become": _become.uses_become,
+    "_bytes_per_second": bandwidth.bytes_per_second,
     "_command_seconds": _stopwatch.seconds_of_commands,
     "_dns_records": dns_records.records,
     "_duration": _durations.in_words,

@@ -27,6 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _controller_probe,
     _durations,
     _reuse,
+    _transfer_progress,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_table import MODULES, Kind
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
@@ -201,10 +202,12 @@ class ModuleAction(ActionBase):
         return result
 
     def _ship(self) -> Data:
+        if not self._task.check_mode:
+            with _transfer_progress.following(self._task, self._connection):
+                return self._change_store()
         result = self._change_store()
-        if self._task.check_mode:
-            # If there are no deliveries, it fails, but has listed them.
-            self._cache.put(self._module, self._host, _reported(result))
+        # If there are no deliveries, it fails, but has listed them.
+        self._cache.put(self._module, self._host, _reported(result))
         return result
 
     def _list_backups(self) -> Data:

@@ -41,6 +41,7 @@ def test_long_tasks_name_their_time_limit_and_a_good_run_has_no_warning(preparat
     assert "Wait until the node reports that it has joined (at most 1 h)]" in played.output
     assert "at most" not in played.summary and "A backup is started" not in played.summary
     assert "[WARNING]" not in played.output
+    assert "has to approve dr1" in played.output and "has to approve" not in played.summary
 
 
 @pytest.mark.core

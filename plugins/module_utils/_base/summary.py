@@ -50,6 +50,8 @@ _SSH = (
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
 #: What a message tells those who call the module themselves
 _MODULE_OPTION = re.compile(r" \([^()]+ of a module\)")
+#: How Ansible came to the filter that refuses a duration
+_BEFORE_A_DURATION = re.compile(r"(?s)^.*(?:\._seconds' failed|original message): (?=VARIABLE_TYPE: )")
 
 
 def reason(text: str) -> str:
@@ -71,7 +73,8 @@ def access(why: str, hosts: t.Sequence[str]) -> str:
 
 def plain(text: str) -> str:
     """Return a message without the prefixes that Ansible adds, and without the options of modules."""
-    return _MODULE_OPTION.sub("", _PREFIX.sub("", text.strip()))
+    own_words = _PREFIX.sub("", _BEFORE_A_DURATION.sub("", text.strip()))
+    return _MODULE_OPTION.sub("", own_words)
 
 
 def changes(run: Run) -> list[str]:
@@ -261,7 +264,7 @@ def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
 def _put_override_last(message: str, offers: t.Sequence[Offer]) -> str:
     """Return the failure of a module with its remedy before the way to override it, because people paste the first."""
     for offer in offers:
-        if (sentence := describe_override(offer)) in message:
+        if (sentence := f" {plain(describe_override(offer))}") in message:
             return f"{message.replace(sentence, '')}\nTo override this: {offer.text}"
     return message
 

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from .._base.playbooks import command
 from . import losses, recovery_config
 from .goal_facts import holds_last_writes, sides, why_it_needs_a_token
@@ -32,7 +34,8 @@ def about_the_site(goal: Goal, site: Site) -> list[str]:
     notes = about_silent_hosts(site)
     if site.store is None and goal.kind != "test_node":
         notes.append("The store does not respond. It may have newer backups.")
-    if goal.kind in ("prepare", "rehearse"):
+    # Until its keys are checked, a rehearsal may still prove another scheduled backup.
+    if goal.kind == "prepare" or (goal.kind == "rehearse" and goal.did(CHECK_KEYS)):
         notes += losses.how_often_to_prepare(site, goal.host)
     recovery = site.cluster_on(goal.host)
     if goal.is_failover and recovery and recovery.stage is Stage.RESTORED:
@@ -51,8 +54,14 @@ def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
         return _about_the_last_backup(step, site)
     if step.kind in (JOIN, JOIN_AS_GUEST):
-        return [f"With Secure Node Join, a system administrator has to approve {step.host} while it joins."]
+        return about_joins([step])
     return []
+
+
+def about_joins(steps: t.Iterable[Step]) -> list[str]:
+    """Return what people have to do while these steps run."""
+    hosts = [step.host for step in steps if step.kind in (JOIN, JOIN_AS_GUEST)]
+    return [f"With Secure Node Join, a system administrator has to approve {host} while it joins." for host in hosts]
 
 
 def _about_the_last_backup(reset: Step, site: Site) -> list[str]:

@@ -17,7 +17,7 @@ from .remedies import Action, Remedy
 from .run_facts import Run
 from .site import Cluster, Site, Stage
 from .site_facts import current_recovery, list_guests, production_works
-from .standing import data_of, describe_guest, hosts_of, standing
+from .standing import data_of, describe_guest, hosts_of, standing, who_failed_over
 from .steps.host_steps import LIFT_ISOLATION
 from .steps.member_steps import JOIN_AS_GUEST, REMOVE
 from .steps.service_steps import REDIRECT
@@ -37,7 +37,9 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
     is_reached = not planned.steps and not planned.refusals
     is_about_clients = goal.kind in _ABOUT_CLIENTS
     is_a_result = is_reached and not run.given.check_mode
-    left_out = (*plan_notes.about_silent_hosts(site), *planned.restore_notes)
+    # The plan announces these joins. By the time of the summary, they are over.
+    past = [] if run.given.check_mode or planned.refusals else plan_notes.about_joins(planned.steps)
+    left_out = (*plan_notes.about_silent_hosts(site), *planned.restore_notes, *past)
     return Planned(
         standing=_standing(run),
         standing_meanwhile=_standing_meanwhile(goal, planned),
@@ -58,8 +60,9 @@ def _standing(run: Run) -> list[str]:
     """Return the state that the run leaves if it ends now."""
     if run.goal.kind == "prepare":
         return [describe_guest(host) for host in list_guests(run.site)]
-    is_told = run.goal.kind in _ABOUT_CLIENTS or run.goal.kind == "status"
-    return standing(run.site, run.log, run.given.store) if is_told else []
+    if run.goal.kind == "status":
+        return [*standing(run.site, run.log, run.given.store), *who_failed_over(run.site, run.log)]
+    return standing(run.site, run.log, run.given.store) if run.goal.kind in _ABOUT_CLIENTS else []
 
 
 def _standing_meanwhile(goal: Goal, planned: Plan) -> list[str]:

@@ -273,7 +273,7 @@ def _no_recovery(known: Situation) -> Fact:
     if former and current.get("accepted_at"):
         nodes = ", ".join(str(member["name"]) for member in log.members())
         host = former[0].name
-        since = f"{when(current['accepted_at'], clock=False)} (accepted by {current.get('accepted_by')})"
+        since = f"{when(current['accepted_at'], clock=False)} (approved by {current.get('accepted_by')})"
         message = f"production has run on {nodes} since {since}, with {message}"
         remedy = (
             f"Add {host} to dsm_dr_nodes{'' if former[0].state else ' once it is repaired'}. "

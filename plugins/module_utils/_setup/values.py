@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from .._api import canary_rules, watch_rules
-from .._base import appliance, durations, names, unquoted, variables
+from .._base import appliance, bandwidth, durations, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules, firewall_policy
 from .._plan.requests import TIME_FORM, asks_for_older, wish_problems
@@ -134,6 +134,8 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     """Return what is wrong with a value. Messages contain no values, except for numbers and words of commands."""
     if name not in variables.BY_NAME or value is None or value == "":
         return []
+    if name == bandwidth.VARIABLE:
+        return bandwidth.problems(value)
     kind = variables.BY_NAME[name].type
     if kind == variables.DURATION:
         return [durations.refusal(name, value)] if durations.is_unclear(value) else []

@@ -8,8 +8,8 @@
     sources: "{{ __backup_ship_from.options }}"
     snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
     there_before: "{{ __backup_ship_looks_before | first | default(omit) }}"
-    quiet: "{{ backup_ship_quiet }}"
-    patience: "{{ backup_ship_wait }}"
+    quiet: "{{ 'backup_ship_quiet' | kmsops.fortanix_dsm._seconds }}"
+    patience: "{{ 'backup_ship_wait' | kmsops.fortanix_dsm._seconds }}"
     extend_exclude: "{{ backup_ship_exclude }}"
     accept: "{{ backup_ship_accept }}"
   delegate_to: "{{ backup_ship_store }}"
@@ -22,7 +22,7 @@
   # The playbook may have listed them already. That will do unless a backup may still be growing.
   when: >-
     backup_ship_now | bool or __backup_ship_listed.backups is not defined
-    or __backup_ship_hashing.newest > now().timestamp() - backup_ship_quiet | int
+    or __backup_ship_hashing.newest > now().timestamp() - 'backup_ship_quiet' | kmsops.fortanix_dsm._seconds
   register: __backup_ship_expected
 
 - name: Compute checksums of new backups on the delivery hosts

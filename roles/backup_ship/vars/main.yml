@@ -22,7 +22,7 @@ __backup_ship_looks_before: >-
      [__backup_ship_look.at_sources | default((__backup_ship_look.details | default({})).at_sources | default([]))] }}
 __backup_ship_waited: "{{ __backup_ship_expected | length > 0 and __backup_ship_expected is not skipped }}"
 # Seconds. The checksum task has already waited for the new backup, so the transfer only waits for unchanged files.
-__backup_ship_patience: "{{ __backup_ship_waited | bool | ternary(backup_ship_quiet | int + 60, backup_ship_wait) }}"
+__backup_ship_patience: "{{ __backup_ship_waited | bool | ternary('backup_ship_quiet' | kmsops.fortanix_dsm._seconds + 60, backup_ship_wait) }}"
 __backup_ship_hashing: >-
   {{ (__backup_ship_expected if __backup_ship_waited | bool else __backup_ship_listed | default({})) | kmsops.fortanix_dsm.dsm_ship_hashes(
        backup_ship_sources, __backup_ship_from.managed, __backup_ship_hashed.results | default([])) }}

@@ -68,6 +68,8 @@ __backup_store_wish:
   drop_texts: ["{{ __backup_store_drop_conf }}", "{{ __backup_store_drop_keys_text }}"]
   timers: "{{ backup_store_timers }}"
   leave_timers: "{{ backup_store_leave_timers | bool }}"
+  timer_spread: "{{ backup_store_timer_spread }}"
+  timer_variables: "{{ __backup_store_timer_given | combine(backup_store_timer_variables) }}"
 # Empty if the store has no suitable Python, which the preflight checks report.
 __backup_store_here: "{{ __backup_store_look.stdout | default('{}', true) | from_json }}"
 # Optional parts are only read if they are enabled, because an earlier run of this role in the play may have set them.
@@ -118,6 +120,7 @@ __backup_store_timer_names:
   - dsm_bandwidth_limit
   - dsm_cluster_id
   - dsm_keep
+  - dsm_keep_history
   - dsm_keep_within
   - dsm_master_key_rotated_at
   - dsm_max_age

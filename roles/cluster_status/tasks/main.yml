@@ -7,7 +7,7 @@
     endpoints: "{{ __cluster_status_endpoints }}"
     ca_path: "{{ cluster_status_api_ca | default(omit, true) }}"
     api_key: "{{ cluster_status_api_key | default(omit, true) }}"
-    timeout: "{{ cluster_status_timeout }}"
+    timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(cluster_status_api_host) }}"
   delegate_to: "{{ cluster_status_api_host }}"
   become: "{{ cluster_status_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
@@ -33,7 +33,7 @@
     ca_path: "{{ __cluster_status_member | ternary(cluster_status_node_api_ca, cluster_status_api_ca) | default(omit, true) }}"
     kubeconfig: "{{ __cluster_status_member | ternary(cluster_status_kubeconfig, omit) }}"
     nodetool_argv: "{{ cluster_status_nodetool_argv }}"
-    timeout: "{{ cluster_status_timeout }}"
+    timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   any_errors_fatal: false
@@ -41,7 +41,7 @@
   when: inventory_hostname in __cluster_status_places
   vars:
     __dsm_skip_if_silent: true
-    ansible_ssh_timeout: "{{ cluster_status_timeout }}"
+    ansible_ssh_timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds | int }}"
   register: __cluster_status_again
 
 - name: Determine the state of the cluster

@@ -36,7 +36,7 @@
     - __carry_out_service_name | length > 0
   register: __carry_out_led
   until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
-  retries: "{{ carry_out_timeout | int // 5 }}"
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds | int // 5 }}"
   delay: 5
   # The next plan says what to do.
   ignore_errors: true
@@ -82,7 +82,7 @@
     __dsm_waits_for_site: true
   register: __carry_out_outside
   until: __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length > 0
-  retries: "{{ carry_out_timeout | int // 10 }}"
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds | int // 10 }}"
   delay: 5
 
 - name: Fail if clients cannot reach the service
