@@ -36,6 +36,26 @@
 
     - name: Ship, and then tell what the site needs
       block:
+        - name: Stop if a check has failed
+          kmsops.fortanix_dsm.refuse:
+            reasons: "{{ __dsm_planned.refusals }}"
+            accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+          when: __dsm_planned.refusals | length > 0
+
+        - name: Show the steps
+          kmsops.fortanix_dsm.show:
+            plan: "{{ __dsm_planned.lines }}"
+          when: ansible_check_mode and __dsm_planned.steps | length > 0
+
+        - name: Pull, store and verify new backups
+          ansible.builtin.include_role:
+            name: kmsops.fortanix_dsm.backup_ship
+          vars:
+            backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
+            backup_ship_sources: "{{ __dsm_known_sources }}"
+            __backup_ship_running: "{{ __dsm_planned.around.running }}"
+            __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
+
         - name: Fail if a delivery host has another key than the store has pinned
           ansible.builtin.fail:
             msg: "{{ __dsm_changed_host_keys | join('\n') }}"

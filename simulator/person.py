@@ -98,6 +98,7 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"\S+ cannot be reached: [^.]+\. What to do: start that host", _START),
     (r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed space for deliveries")),
     (r"check the backup job", _do(failures.repair_backup_job, "repaired the backup job")),
+    (r"start the store", _do(partial(failures.switch_on, failures.STORE_HOST), "started the store")),
     (r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),
     (r"check the path of the source", _do(failures.create_delivery_account, "created the directory for deliveries")),
     (r"repair its disk|repair the disk of (the )?store", _do(failures.free_store, "repaired the disk of the store")),

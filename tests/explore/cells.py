@@ -5,11 +5,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-from explore.on_call import OnCall, Stuck
+from explore.on_call import NO_RECOVERY, OnCall, Stuck
 from explore.story import ServedSite
 from failures import DR_NODE, FAILURES, MEMBER, SPARE_NODE, Failure
 from guide_site import LANDING, LANDING_ADDRESS, GuideSite
@@ -51,7 +50,6 @@ _NAMES = {
     "master-key": "master key",
     "redirection": "switch DNS|service name",
 }
-_NO_RECOVERY = "No recovery is possible"
 _NODES = ("member", "dr-node", "spare-node")
 #: Failures that only show in later backups
 _IN_BACKUPS = ("member upgraded", "backup-job damaged", "api-key changed", "master-key changed")
@@ -106,11 +104,12 @@ def make_ready(prepared: GuideSite) -> None:
     _succeed(prepared, SHIP, REHEARSE)
 
 
-def begin_preparation(ready: GuideSite) -> None:
-    """Prepare the DR node again, until it is a member."""
-    ready.kill_before("backup_run", next(iter(NODES)))
-    ready.play("prepare_dr_node", dsm_confirm=DR_NODE, dr_node_rejoin=True)
-    assert ready.cluster_on(DR_NODE) == ready.production and not ready.world.scripted
+def begin_preparation(unprepared: GuideSite) -> None:
+    """Prepare the DR node until it is a member."""
+    unprepared.variables.update(SETTINGS)
+    unprepared.kill_before("backup_run", next(iter(NODES)))
+    unprepared.play("prepare_dr_node", dsm_confirm=DR_NODE)
+    assert unprepared.cluster_on(DR_NODE) == unprepared.production and not unprepared.world.scripted
 
 
 def begin_way_home(ready: GuideSite) -> None:
@@ -121,15 +120,6 @@ def begin_way_home(ready: GuideSite) -> None:
     leaving = [DR_NODE, *ready.groups["dsm_spare_nodes"]]
     ready.groups.update(dsm_nodes=leaving, dsm_dr_nodes=[], dsm_spare_nodes=[], dsm_home_nodes=list(NODES))
     _succeed(ready, _command(f"fail_back -e dsm_confirm={','.join(leaving)} -e dsm_attested_by=Ada"))
-
-
-#: What leads from a site that is ready to each occasion
-BEGINNINGS: dict[str, Callable[[GuideSite], None]] = {
-    DAY: lambda _ready: None,
-    DISASTER: lambda _ready: None,
-    PREPARATION: begin_preparation,
-    WAY_HOME: begin_way_home,
-}
 
 
 # -- from the failure on ----------------------------------------------------------------------------------------------
@@ -210,7 +200,7 @@ def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
     try:
         _SHIFTS[cell.occasion](operator, cell.failure)
     except Stuck as stuck:
-        if not (cell.name in _HOPELESS and _NO_RECOVERY in operator.summaries[-1]):
+        if not (cell.name in _HOPELESS and str(stuck) == NO_RECOVERY):
             operator.faults.append(str(stuck))
     finally:
         site.close()

@@ -22,6 +22,7 @@ from guide_site import GuideSite
 from playbook_site import ROOT, Played
 
 MOST_RUNS = 20
+NO_RECOVERY = "No recovery is possible"
 _COMMAND = ("    ansible-playbook ", "    ansible -i ")
 #: Shorter sentences, such as "What to do:", may be repeated.
 _SHORTEST_SENTENCE = 25
@@ -57,6 +58,8 @@ class OnCall:
     def follow(self, line: str, played: Played, is_done: Callable[[], bool] = lambda: False) -> None:
         """Obey a summary and those that follow from it, until he is done, or a run succeeds and prints no command."""
         while played.code or not is_done():
+            if NO_RECOVERY in played.summary:
+                raise Stuck(NO_RECOVERY)
             words, command = _find_first_command(played)
             done = self._do_by_hand(words) if played.code or command else []
             if not command and not played.code:

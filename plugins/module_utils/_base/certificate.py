@@ -97,7 +97,7 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     its = f"the certificate of {of}"
     clock = f"the clock of this host shows {_readable(now)}"
     if found is None:
-        remedy = "Inspect it with openssl s_client -connect."
+        remedy = "If its CA has changed, set dsm_api_ca to the new one. To inspect it, use openssl s_client -connect."
         return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
     reasons = Reasons()
     if now > found.not_after:

@@ -17,10 +17,11 @@ Given = t.Mapping[str, t.Any]
 Codes = t.Union[str, t.Iterable[str], None]
 
 
-def explained(reason: Reason) -> str:
+def explained(reason: Reason, has_remedy: bool = True) -> str:
     """Return the line of a reason: its code, its message and what to do."""
     # The message of a module may already end with a full stop.
-    return f"{reason.code}: {reason.message.rstrip('.')}. {_remedy(reason.remedy)}"
+    cause = f"{reason.code}: {reason.message.rstrip('.')}."
+    return f"{cause} {_remedy(reason.remedy)}" if has_remedy else cause
 
 
 def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
@@ -30,7 +31,11 @@ def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
     """
     reasons = list(reasons)
     found = _join_alike([Reason.from_dict(given) for given in reasons])
-    lines = [explained(reason) for reason in found]
+    remedies = [reason.remedy for reason in found]
+    # A remedy stands once, after the last reason that it ends.
+    lines = [
+        explained(reason, has_remedy=reason.remedy not in remedies[number + 1 :]) for number, reason in enumerate(found)
+    ]
     acceptance = accepting(_with_tokens(reasons), accepted)
     if not acceptance:
         return lines

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import ATTESTED, prepare
+from .._base.playbooks import ATTESTED
 from .._base.spans import span
 from .backups import (
     PassedOver,
@@ -157,7 +157,8 @@ def how_often_to_prepare(site: Site, host: str) -> t.Iterator[str]:
         yield (
             f"{node.name} can only decrypt golden backups, which were taken while it was a member: the master key in "
             f"{failed.name} could not be decrypted. A recovery loses all data written since the last preparation, so "
-            f"prepare it every {site.prepare_every_days} days: {prepare(node.name)}"
+            f"prepare it every {site.prepare_every_days} days. If that key was rotated, one preparation is enough, and "
+            "the next rehearsal of a scheduled backup shows that."
         )
 
 

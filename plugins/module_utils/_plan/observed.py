@@ -185,6 +185,7 @@ class _Observer:
             backups=tuple(self._sources.backups),
             accepted=tuple(sorted(self._accepted(name, clusters.get(name)) for name in self._sources.generations)),
             problem=self._sources.ledger.get("unwritable", ""),
+            log_is_damaged=bool(self._sources.ledger.get("problems")),
             production=self._log.production or "",
             recovery=Accepted(0, recovery, self._known.names(self._log.members(recovery))) if recovery else None,
             last_good_time=self._log.find_last_good_time(recovery),

@@ -186,8 +186,16 @@ def _no_backups_are_made(goal: Goal, site: Site) -> str:
         return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not accepted as production. To accept it: {again}"
     if store_takes_backups(site):
         return _backups_are_left_out(goal, site)
-    why = "does not respond" if site.store is None else f"cannot be used ({site.store.problem or 'it is empty'})"
+    why = _why_store_is_no_use(site)
     return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
+
+
+def _why_store_is_no_use(site: Site) -> str:
+    if site.store is None:
+        return "does not respond"
+    if site.store.log_is_damaged:
+        return "has a damaged event log (verify_backups prints the repair)"
+    return f"cannot be used ({site.store.problem or 'it is empty'})"
 
 
 def _backups_are_left_out(goal: Goal, site: Site) -> str:

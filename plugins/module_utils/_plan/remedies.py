@@ -193,6 +193,16 @@ class Action(enum.Enum):
         "nodes, and dsm_service_name to a name in the certificate"
     )
 
+    # -- nothing that responds helps
+    NO_MACHINE_LEFT = (
+        "call Fortanix support. No recovery is possible on the hosts that respond: only a machine that has been a "
+        "member can decrypt the backups. Repair such a machine, or more than half of production"
+    )
+    NO_STORE_LEFT = (
+        "mount the disk of the store, or use the second store. No recovery is possible without a backup: if there is "
+        "none, repair the delivery host, or more than half of production"
+    )
+
     #: Something that has its words in one place only
     OTHER = "{detail}"
 

@@ -281,6 +281,7 @@ class Store(t.NamedTuple):
     accepted: tuple[Accepted, ...] = ()  # from its event log
     pruned: frozenset[str] = NONE  # contents that were deleted, and are not new if they arrive again
     problem: str = ""  # why nothing can be written, such as a full disk
+    log_is_damaged: bool = False  # so that it takes no event
     cannot_list_backups: bool = False  # although its event log can be read
     production: str = ""  # the cluster that its event log has accepted last
     recovery: Accepted | None = None  # one that its event log has as restored, and neither as accepted nor as cancelled
@@ -355,8 +356,8 @@ class Site(t.NamedTuple):
     # -- the store ----------------------------------------------------------------------------------------------------
     @property
     def can_record(self) -> bool:
-        """Whether the store responds and can be written."""
-        return self.store is not None and not self.store.problem
+        """Whether the store responds, and its event log can be written."""
+        return self.store is not None and not self.store.problem and not self.store.log_is_damaged
 
     @property
     def backups(self) -> tuple[Backup, ...]:

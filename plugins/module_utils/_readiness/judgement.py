@@ -20,6 +20,7 @@ from .._plan.observed_backups import Times
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup, Site
 from .._report.formatting import between, count, duration, when
+from .._store.ad_hoc import on_store
 from .._store.backup_time import Taken
 from .._store.freshness import age, is_in_the_future
 from .._store.suspects import END_THE_DOUBT
@@ -388,7 +389,8 @@ def _site_facts(known: Situation) -> list[Fact]:
         found.append(Fact(reason.code, known.cluster_id, AT_RISK, UNKNOWN, reason.message, reason.remedy))
     for problem in known.log.get("problems") or ():
         message = f"the event log is damaged, so later events do not count: {problem['message']}"
-        remedy = "Run module ledger with state=repaired on the store, then verify_backups."
+        repair = on_store("ledger", state="repaired", store=known.store_path, cluster_id=known.cluster_id)
+        remedy = f"Repair it: {repair}. Then: {command('verify_backups')}"
         found.append(Fact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     return found
 

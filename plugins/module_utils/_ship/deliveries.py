@@ -13,6 +13,7 @@ import time
 
 from .._base.documents import utc_seconds
 from .._base.errors import DsmError
+from .._base.playbooks import CHECK_BACKUP_JOB
 from .._base.reasons import split
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
@@ -191,7 +192,7 @@ class Arrivals:
         if not has_begun and any(map(self._is_active, foreign)):
             self.run.notes.append(f"SOURCE_EMPTY: {message}")
         else:
-            remedy = "Check the path, and whether the backup job of DSM has run."
+            remedy = f"Check the path. {CHECK_BACKUP_JOB}."
             self.run.reasons.add("SOURCE_EMPTY", message, remedy)
 
     def _is_active(self, foreign: Source) -> bool:

@@ -23,6 +23,7 @@ from .._base.errors import DsmError, Refused, Unreadable
 from .._base.playbooks import CHECK_BACKUP_JOB, command
 from .._base.reasons import Reason, Reasons, split
 from . import archive_check, bundles, events, freshness, suspects
+from .ad_hoc import on_store
 from .backup_status import Entry, distinct, not_checked_sentence, suspect_since_last_good
 from .manifest import Manifest
 from .sites import lag_problems, other_site, sites
@@ -40,7 +41,6 @@ _REMEDIES = {
     "SHRUNK": "Check whether this much data was deleted in DSM; if so, accept SHRUNK once.",
     "PROVENANCE": "Set identify_argv for the transfer, or restore the backup in a rehearsal.",
     "INCOMPLETE": "Create the bundle again, and store it with module backup_part.",
-    "LOST": "Find out what deleted it. If that was on purpose, append an event 'pruned' to the event log.",
     "UNRECORDED": "If ship_backups was killed, its next run records it. Otherwise find out where it came from.",
     "STILL_FAILED": "Verify it with ids. If it fails again, repair it or transfer it again.",
 }
@@ -185,10 +185,20 @@ class Verification:
             self._compare_with_log(entries)
 
     def _chosen(self, entries: t.Sequence[Entry]) -> t.Sequence[str]:
-        """Return the ids of the backups to verify. For ``newest`` these are all candidates, the best one first."""
+        """Return the ids of the backups to verify. For ``newest`` these are all candidates, the best one first.
+
+        A damaged backup of which the store has an intact copy only waits to be pruned.
+        """
         if self.request.newest:
             return [entry.id for entry in reversed(entries) if entry.manifest]
-        return self.request.ids or [entry.id for entry in entries if entry.state != "incomplete"]
+        if self.request.ids:
+            return self.request.ids
+        intact = {entry.content: entry.id for entry in entries if entry.content and entry.verdict == "ok"}
+        replaced = {
+            entry.id: intact[entry.content] for entry in entries if not entry.usable and entry.content in intact
+        }
+        self.notes += [f"{name} is damaged, and was shipped again as {copy}." for name, copy in replaced.items()]
+        return [entry.id for entry in entries if entry.state != "incomplete" and entry.id not in replaced]
 
     def _read_chosen(self, entries: t.Sequence[Entry]) -> None:
         """Verify the chosen backups. One that is gone only fails if it was asked for by its id."""
@@ -259,7 +269,10 @@ class Verification:
                 remedy = f"Pruning puts intact backups back: {command('prune_backups')}."
                 self._doubt("LOST", f"{_some(begun)} was half removed by an interrupted run, and may be intact", remedy)
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
-            self._doubt("LOST", f"{_some(lost)} was stored and never pruned, but no longer exists")
+            whose = {"store": store.root, "cluster_id": store.identity.cluster_id}
+            record = on_store("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
+            remedy = f"Find out what deleted it. Then record that {lost[0]} is gone: {record}"
+            self._doubt("LOST", f"{_some(lost)} was stored and never pruned, but no longer exists", remedy)
         if unknown := [
             entry.id for entry in entries if entry.manifest and not entry.record and store.has_manifest(entry.id)
         ]:

@@ -122,7 +122,12 @@ def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]
         return why, Remedy(Action.EARLIER_BACKUP, host, named.taken_text)
     if goal.choice.tried and step.backup is None:
         why = f"the master key of no backup that was tried decrypted on {host}"
-        return why, Remedy(Action.OTHER_HOST_OR_REPAIR, host)
+        was_prepared = _last_sealed_release(node, site) is not None
+        if was_prepared or _find_other_host(host, site):
+            return why, Remedy(Action.OTHER_HOST_OR_REPAIR, host)
+        return why, Remedy(Action.NO_MACHINE_LEFT)
+    if not site.backups and not site.production_with_quorum():
+        return "the store has no backup", Remedy(Action.NO_STORE_LEFT)
     all_are_later = bool(site.backups) and not any(map(goal.choice.allows, site.backups))
     if goal.choice.before_time and all_are_later:
         oldest = site.backups[0]
@@ -141,6 +146,12 @@ def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]
     if production and not versions.differ(production.release, node.release):
         remedy = Remedy(Action.PREPARE, host)
     return why, remedy
+
+
+def _find_other_host(host: str, site: Site) -> str:
+    """Return another empty host on which a backup should decrypt, or ""."""
+    empty = (name for name, node in site.nodes.items() if name != host and not node.cluster and best(site, node))
+    return next(empty, "")
 
 
 def _last_sealed_release(node: Node, site: Site) -> str | None:

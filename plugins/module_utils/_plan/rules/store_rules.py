@@ -39,7 +39,8 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     if not name:
         why = "nothing that responds tells which cluster is production"
-        yield Refusal("CLUSTER_UNKNOWN", "store", why, Remedy(Action.WAIT))
+        is_lost = site.silent and not site.backups
+        yield Refusal("CLUSTER_UNKNOWN", "store", why, Remedy(Action.NO_STORE_LEFT if is_lost else Action.WAIT))
         return
     # On the first day, production has no generation yet, and every store is new.
     is_first_day = name in site.clusters and not site.clusters[name].generation
