@@ -30,12 +30,26 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import yaml
-from playbook_site import API_KEY, DROP, NODES, OUT_OF_REGION, ROOT, ROTATED_API_KEY, Host, Played, Site
+from playbook_site import (
+    API_KEY,
+    DR_NODE,
+    DROP,
+    HAS_MANUAL_NAMES,
+    NODES,
+    OUT_OF_REGION,
+    ROOT,
+    ROTATED_API_KEY,
+    SPARE_NODES,
+    STORE_HOST,
+    Host,
+    Played,
+    Site,
+)
 
 if TYPE_CHECKING:
     from typing import Self
 
-LANDING, LANDING_ADDRESS = "landing", "192.0.2.50"
+LANDING, LANDING_ADDRESS = "fra-landing" if HAS_MANUAL_NAMES else "landing", "192.0.2.50"
 #: Where production delivers on the delivery host, and where a recovery delivers on the store
 DELIVERED, RECOVERED = "/home/dsmbackup/backup", "/home/dsmbackup/recovery"
 SCP_PASSWORD, RECOVERY_PASSWORD = "hunter2", "hunter2-of-the-store"
@@ -67,7 +81,7 @@ FILLED_IN: dict[str, Any] = {
 }
 SECRETS = {"vault_dsm_api_key": API_KEY, "vault_dsm_recovery_scp_password": RECOVERY_PASSWORD}
 #: What ``discover`` gets as its inventory: the hosts of the guide in its order, and the spare nodes of its last step
-HOST_LIST = f"dc1-n1,dr1,spare1,spare2,{LANDING},store1,"
+HOST_LIST = ",".join([next(iter(NODES)), DR_NODE, *SPARE_NODES, LANDING, STORE_HOST, ""])
 HOSTS_FILE, VARIABLES_FILE = "hosts.yml", "group_vars/all/dsm.yml"
 VAULT_FILE, SIMULATION_FILE = "group_vars/all/vault.yml", "group_vars/all/simulation.yml"
 #: The simulated hosts have no SSH and no Python of their own.
@@ -101,14 +115,14 @@ class UndiscoveredSite(Site):
         (top / PASSWORD_FILE).write_text(VAULT_PASSWORD)
         self.world.delivers_as_configured = True
         self.world.hosts[LANDING] = Host(LANDING, LANDING_ADDRESS, True, has_dsm=False, scp_password=SCP_PASSWORD)
-        store = self.world.hosts["store1"]
+        store = self.world.hosts[STORE_HOST]
         store.has_dsm, store.scp_password = False, RECOVERY_PASSWORD
-        shutil.rmtree(self.file("store1", "/etc/dsm"))
-        self.file("store1", DROP).rmdir()
-        shutil.copytree(self.file("store1", "/etc/ssh"), self.file(LANDING, "/etc/ssh"))
+        shutil.rmtree(self.file(STORE_HOST, "/etc/dsm"))
+        self.file(STORE_HOST, DROP).rmdir()
+        shutil.copytree(self.file(STORE_HOST, "/etc/ssh"), self.file(LANDING, "/etc/ssh"))
         self.file(LANDING, DELIVERED).mkdir(parents=True, mode=0o700)
-        self.file("store1", RECOVERED).mkdir(parents=True, mode=0o700)
-        self._configure_production(BACKUP, *(name for name in OUT_OF_REGION if name != "store1"))
+        self.file(STORE_HOST, RECOVERED).mkdir(parents=True, mode=0o700)
+        self._configure_production(BACKUP, *(name for name in OUT_OF_REGION if name != STORE_HOST))
 
     def copy(self, top: Path) -> Self:
         """Copy the site to another directory."""
@@ -217,13 +231,13 @@ class GuideSite(UndiscoveredSite):
 
     def deliver_to_store(self) -> None:
         """Let production deliver into a directory of its own on the store. There is no delivery host then."""
-        self.file("store1", DELIVERED).mkdir(mode=0o700, exist_ok=True)
-        scp = {**BACKUP["scp"], "server_ip": OUT_OF_REGION["store1"], "password": RECOVERY_PASSWORD}
+        self.file(STORE_HOST, DELIVERED).mkdir(mode=0o700, exist_ok=True)
+        scp = {**BACKUP["scp"], "server_ip": OUT_OF_REGION[STORE_HOST], "password": RECOVERY_PASSWORD}
         self._configure_production({**BACKUP, "scp": scp})
         scp["password"] = "{{ vault_dsm_recovery_scp_password }}"
         self.variables.update(dsm_backup={**BACKUP, "scp": scp}, dsm_backup_source={"path": f"{DELIVERED}/*"})
         self.groups = {
-            group: ["store1" if name == LANDING else name for name in names] for group, names in self.groups.items()
+            group: [STORE_HOST if name == LANDING else name for name in names] for group, names in self.groups.items()
         }
 
     def _played(self, arguments: list[str]) -> Played:

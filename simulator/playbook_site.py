@@ -68,6 +68,19 @@ OUT_OF_REGION = {
     "spare2": "203.0.113.22",
     "store1": "203.0.113.50",
 }
+#: The environment variable that gives the hosts the names and addresses of the manual, if it is ``manual``
+NAMING = "SITE_NAMES"
+HAS_MANUAL_NAMES = os.environ.get(NAMING) == "manual"
+if HAS_MANUAL_NAMES:
+    NODES = dict(zip(("fra-dsm1", "ams-dsm1", "par-dsm1"), NODES.values()))
+    OUT_OF_REGION = {
+        "oor-dsm1": "203.0.113.11",
+        "oor-dsm4": "203.0.113.14",
+        "oor-dsm2": "203.0.113.12",
+        "oor-dsm3": "203.0.113.13",
+        "oor-store": "203.0.113.50",
+    }
+DR_NODE, _SECOND_DR_NODE, *SPARE_NODES, STORE_HOST = OUT_OF_REGION
 SERVICE, SERVICE_ADDRESS = "dsm.example.test", "192.0.2.60"
 #: The address of the load balancer, which is in neither of the two regions.
 BALANCER_ADDRESS = "198.51.100.60"
@@ -474,20 +487,20 @@ class Site:
                 self.file(host.name, path).parent.mkdir(parents=True)
                 self.file(host.name, path).write_text(text)
                 self.file(host.name, path).chmod(0o600)
-            if host.name != "store1":
+            if host.name != STORE_HOST:
                 self.file(host.name, KUBELET_KEEP).parent.mkdir(parents=True)
                 self.file(host.name, KUBELET_KEEP).touch()
             if host.production:
                 self.world.join(host, self.production, self.file(host.name, "/"))
         for path in (STORE, DROP, "/etc/kmsops"):
-            self.file("store1", path).mkdir(parents=True, mode=0o700)
+            self.file(STORE_HOST, path).mkdir(parents=True, mode=0o700)
         authority = re.findall(r"(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n", TLS.read_text("ascii"))
         (top / "dsm-ca.pem").write_text(authority[-1])
         self.groups = {
             "dsm_nodes": list(NODES),
-            "dsm_dr_nodes": ["dr1"],
-            "dsm_spare_nodes": ["spare1", "spare2"],
-            "dsm_store": ["store1"],
+            "dsm_dr_nodes": [DR_NODE],
+            "dsm_spare_nodes": list(SPARE_NODES),
+            "dsm_store": [STORE_HOST],
             "dsm_backup_sources": ["landing"],
         }
         #: inventory variables that override :meth:`_variables`; None removes a variable
@@ -555,8 +568,8 @@ class Site:
     def contradict(self) -> None:
         """Give the site appliances for which each guess is wrong. No variable says so yet."""
         self.world.appliance, self.world.self_signed, self.world.virtual_address = Appliance(contrary=True), True, True
-        self.world.hosts["dc1-n1"].holds = SERVICE_ADDRESS
-        for name in {*NODES, *OUT_OF_REGION} - {"store1"}:
+        self.world.hosts[next(iter(NODES))].holds = SERVICE_ADDRESS
+        for name in {*NODES, *OUT_OF_REGION} - {STORE_HOST}:
             self.world.appliance.install(self.file(name, "/"), SERVICE_ADDRESS)
             if name in NODES:
                 self.world.appliance.write_data(self.file(name, "/"))
@@ -585,12 +598,12 @@ class Site:
 
     def events(self, *kinds: str) -> list[tuple[str, str]]:
         """Kind and subject of the events of these kinds in the store's ledger."""
-        store = ClusterStore.require(str(self.file("store1", STORE)))
+        store = ClusterStore.require(str(self.file(STORE_HOST, STORE)))
         return [(event.kind, event.subject) for event in store.ledger.chain().events if event.kind in kinds]
 
     def deliveries(self) -> list[Path]:
         """The backups that DSM has delivered, and that are still where they arrived."""
-        return sorted(self.file("store1", DROP).iterdir())
+        return sorted(self.file(STORE_HOST, DROP).iterdir())
 
     def deliver_scheduled(self, value: str) -> None:
         """Write a value in production, and deliver a scheduled backup that has it."""
@@ -628,13 +641,13 @@ class Site:
     def back_up(self, name: str, delivery: str) -> bool:
         """Deliver a scheduled backup of this host's cluster, and return whether that worked."""
         cluster = self.cluster_on(name)
-        works = self.world.works(cluster) and self.world.hosts["store1"].alive
+        works = self.world.works(cluster) and self.world.hosts[STORE_HOST].alive
         if works:
             self._deliver(name, cluster, delivery)
         return works
 
     def _deliver(self, name: str, cluster: str, delivery: str) -> None:
-        path = self.file("store1", DROP) / delivery
+        path = self.file(STORE_HOST, DROP) / delivery
         deliver(self.world.clusters[cluster], self.world.hosts[name].release, path, self.world.now())
 
     def wait(self, seconds: float) -> None:
@@ -749,6 +762,7 @@ class Site:
             "ANSIBLE_NOCOLOR": "1",
             "HOME": str(self.top),
             "LC_ALL": "C.UTF-8",
+            NAMING: os.environ.get(NAMING, ""),
             "PATH": os.environ["PATH"],
             "PYTHONDONTWRITEBYTECODE": "1",
             "TMPDIR": str(self.top),
@@ -770,7 +784,7 @@ class Site:
 
     def _inventory(self) -> dict[str, Any]:
         # As ``discover`` writes it for host names: no host has ``ansible_host``, and only DSM nodes have an address.
-        nodes = {name: host.address for name, host in self.world.hosts.items() if name != "store1"}
+        nodes = {name: host.address for name, host in self.world.hosts.items() if name != STORE_HOST}
         children = {
             group: {
                 "hosts": {
@@ -786,7 +800,7 @@ class Site:
 
     def _variables(self) -> dict[str, Any]:
         """Return the variables without which no failover works. All others keep their defaults."""
-        drop = {"path": f"{self.file('store1', DROP)}/*"}
+        drop = {"path": f"{self.file(STORE_HOST, DROP)}/*"}
         return {
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,

@@ -59,6 +59,7 @@ from playbook_site import (
     SERVICE,
     SERVICE_ADDRESS,
     STORE,
+    STORE_HOST,
     TLS,
     Cluster,
     Host,
@@ -85,7 +86,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _contro
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 
 HOST_PYTHON = "3.8.10"
-TOP = Path.cwd()
+#: The directory of the site. In practice, commands can begin in any directory.
+TOP = Path(os.environ.get("DSM_PRACTICE_SITE") or Path.cwd())
 KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Paths that every host has for itself, except those below :data:`SHARED`.
 OWN = re.compile("/(data|etc|home|mnt|opt|root|run|srv|var)(/|$)")
@@ -178,7 +180,7 @@ def files_of(world: World, name: str) -> Iterator[Any]:
     if OWN.match(str(TOP)):
         # A module that creates a directory of the site looks for its parents, such as /home, on its own host.
         Path(f"{root}{TOP.parent}").mkdir(parents=True, exist_ok=True)
-    if name == "store1" and world.store_read_only:
+    if name == STORE_HOST and world.store_read_only:
         yield from read_only(f"{root}{STORE}")
     yield from disk(root)
     if world.delivers_as_configured:
@@ -219,7 +221,7 @@ class Network:
         if there is None:
             raise TimeoutError("timed out")
         is_api = port == self._world.appliance.port
-        if is_api and self._here.name == "store1" and not self._world.store_reaches_api:
+        if is_api and self._here.name == STORE_HOST and not self._world.store_reaches_api:
             raise ConnectionRefusedError("refused") if self._world.rejecting else TimeoutError("timed out")
         if site_firewall.drops(self._here, there, port):
             raise TimeoutError("timed out")
@@ -282,7 +284,7 @@ class Network:
                 raise Refused(f"{address!r} cannot be reached: {error}.", "SSH_UNREACHABLE", remedy) from None
         # The landing host is a directory on the store host.
         return Files(
-            TOP / "hosts" / ("store1" if address == BACKUP["scp"]["server_ip"] else self.reach(address, 22).name)
+            TOP / "hosts" / (STORE_HOST if address == BACKUP["scp"]["server_ip"] else self.reach(address, 22).name)
         )
 
     @contextmanager
@@ -516,7 +518,7 @@ class Commands(module_run.FakeRunner):
     def _of_appliance(self, cluster: Cluster | None) -> dict[tuple[str, ...], Any]:
         """Return the answers that depend on the kind of appliance."""
         appliance, here = self._world.appliance, self._here
-        if here.name not in {*NODES, *OUT_OF_REGION} - {"store1"} and cluster is None:
+        if here.name not in {*NODES, *OUT_OF_REGION} - {STORE_HOST} and cluster is None:
             return {}
         addresses = ("ip", "-o", "addr", "show")
         virtual = f"2: eth0    inet {here.holds}/32 scope global eth0\n" if here.holds else ""
@@ -651,7 +653,7 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         world.send_backup(here, f"backup_{world.backups_started}", TOP)
     elif name.startswith("backup-now"):
         cluster = world.clusters[here.cluster]
-        drop = TOP / "hosts" / "store1" / DROP.strip("/")
+        drop = TOP / "hosts" / STORE_HOST / DROP.strip("/")
         path = drop / f"backup_{len(os.listdir(drop)) + 1}"
         deliver(cluster, here.release, path, world.now())
         if world.bucket:
@@ -844,7 +846,7 @@ def slow_down_listings(seconds: int) -> None:
 def connect(world: World, where: str) -> Host:
     """Return the host with this name or address, or fail as SSH does if the controller cannot reach it."""
     # Unless a site has a host of that name, landing is a directory on the store host.
-    names = (where, "store1" if where == "landing" and where not in world.hosts else "")
+    names = (where, STORE_HOST if where == "landing" and where not in world.hosts else "")
     here = next(host for host in world.hosts.values() if host.name in names or host.address == where)
     if not here.alive or (here.production and (world.behind_balancer or world.cut_off)):
         why = f"ssh: connect to host {here.address} port 22: Connection timed out"

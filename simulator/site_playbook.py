@@ -8,6 +8,7 @@ import gc
 import os
 import socket
 import sys
+from collections.abc import Callable
 from typing import Any
 
 #: Audit events of Python for file changes -> position of the path in their arguments.
@@ -44,10 +45,11 @@ def watch(event: str, arguments: tuple[Any, ...]) -> None:
         raise PermissionError(f"{event} {arguments} leads out of the simulated site")
 
 
-def simulate(shortcuts: bool = False) -> None:
+def simulate(shortcuts: bool = False, guard: Callable[[str, tuple[Any, ...]], None] = watch) -> None:
     """Let the playbook of this process run on the simulated site.
 
     :param shortcuts: whether to take those of :mod:`site_shortcuts`, where they are allowed
+    :param guard: the audit hook that keeps the process in the site
     """
     import site_clock
     import site_shortcuts
@@ -69,7 +71,7 @@ def simulate(shortcuts: bool = False) -> None:
         return int(begin(executor))
 
     PlaybookExecutor.run = run
-    sys.addaudithook(watch)
+    sys.addaudithook(guard)
 
 
 def main() -> None:
