@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# `make demo` shows the collection, `make rehearsal` plays the whole disaster plan in the lab, `make test` runs the tests.
+# `make demo` shows the collection, `make practice` lets you try it, `make rehearsal` plays the whole disaster plan in the lab,
+# `make test` runs the tests.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
@@ -21,7 +22,7 @@ CLIENT := build/sdkms-cli/.installed-$(shell cat requirements/vendor-client.txt 
 IMPORTER := build/galaxy-importer/.installed-$(shell cat requirements/importer.txt | $(DIGEST))
 # So has ansible-rulebook.
 RULEBOOK := build/ansible-rulebook/.installed-$(shell cat requirements/ansible-rulebook.txt | $(DIGEST))
-# make demo installs nothing but Ansible and paramiko.
+# make demo and make practice install nothing but Ansible and paramiko.
 DEMO := build/demo-venv/.installed-$(shell { cat requirements/demo.txt; pwd; } | $(DIGEST))
 # make docs has antsibull-docs and Sphinx.
 DOCS := build/docs-venv/.installed-$(shell { cat requirements/docs.txt; pwd; } | $(DIGEST))
@@ -64,16 +65,19 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Ansible refuses to run without UTF-8, and tools are parsed: in this locale their output is always the same.
 export LC_ALL := C.UTF-8
 
-.PHONY: help demo docs docs-test venv machine rehearsal check test test-system nightly
+.PHONY: help demo practice docs docs-test venv machine rehearsal check test test-system nightly
 .PHONY: ruff types quick-units units core playbooks lint sanity system-units integration redirection compat compat-ends
 .PHONY: search explore conform mutations outputs payload pages bench-test stories lab lab-build lab-down lab-selftest truth bench bench-failover bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
 
 demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
-	@build/demo-venv/bin/python tests/demo
+	@build/demo-venv/bin/python simulator/practice --directory build/demo --exercise demo site solve
 
-rehearsal: machine venv lab-build $(COLLECTIONS) ## The same in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
+practice: $(DEMO) ## A shell on that site, to practise (EXERCISE=lost-region; COMMAND='...' runs in place of the shell)
+	@build/demo-venv/bin/python simulator/practice $(if $(EXERCISE),--exercise "$$EXERCISE") $(if $(COMMAND),sh -c "$$COMMAND")
+
+rehearsal: machine venv lab-build $(COLLECTIONS) ## The disaster in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
 	@$(BIN)/python lab/rehearse
 
 rehearsal-%: machine venv lab-build

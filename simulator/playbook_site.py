@@ -305,6 +305,13 @@ class World:
         running = [host for host in targets if self.cluster_of(host) and host.database and not host.starts_in]
         return next((host for host in running if not host.isolated and self.works(host.cluster)), None)
 
+    def lead_to(self, node: Host) -> None:
+        """Let the service name lead to a node of a cluster."""
+        self.service, self.balancer_target = node.cluster, ""
+        nodes = self.clusters[self.service].nodes
+        # The first one is where the service name leads.
+        self.clusters[self.service].nodes = {node.name: nodes[node.name], **nodes}
+
     def now(self) -> float:
         """Return the time of the site's clock."""
         return machine_time() + self.ahead

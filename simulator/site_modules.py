@@ -704,10 +704,7 @@ def command(world: World, argv: Sequence[str]) -> str:
     elif program == "lead":
         node = world.host_at(words[0])
         assert node, f"clients cannot be led to {words[0]}"
-        world.service, world.balancer_target = node.cluster, ""
-        nodes = world.clusters[world.service].nodes
-        # The first one is where the service name leads.
-        world.clusters[world.service].nodes = {node.name: nodes[node.name], **nodes}
+        world.lead_to(node)
     elif not program.endswith("/python3") and program not in ("sh", "complain"):
         raise NotImplementedError(f"{program} is no command of the simulated site")
     return ""

@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Opens a shell on the simulated site, or runs one command there."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from typing import NoReturn
+
+sys.dont_write_bytecode = True
+# Python has put this package there, and the modules of the simulator are beside it.
+sys.path[0] = str(Path(__file__).resolve().parents[1])
+
+from practice.workspace import CHECKOUT, Refusal, Workspace
+
+WELCOME = """
+This site is SIMULATED: no DSM runs, and no host is contacted. Ansible, the playbooks and the modules are the real ones.
+Type the commands of the manual as they are printed, for example:
+
+  ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+
+`site` shows the truth, `site start` lists the exercises, `site --help` has the rest, and `exit` leaves.
+"""
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="simulator/practice", description=__doc__)
+    parser.add_argument("--directory", type=Path, default=CHECKOUT / "build" / "practice", help="where the site is")
+    parser.add_argument("--exercise", help="begin this exercise, instead of going on with the site as it was left")
+    parser.add_argument("command", nargs=argparse.REMAINDER, help="runs in that directory, in place of the shell")
+    return parser.parse_args()
+
+
+def run_site(workspace: Workspace, *words: str) -> None:
+    """Run ``site``, and exit if it fails. The standard output is left to the user's command."""
+    argv = [workspace.programs / "site", *words]
+    done = subprocess.run(argv, env=workspace.environment(), stdin=subprocess.DEVNULL, stdout=sys.stderr, check=False)
+    if done.returncode:
+        sys.exit(done.returncode)
+
+
+def hand_over(workspace: Workspace, command: list[str]) -> NoReturn:
+    """Replace this process by a command in the directory of the site."""
+    os.chdir(workspace.top)
+    environment = workspace.environment()
+    program = shutil.which(command[0], path=environment["PATH"])
+    if program is None:
+        raise Refusal(f"There is no program {command[0]}. Give a command as separate words, or use sh -c '...'.")
+    # Python ignores this signal, and the command would inherit that.
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    os.execve(program, command, environment)
+
+
+def main() -> None:
+    arguments = parse_arguments()
+    command = arguments.command[1:] if arguments.command[:1] == ["--"] else arguments.command
+    workspace = Workspace(arguments.directory.resolve())
+    workspace.furnish()
+    if not command:
+        print(WELCOME, file=sys.stderr)
+    if arguments.exercise:
+        run_site(workspace, "start", arguments.exercise)
+    elif not workspace.has_site():
+        run_site(workspace, "reset")
+    elif not command:
+        print("The site is as you left it. `site reset` starts afresh.\n", file=sys.stderr)
+    hand_over(workspace, command or ["bash", "--noprofile", "--rcfile", str(workspace.shell_settings)])
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except Refusal as refusal:
+        print(refusal, file=sys.stderr)
+        sys.exit(Refusal.EXIT_CODE)
+    except KeyboardInterrupt:
+        sys.exit(130)

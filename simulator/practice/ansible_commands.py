@@ -1,0 +1,130 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``ansible-playbook``, ``ansible`` and ``ansible-inventory`` of the shell: the real ones, confined to the site."""
+
+from __future__ import annotations
+
+import importlib
+import os
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, TextIO
+
+import site_playbook
+
+from .confinement import Confinement
+from .workspace import Workspace
+
+COMMAND_LINES = {"ansible": "adhoc", "ansible-inventory": "inventory", "ansible-playbook": "playbook"}
+NOTICE = "This run was SIMULATED: no DSM and no real host took part."
+
+
+class Transcript:
+    """A stream that also writes to a file."""
+
+    def __init__(self, stream: TextIO, path: Path) -> None:
+        self._stream = stream
+        self._file = path.open("w", encoding="utf-8", errors="replace", buffering=1)
+
+    def write(self, text: str) -> int:
+        self._file.write(text)
+        return self._stream.write(text)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+
+class Run:
+    """One command of Ansible on the site."""
+
+    def __init__(self, workspace: Workspace, program: str) -> None:
+        self._workspace, self._program = workspace, program
+        self._has_played = False
+
+    def start(self) -> None:
+        """Run the command line of this process, and exit."""
+        os.environ["ANSIBLE_VAULT_IDENTITY_LIST"] = f"practice@{self._workspace.lock_password}"
+        self._confine_process()
+        command_line = importlib.import_module(f"ansible.cli.{COMMAND_LINES[self._program]}")
+        self._check_inventories()
+        self._confine_tasks()
+        process = os.getpid()
+        try:
+            command_line.main()
+        finally:
+            if self._has_played and os.getpid() == process:
+                self._lock_inventories()
+                print(NOTICE, file=sys.stderr)
+
+    def _confine_process(self) -> None:
+        confinement = Confinement(self._workspace.top)
+        confinement.track_directories()
+        site_playbook.simulate(shortcuts=True, guard=confinement.watch)
+        from site_shortcuts import cache
+
+        confinement.admit_cache(cache.DIRECTORY.resolve())
+
+    def _check_inventories(self) -> None:
+        """Refuse another inventory before Ansible reads it, and hosts that the site does not have afterwards."""
+        from ansible.inventory.manager import InventoryManager
+
+        parse = InventoryManager.parse_sources
+
+        def parse_own(inventory: Any, *given: Any, **options: Any) -> None:
+            self._refuse_other_sources(inventory._sources)
+            parse(inventory, *given, **options)
+            # Only now can the collection be imported.
+            from . import tasks
+
+            for name, host in inventory.hosts.items():
+                tasks.require_simulated_hosts(name, str(host.vars.get("ansible_host", name)))
+
+        InventoryManager.parse_sources = parse_own
+
+    def _refuse_other_sources(self, sources: Sequence[str]) -> None:
+        from ansible.errors import AnsibleError
+
+        top = self._workspace.top
+        for source in sources:
+            is_list_of_hosts = "," in source and not os.path.exists(source)
+            if not is_list_of_hosts and not Path(source).resolve().is_relative_to(top):
+                raise AnsibleError(
+                    f"The simulated site refuses the inventory {source}, because it is not its own. Nothing has run. "
+                    f"What to do: use -i {top / 'inventory'}, or leave this shell with exit to work on real hosts."
+                )
+
+    def _confine_tasks(self) -> None:
+        from ansible.executor.task_queue_manager import TaskQueueManager
+
+        run = TaskQueueManager.run
+
+        def run_confined(manager: Any, play: Any) -> Any:
+            if not self._has_played:
+                self._has_played = True
+                self._begin_first_play()
+            return run(manager, play)
+
+        TaskQueueManager.run = run_confined
+
+    def _begin_first_play(self) -> None:
+        import site_modules
+
+        from . import tasks
+
+        if self._program == "ansible-playbook":
+            sys.stdout = Transcript(sys.stdout, self._workspace.last_run)
+        else:
+            site_modules.take_over()
+        tasks.confine()
+
+    def _lock_inventories(self) -> None:
+        """Lock what ``discover`` may have written."""
+        top = self._workspace.top
+        for hosts in {*top.glob("*/hosts.yml"), *Path.cwd().glob("*/hosts.yml")}:
+            if hosts.resolve().is_relative_to(top):
+                self._workspace.lock_inventory(hosts.parent)
+
+
+def main() -> None:
+    Run(Workspace.of_shell(), sys.argv[0]).start()

@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets failures happen on a site for practice, and repairs them."""
+
+from __future__ import annotations
+
+import failures
+from failures import FAILURES, Failure
+from guide_site import GuideSite
+from playbook_site import NODES
+
+from .practice_site import PracticeSite
+from .workspace import Refusal
+
+_MAJORITY = list(NODES)[1:]
+
+
+def _switch_off_majority(site: GuideSite) -> None:
+    for name in _MAJORITY:
+        failures.switch_off(name, site)
+
+
+def _switch_on_majority(site: GuideSite) -> None:
+    for name in _MAJORITY:
+        failures.switch_on(name, site)
+
+
+DISASTERS = (
+    Failure("production", "off", GuideSite.lose_production, GuideSite.bring_production_back),
+    Failure("quorum", "off", _switch_off_majority, _switch_on_majority),
+)
+BY_NAME = {failure.name: failure for failure in (*DISASTERS, *FAILURES)}
+
+
+def list_failures() -> list[str]:
+    """Return a line for each part, with what can happen to it."""
+    events: dict[str, list[str]] = {}
+    for failure in BY_NAME.values():
+        events.setdefault(failure.part, []).append(failure.event)
+    return [f"  {part:15}{', '.join(names)}" for part, names in events.items()]
+
+
+def let_happen(site: PracticeSite, name: str) -> None:
+    if name not in BY_NAME:
+        raise Refusal("\n".join([f"There is no failure '{name}'. Name a part and an event:", *list_failures()]))
+    try:
+        BY_NAME[name].happen(site)
+    except (FileNotFoundError, ValueError):
+        raise Refusal(f"'{name}' cannot happen now: the site does not have that part.") from None
+    if name not in site.story.failures:
+        site.story.failures.append(name)
+
+
+def repair(site: PracticeSite, wanted: str) -> list[str]:
+    """Repair the failures of a part, one failure, or all if nothing is named. Return what became of each."""
+    names = [name for name in site.story.failures if wanted in ("", name, BY_NAME[name].part)]
+    if not names:
+        broken = ", ".join(site.story.failures) or "nothing"
+        raise Refusal(f"There is nothing to repair{f' of {wanted}' if wanted else ''}. What can be repaired: {broken}.")
+    told = []
+    for name in reversed(names):
+        mend = BY_NAME[name].repair
+        if mend is not None:
+            mend(site)
+        site.story.failures.remove(name)
+        told.append(f"Repaired: {name}." if mend else f"Nobody can undo '{name}'. Ask check_setup what to do.")
+    for name in site.story.destroyed:
+        failures.switch_off(name, site)
+    return told

@@ -1,0 +1,384 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The exercises: how each begins, what the pager says, what has to be reached, and one way to get there."""
+
+from __future__ import annotations
+
+import pickle
+import random
+import re
+import sys
+import time
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+import yaml
+from guide_site import FILLED_IN, LANDING, SCP_PASSWORD
+from playbook_site import API_KEY, DR_NODE, NODES, SPARE_NODES, STORE_HOST
+
+from . import breakdowns, verdict
+from .practice_site import HOUR, NEW_NODE, PracticeSite, clear
+from .workspace import Refusal, Workspace
+
+#: The keys of clients: the first is older than the golden backup, and the others follow in this order.
+OLD_KEY, SHIPPED_KEY, NEW_KEY, LATEST_KEY = "payroll-key", "invoice-key", "signing-key", "webshop-key"
+MEMBERS, RECOVERY = ", ".join(NODES), ",".join([DR_NODE, *SPARE_NODES])
+CONFIRM = f"-e dsm_confirm={DR_NODE}"
+OPEN, ACCEPT, ATTEST = "-e dsm_open_service=true", "-e dsm_accepted_by=Trainee", "-e dsm_attested_by=Trainee"
+SERVE = f"fail_over {CONFIRM} {OPEN} {ACCEPT}"
+#: The failures that the random exercise draws from: people can repair them, and the state shows whether they have.
+DRAWN = (
+    *("member off", "member damaged", "dr-node off", "dr-node upgraded", "dr-node full", "spare-node off"),
+    *("delivery-host off", "delivery-host full", "backup-job off", "backup-job changed", "backup-job damaged"),
+    *("store off", "store full"),
+)
+
+
+class Exercise(NamedTuple):
+    """``begin`` builds the site, and ``solve`` yields lines for the shell. Each is run before the next is asked for."""
+
+    name: str
+    about: str
+    begin: Callable[[Workspace], PracticeSite]
+    goals: tuple[verdict.Goal, ...]
+    solve: Callable[[PracticeSite], Iterator[str]]
+
+
+def write_command(playbook: str) -> str:
+    return f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}"
+
+
+def write_time(moment: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
+
+
+def read_summary(workspace: Workspace) -> str:
+    """Return what the last playbook has printed last, without colours."""
+    output = workspace.last_run.read_text("utf-8") if workspace.last_run.exists() else ""
+    _before, heading, summary = re.sub(r"\x1b\[[0-9;]*m", "", output).rpartition("\nSUMMARY ")
+    return summary.partition("\n")[2] if heading else ""
+
+
+def _play(site: PracticeSite, playbook: str) -> None:
+    """Run a playbook that belongs to the past of an exercise."""
+    print(f"Building the site: {playbook.split(maxsplit=1)[0]} ...", file=sys.stderr, flush=True)
+    played = site.paste(write_command(playbook))
+    if played.code != 0:
+        raise Refusal(f"{played.output}\nThe site could not be built, because that playbook has failed.")
+
+
+# -- situations -------------------------------------------------------------------------------------------------------
+
+
+def _saved(build: Callable[[Workspace], PracticeSite]) -> Callable[[Workspace], PracticeSite]:
+    """Let a situation be played only once in a workspace. Afterwards it is restored, with its clock."""
+
+    def restore(workspace: Workspace) -> PracticeSite:
+        path = workspace.saved / build.__name__
+        if not path.exists():
+            built = build(workspace)
+            partial = path.with_suffix(".partial")
+            partial.write_bytes(pickle.dumps((built, built.save())))
+            partial.rename(path)
+        site, snapshot = pickle.loads(path.read_bytes())
+        clear(workspace)
+        (workspace.top / "hosts").mkdir()
+        site.go_back(snapshot)
+        site.hand_out_inventory()
+        return site
+
+    return restore
+
+
+@_saved
+def _fill_in(workspace: Workspace) -> PracticeSite:
+    """The inventory is complete, and no playbook has changed a host."""
+    clear(workspace)
+    print("Building the site: discover ...", file=sys.stderr, flush=True)
+    site = PracticeSite(workspace)
+    site.create_key(OLD_KEY)
+    return site
+
+
+@_saved
+def prepare(workspace: Workspace) -> PracticeSite:
+    """The DR node is prepared, and the store has its golden backup."""
+    site = _fill_in(workspace)
+    _play(site, f"prepare_dr_node {CONFIRM}")
+    return site
+
+
+@_saved
+def _operate(workspace: Workspace) -> PracticeSite:
+    """The store has a scheduled backup, and production has a key that is newer."""
+    site = prepare(workspace)
+    site.wait(HOUR)
+    site.create_key(SHIPPED_KEY)
+    site.deliver_backups()
+    site.wait(15 * 60)
+    _play(site, "ship_backups")
+    site.create_key(NEW_KEY)
+    return site
+
+
+@_saved
+def _fail_over(workspace: Workspace) -> PracticeSite:
+    """Production is off, and the DR node serves clients without the newest key."""
+    site = _operate(workspace)
+    site.lose_production()
+    _play(site, f"fail_over {CONFIRM} {OPEN} -e dsm_accepted_by=Colleague")
+    return site
+
+
+# -- the first day ----------------------------------------------------------------------------------------------------
+
+_SUPPORT_SAYS = {name: value for name, value in FILLED_IN.items() if name.endswith(("_argv", "_restore_steps"))}
+
+
+def _write_variables(variables: dict[str, object]) -> str:
+    return yaml.safe_dump(variables, default_flow_style=None, sort_keys=False, width=120)
+
+
+def _begin_first_day(workspace: Workspace) -> PracticeSite:
+    site = _fill_in(workspace)
+    site.withdraw_inventory()
+    site.story.page = f"""\
+TICKET: DSM has no disaster recovery. Set it up, as far as a passed rehearsal.
+
+Production is {MEMBERS}, and delivers its backups to {LANDING}.
+The other region has the empty node {DR_NODE}, and {STORE_HOST}.
+The DSM administrator has created the canary app. Its API key is {API_KEY}
+The password of DSM's account on {LANDING} is {SCP_PASSWORD}. This shell knows the password of the vault.
+Fortanix support has sent its commands:
+
+{_write_variables(_SUPPORT_SAYS)}
+Follow docs/first-day.md, steps 1 to 6."""
+    return site
+
+
+def _solve_first_day(_site: PracticeSite) -> Iterator[str]:
+    variables = "inventory/group_vars/all"
+    hosts = f"{next(iter(NODES))},{DR_NODE},{LANDING},{STORE_HOST},"
+    yield f"ansible-playbook -i {hosts} --become kmsops.fortanix_dsm.discover"
+    yield f"echo {API_KEY} | ansible-vault encrypt_string --stdin-name vault_dsm_api_key >> {variables}/vault.yml"
+    yield f"cat >> {variables}/dsm.yml <<'END'\n{_write_variables(FILLED_IN)}END"
+    yield write_command(f"prepare_dr_node {CONFIRM}")
+    yield write_command(f"rehearse -e dsm_rehearsal_host={DR_NODE}")
+
+
+# -- disasters --------------------------------------------------------------------------------------------------------
+
+
+def _begin_lost_region(workspace: Workspace) -> PracticeSite:
+    site = _operate(workspace)
+    site.wait(45 * 60)
+    site.deliver_backups()
+    site.wait(5 * 60)
+    site.lose_production()
+    site.world.hosts[NEW_NODE].alive = False
+    site.story.destroyed = frozenset([*NODES, LANDING, NEW_NODE])
+    site.story.page = f"""\
+CRITICAL: DSM does not respond. No response from {MEMBERS} and {LANDING}.
+
+The provider reports that the region is lost, and will not be back this week.
+Serve the clients again, safely. Follow docs/disaster-runbook.md."""
+    return site
+
+
+def _solve_lost_region(_site: PracticeSite) -> Iterator[str]:
+    yield from map(write_command, ("cluster_status", SERVE, "expand_cluster"))
+
+
+def _begin_deleted_keys(workspace: Workspace) -> PracticeSite:
+    site = _operate(workspace)
+    site.wait(45 * 60)
+    site.deliver_backups()
+    site.wait(40 * 60)
+    story = site.story
+    story.deleted, story.last_good_time = frozenset([OLD_KEY, SHIPPED_KEY]), site.world.now()
+    for name in story.deleted:
+        del site.world.clusters[site.production].keys[name]
+    site.wait(20 * 60)
+    site.create_key(LATEST_KEY)
+    site.deliver_backups()
+    site.wait(10 * 60)
+    story.page = f"""\
+CRITICAL: Applications cannot decrypt. DSM answers, but {OLD_KEY} and {SHIPPED_KEY} do not exist.
+
+The audit log shows that a script deleted them at {write_time(story.last_good_time)}.
+Get them back, and lose as little else as possible. Follow docs/disaster-runbook.md."""
+    return site
+
+
+def _solve_deleted_keys(site: PracticeSite) -> Iterator[str]:
+    yield write_command("ship_backups")
+    yield write_command(f"fail_over {CONFIRM} -e dsm_backup_id=before:{write_time(site.story.last_good_time)}")
+    yield "site do switch the old production off"
+    yield from map(write_command, (SERVE, "expand_cluster"))
+
+
+def _begin_lost_quorum(workspace: Workspace) -> PracticeSite:
+    site = _operate(workspace)
+    breakdowns.let_happen(site, "quorum off")
+    site.story.page = f"""\
+CRITICAL: DSM has lost its quorum, and clients cannot write. No response from {" and ".join(list(NODES)[1:])}.
+
+Both data centres report a power cut. They expect to have it repaired within half an hour (`site repair`).
+Decide what to do. Follow docs/disaster-runbook.md."""
+    return site
+
+
+def _solve_lost_quorum(_site: PracticeSite) -> Iterator[str]:
+    yield write_command("cluster_status")
+    yield "site wait 30m"
+    yield "site repair"
+    yield write_command("recover_nodes")
+
+
+def _begin_false_alarm(workspace: Workspace) -> PracticeSite:
+    site = _fail_over(workspace)
+    site.wait(10 * 60)
+    site.bring_production_back()
+    site.story.page = f"""\
+CRITICAL: Two DSM clusters run. {MEMBERS} respond again, and clients do not find {NEW_KEY}.
+
+A colleague has failed over to {DR_NODE} ten minutes ago. Its audit log shows that no client has written there.
+The network team changes DNS when you ask (`site point HOST`). See docs/failover.md, "It was a false alarm"."""
+    return site
+
+
+def _solve_false_alarm(site: PracticeSite) -> Iterator[str]:
+    yield write_command("cluster_status")
+    yield f"site point {next(iter(NODES))}"
+    yield write_command(f"abort_recovery {CONFIRM} {ATTEST}")
+    # Clients can have reached the recovery, so that run refuses, and prints a command with a token.
+    lines = read_summary(site.workspace).splitlines()
+    yield from [line.strip() for line in lines if "ansible-playbook" in line and "WAS_OPENED:" in line][-1:]
+
+
+@_saved
+def _begin_way_home(workspace: Workspace) -> PracticeSite:
+    site = _fail_over(workspace)
+    _play(site, "expand_cluster")
+    _play(site, "discover")
+    site.create_key(LATEST_KEY)
+    site.bring_production_back()
+    site.story.given_up = frozenset([NEW_KEY])
+    site.story.page = f"""\
+TICKET: The region is repaired. Bring DSM home to {MEMBERS}.
+
+Since the failover, {RECOVERY.replace(",", ", ")} serve the clients, who have created {LATEST_KEY} there.
+The old nodes have power again, and only they have {NEW_KEY}: keep a backup of it.
+Follow docs/after-the-disaster.md."""
+    return site
+
+
+def _solve_way_home(_site: PracticeSite) -> Iterator[str]:
+    stage = f"fail_back -e dsm_confirm={RECOVERY} {ATTEST}"
+    yield from map(write_command, ("save_former_production", stage, f"{stage} {OPEN}", f"{stage} {OPEN} {ACCEPT}"))
+
+
+# -- an ordinary failure, and the demo --------------------------------------------------------------------------------
+
+
+def _begin_with_failure(workspace: Workspace, name: str = "") -> PracticeSite:
+    """Let a failure happen, and page with what the scheduled jobs say of it three hours later."""
+    site = _operate(workspace)
+    site.story.drawn = name or random.choice(DRAWN)
+    breakdowns.let_happen(site, site.story.drawn)
+    site.let_time_pass(3 * HOUR)
+    print("Building the site: the scheduled jobs ...", file=sys.stderr, flush=True)
+    jobs = {job: site.play(job) for job in ("ship_backups", "report_readiness")}
+    alerts = [f"{job} has failed: {run.summary_lines[0]}" for job, run in jobs.items() if run.code and run.summary]
+    alert = alerts[0] if alerts else "No job has failed, but a colleague thinks that something was changed today."
+    site.story.page = f"WARNING: {alert}\n\nFind the cause, and get ready for a disaster again."
+    return site
+
+
+def _solve_failure(site: PracticeSite) -> Iterator[str]:
+    yield write_command("check_setup")
+    yield from (f"site repair {name}" for name in site.story.failures)
+    yield "site wait 1h"
+    yield write_command("ship_backups")
+
+
+def _begin_demo(workspace: Workspace) -> PracticeSite:
+    site = _fill_in(workspace)
+    site.story.page = f"""\
+This site is SIMULATED: no DSM runs, and no host is contacted. Ansible, the playbooks and the modules are the real ones.
+Production has the nodes {MEMBERS}, and delivers its backups to {LANDING} beside them.
+Another region has the DR node {DR_NODE}, two spare nodes, and {STORE_HOST}.
+The inventory is what the playbook discover writes, filled in as docs/first-day.md says, with the secrets in a vault."""
+    return site
+
+
+def _solve_demo(_site: PracticeSite) -> Iterator[str]:
+    yield "# 1 of 5: Prepare the DR node. It joins production once, so that it can decrypt the backups."
+    yield write_command(f"prepare_dr_node {CONFIRM}")
+    yield "# 2 of 5: Ship a scheduled backup to the other region."
+    yield f"site key {SHIPPED_KEY}"
+    yield "site wait 1h"
+    yield write_command("ship_backups")
+    yield "# 3 of 5: Rehearse the recovery while production runs."
+    yield from map(write_command, (f"rehearse {CONFIRM}", "report_readiness"))
+    yield "# 4 of 5: Lose production, and serve clients from the newest backup on the DR node."
+    yield "site break production off"
+    yield write_command(SERVE)
+    yield "# 5 of 5: Grow to three nodes while clients are served."
+    yield write_command("expand_cluster")
+    yield "site"
+
+
+_RECOVERED = (verdict.has_three_nodes, verdict.delivers_backups)
+_AS_BEFORE = (verdict.has_three_nodes, verdict.is_at_home, verdict.has_ready_dr_node)
+_ALL = (
+    Exercise(
+        "first-day",
+        "from host names to a passed rehearsal",
+        _begin_first_day,
+        (*_AS_BEFORE, verdict.has_rehearsed),
+        _solve_first_day,
+    ),
+    Exercise("lost-region", "production is gone for good", _begin_lost_region, _RECOVERED, _solve_lost_region),
+    Exercise("deleted-keys", "a script has deleted keys", _begin_deleted_keys, _RECOVERED, _solve_deleted_keys),
+    Exercise("lost-quorum", "two of three nodes are down", _begin_lost_quorum, _AS_BEFORE, _solve_lost_quorum),
+    Exercise("false-alarm", "production is back after a failover", _begin_false_alarm, _AS_BEFORE, _solve_false_alarm),
+    Exercise(
+        "way-home",
+        "the old region is repaired",
+        _begin_way_home,
+        (*_AS_BEFORE, verdict.has_stored_former_keys),
+        _solve_way_home,
+    ),
+    Exercise(
+        "random",
+        "one part has failed, and you are not told which",
+        _begin_with_failure,
+        (*_AS_BEFORE, verdict.has_spare_nodes, verdict.has_stored_all_keys),
+        _solve_failure,
+    ),
+    Exercise("demo", "what make demo plays", _begin_demo, (*_RECOVERED, verdict.has_stored_all_keys), _solve_demo),
+)
+EXERCISES = {exercise.name: exercise for exercise in _ALL}
+
+
+def list_exercises() -> list[str]:
+    return [f"  {exercise.name:15}{exercise.about}" for exercise in _ALL]
+
+
+def start(workspace: Workspace, name: str, failure: str = "") -> PracticeSite:
+    """Replace the site by the beginning of an exercise. ``failure``: what the random one draws."""
+    if name not in EXERCISES:
+        raise Refusal("\n".join([f"There is no exercise {name}. These exist:", *list_exercises()]))
+    if failure and (name != "random" or failure not in DRAWN):
+        raise Refusal(f"Only the exercise random takes a failure, and one of these: {', '.join(DRAWN)}.")
+    site = _begin_with_failure(workspace, failure) if failure else EXERCISES[name].begin(workspace)
+    site.story.exercise = name
+    site.story.sources = verdict.find_sources(site, can_wait=True)
+    workspace.last_run.unlink(missing_ok=True)
+    return site
+
+
+def start_again(site: PracticeSite) -> PracticeSite:
+    """Replace a site by the beginning of its exercise."""
+    return start(site.workspace, site.story.exercise, site.story.drawn)

@@ -1,0 +1,163 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The directory of a site for practice, with the programs and the environment of its shell.
+
+Nothing here imports the collection, because Ansible has to load that itself.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shlex
+import shutil
+import sys
+from pathlib import Path
+
+SIMULATOR = Path(__file__).resolve().parents[1]
+CHECKOUT = SIMULATOR.parent
+#: The environment variable with the directory of the site
+VARIABLE = "DSM_PRACTICE_SITE"
+#: Program of the shell -> the module of this package that plays it
+PROGRAMS = {
+    "site": "site_command",
+    **dict.fromkeys(("ansible", "ansible-inventory", "ansible-playbook"), "ansible_commands"),
+    **dict.fromkeys(("ansible-console", "ansible-pull", "ansible-rulebook"), "other_commands"),
+    **dict.fromkeys(("molecule", "scp", "sftp", "ssh", "sudo"), "other_commands"),
+}
+#: Settings of the user that would lead to real hosts, secrets or files
+FOREIGN = ("ANSIBLE_", "MOLECULE_", "PYTHONPATH", "SSH_AUTH_SOCK", "XDG_")
+SHELL_SETTINGS = r"""
+PS1='[SIMULATED] \W \$ '
+unset PROMPT_COMMAND
+complete -W 'show start pager check solve wait key break repair do point reset' site
+"""
+SIMULATION_FILE, LOCK_FILE = "simulation.yml", "opens-only-in-make-practice.yml"
+SIMULATION = f"""\
+# These hosts are simulated. Outside of `make practice`, Ansible has no such connection, and cannot read
+# {LOCK_FILE}. So this inventory reaches nothing there, not even from the controller.
+ansible_connection: only_in_make_practice
+"""
+#: It is no secret: it only keeps Ansible from reading the inventory by mistake.
+LOCK_PASSWORD = "make practice"
+
+
+class Refusal(Exception):
+    """What was asked cannot be done on the simulated site. The message says what to do instead."""
+
+    EXIT_CODE = 2
+
+
+class Workspace:
+    """The paths of a site. What the simulation keeps for itself is in ``.practice``."""
+
+    def __init__(self, top: Path) -> None:
+        self.top = top
+        self.own = top / ".practice"
+        self.programs = self.own / "bin"
+        self.shell_settings = self.own / "bashrc"
+        self.lock_password = self.own / "lock-password"
+        #: the output of the last playbook
+        self.last_run = self.own / "last-run"
+        #: the site as it is now, and the situations with which exercises begin
+        self.saved = self.own / "saved"
+        self.state = self.saved / "site"
+
+    @classmethod
+    def of_shell(cls) -> Workspace:
+        """Return the workspace of the shell in which this program runs."""
+        return cls(Path(os.environ[VARIABLE]))
+
+    def has_site(self) -> bool:
+        return self.state.exists()
+
+    def furnish(self) -> None:
+        """Create what is missing, and forget a site that another version of the code has left."""
+        # Modules refuse files that others can write.
+        os.umask(0o022)
+        try:
+            if not self.own.is_dir() and self.top.exists() and any(self.top.iterdir()):
+                raise Refusal(f"{self.top} has other files, and a site deletes some. Name a new or empty directory.")
+            for directory in (self.programs, self.top / "tmp"):
+                directory.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            raise Refusal(f"There can be no site in {self.top}: {error.strerror}. Name another directory.") from None
+        version = self.own / "version"
+        current = self._compute_version()
+        if not version.exists() or version.read_text() != current:
+            self._install()
+            version.write_text(current)
+
+    def environment(self) -> dict[str, str]:
+        """Return the environment of the shell: that of the user, with a home and an Ansible of its own."""
+        kept = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
+        # The manual installs molecule with pip, whose settings may be in the user's home.
+        for settings in (Path.home() / ".config/pip/pip.conf", Path.home() / ".pip/pip.conf"):
+            if os.path.isfile(settings):
+                kept.setdefault("PIP_CONFIG_FILE", str(settings))
+        search = [str(self.programs), str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)]
+        return {
+            **kept,
+            VARIABLE: str(self.top),
+            "ANSIBLE_COLLECTIONS_PATH": str(self.top),
+            "ANSIBLE_HOME": str(self.top / ".ansible"),
+            "ANSIBLE_INVENTORY": str(self.top / "inventory"),
+            "ANSIBLE_VAULT_PASSWORD_FILE": str(self.top / "vault-password"),
+            "HOME": str(self.top),
+            "LC_ALL": "C.UTF-8",
+            "PATH": os.pathsep.join(search),
+            "PWD": str(self.top),
+            "PYTHONDONTWRITEBYTECODE": "1",
+            "TMPDIR": str(self.top / "tmp"),
+        }
+
+    def lock_inventory(self, inventory: Path) -> None:
+        """Let an inventory directory of the site reach nothing outside of the shell."""
+        variables = inventory / "group_vars" / "all"
+        if (variables / SIMULATION_FILE).exists() and (variables / LOCK_FILE).exists():
+            return
+        from ansible.parsing.vault import VaultLib, VaultSecret
+
+        variables.mkdir(parents=True, exist_ok=True)
+        (variables / SIMULATION_FILE).write_text(SIMULATION)
+        locked = VaultLib().encrypt("site_is_simulated: true\n", VaultSecret(LOCK_PASSWORD.encode()))
+        (variables / LOCK_FILE).write_bytes(locked)
+
+    def _compute_version(self) -> str:
+        """Return a digest of all that a saved site depends on."""
+        digest = hashlib.sha256(f"{self.top} {CHECKOUT} {sys.executable}".encode())
+        for folder in ("simulator", "playbooks", "plugins", "roles"):
+            for path in sorted((CHECKOUT / folder).rglob("*")):
+                if path.suffix in (".py", ".yml"):
+                    digest.update(path.read_bytes())
+        return digest.hexdigest()
+
+    def _install(self) -> None:
+        shutil.rmtree(self.saved, ignore_errors=True)
+        self.saved.mkdir()
+        self.shell_settings.write_text(SHELL_SETTINGS)
+        self.lock_password.write_text(LOCK_PASSWORD)
+        for name, module in PROGRAMS.items():
+            self._write_program(name, module)
+        # The second one is where the manual copies files from.
+        for collections in (self.top, self.top / ".ansible" / "collections"):
+            link = collections / "ansible_collections" / "kmsops" / "fortanix_dsm"
+            link.parent.mkdir(parents=True, exist_ok=True)
+            link.unlink(missing_ok=True)
+            link.symlink_to(CHECKOUT)
+        scenario = self.top / "molecule" / "default"
+        if not scenario.exists():
+            shutil.copytree(CHECKOUT / "extensions" / "molecule" / "default", scenario)
+
+    def _write_program(self, name: str, module: str) -> None:
+        code = (
+            f"import sys; sys.path[0] = {str(SIMULATOR)!r}; del sys.argv[0]; from practice.{module} import main; main()"
+        )
+        lines = [
+            "#!/bin/sh",
+            f"export {VARIABLE}={shlex.quote(str(self.top))} SITE_NAMES=manual",
+            "umask 022",
+            f'exec {shlex.join([sys.executable, "-B", "-c", code, name])} "$@"',
+        ]
+        (self.programs / name).write_text("\n".join(lines) + "\n")
+        (self.programs / name).chmod(0o755)
