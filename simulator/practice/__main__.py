@@ -62,13 +62,14 @@ def main() -> None:
     command = arguments.command[1:] if arguments.command[:1] == ["--"] else arguments.command
     workspace = Workspace(arguments.directory.resolve())
     workspace.furnish()
-    if not command:
+    has_reader = not command and sys.stdin.isatty()
+    if has_reader:
         print(WELCOME, file=sys.stderr)
     if arguments.exercise:
         run_site(workspace, "start", arguments.exercise)
     elif not workspace.has_site():
         run_site(workspace, "reset")
-    elif not command:
+    elif has_reader:
         print("The site is as you left it. `site reset` starts afresh.\n", file=sys.stderr)
     hand_over(workspace, command or ["bash", "--noprofile", "--rcfile", str(workspace.shell_settings)])
 

@@ -56,8 +56,12 @@ READING_KEYS = (["-y"], ["-F"], ["-q", "-Y", "sign"])
 class LeavesSite(PermissionError):
     """Something would have reached beyond the simulated site."""
 
+    #: the latest one, because modules catch the errors of files and tell less
+    last: LeavesSite | None = None
+
     def __init__(self, what: str) -> None:
         super().__init__(f"The simulated site refuses to {what}. Nothing outside of it is reached or changed.")
+        LeavesSite.last = self
 
 
 class Confinement:

@@ -9,6 +9,7 @@ import fcntl
 import json
 import os
 import pickle
+import re
 import shutil
 import subprocess
 import time
@@ -27,6 +28,8 @@ from .workspace import Refusal, Workspace
 NEW_NODE, NEW_NODE_ADDRESS = "ams-dsm2", "192.0.2.76"
 #: What a site consists of. Other files of its directory are the user's, and stay when it starts afresh.
 PARTS = ("ansible.cfg", "calls", "hosts", "inventory", "logins", "plans", "reports", "syslog", "world")
+#: What ``discover`` has taken over from the way in which tests reach their hosts
+LOCAL_SETTINGS = re.compile(r"(?m)^(ansible_connection|ansible_python_interpreter):.*\n")
 HOUR = 3600
 #: A longer wait delivers only so many of the newest backups, because each of them has to be shipped.
 MOST_BACKUPS = 24
@@ -79,6 +82,7 @@ class PracticeSite(GuideSite):
         self.upgrade(f"{RELEASE}-simulated", *self.world.hosts)
         for name in self.world.hosts:
             self.file(name, "/tmp").mkdir(parents=True)
+        self._files = {name: LOCAL_SETTINGS.sub("", text) for name, text in self._files.items()}
         self._files[VARIABLES_FILE] += f"dsm_report_directory: {json.dumps(str(self.top / 'reports'))}\n"
         self._files[VAULT_FILE] = self.encrypted(self.vault)
         #: the secrets that the vault's file has got from this class

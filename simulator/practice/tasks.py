@@ -129,12 +129,16 @@ def execute(
         if args["argv"][0] == "ls":
             _log_in(host)
             return _list_files(host, args["argv"][1:])
+    LeavesSite.last = None
     try:
-        return site_modules.execute(action, whole_name, args, task_vars=task_vars, **options)
+        result = site_modules.execute(action, whole_name, args, task_vars=task_vars, **options)
     except NotImplementedError:
         raise _refuse_program(args.get("argv", [name])[0]) from None
     except LeavesSite as refusal:
         raise AnsibleError(str(refusal)) from None
+    if result.get("failed") and LeavesSite.last:
+        raise AnsibleError(str(LeavesSite.last))
+    return result
 
 
 def _log_in(host: str) -> None:
