@@ -32,10 +32,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._task_results 
     part,
     shown_by,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._transfers import Transfers
 
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
+#: The file that copies a backup, and the variable of the loop in which it includes the rest of its round
+COPY_FILE, LATER_FILE = "copy_first", "__carry_out_later_part"
 #: On a terminal, the first line takes its place.
 _PLACEHOLDER = "Asking the hosts ..."
 #: So many characters show that a message repeats another one. It may leave out the remedy at the end.
@@ -52,7 +53,7 @@ class Step:
     """A step that is under way."""
 
     title: str
-    #: its number, and that of all steps
+    #: the number of the last step of its round, and that of all steps
     position: list[int]
     began: float
 
@@ -98,7 +99,6 @@ class StepView(Summarizer):
         self._open: Step | None = None
         self._waiting: list[Shown] = []
         self._failures: list[Failure] = []
-        self._transfers = Transfers()
         self._has_printed = False
         self._has_placeholder = os.isatty(1)
 
@@ -121,7 +121,7 @@ class StepView(Summarizer):
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """The sign of life names the task, and goes on counting."""
         self._task = terminal.as_text(task.name or task.action)
-        self._sign_of_life.go_on(self._task + self._transfers.describe(task))
+        self._sign_of_life.go_on(self._task)
         if task.action in PAUSE:
             self.make_room()
 
@@ -133,14 +133,17 @@ class StepView(Summarizer):
         """A step begins when its file is included."""
         super().v2_runner_item_on_ok(result)
         found = part(result, "result")
-        if found.get("ansible_loop_var") == ROUND_FILE and found[ROUND_FILE].startswith(STEP_FOLDER):
-            self._begin_step(part(result, "host").name)
+        host, variable = part(result, "host").name, found.get("ansible_loop_var")
+        if variable == ROUND_FILE and found[variable].startswith((STEP_FOLDER, COPY_FILE)):
+            self._begin_step(host, self._plans[host]["round"]["title"])
+        elif variable == LATER_FILE and found[variable].startswith(STEP_FOLDER):
+            self._end_step(host, is_done=True)
+            self._begin_step(host, self._plans[host]["round"]["then"]["title"])
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
         super().v2_runner_on_ok(result)
         found, action, host = part(result, "result"), part(result, "task").action, part(result, "host").name
-        self._transfers.note(action, found)
         if action == "kmsops.fortanix_dsm.plan" and "round" in found:
             self._note_plan(host, found)
         for kind, lines in shown_by(result).items():
@@ -172,7 +175,7 @@ class StepView(Summarizer):
         elif any(failure.host == host for failure in self._failures):
             self._end_step(host, is_done=False)
 
-    def _begin_step(self, host: str) -> None:
+    def _begin_step(self, host: str, title: str) -> None:
         with self._lock:
             if host in self._steps:
                 self._end_step(host, is_done=False)
@@ -180,20 +183,20 @@ class StepView(Summarizer):
             # The run goes on, perhaps with a long clean-up. People want to know why.
             self._print_failures(repeated=(), failed=())
             self.make_room()
-            planned = self._plans[host]["round"]
-            step = Step(terminal.as_text(planned["title"]), planned["after"]["position"], time.monotonic())
+            position = self._plans[host]["round"]["after"]["position"]
+            step = Step(terminal.as_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
             self._display.display(f"{step.title} ...", newline=False, screen_only=True)
             self._has_printed = True
             sys.stdout.flush()
         self._sign_of_life.begin(self._task)
 
-    def _end_step(self, host: str, is_done: bool) -> None:
+    def _end_step(self, host: str, is_done: bool, why: str = "") -> None:
         self._sign_of_life.begin(self._task)
         with self._lock:
             step = self._steps.pop(host)
             took = duration(max(1.0, time.monotonic() - step.began))
-            end = took if is_done else f"stopped after {took}"
+            end = took if is_done else why or f"stopped after {took}"
             color = constants.COLOR_OK if is_done else constants.COLOR_CHANGED
             if self._open is not step:
                 self._end_line()
@@ -269,8 +272,9 @@ class StepView(Summarizer):
     # -- the screen ----------------------------------------------------------------------------------------------------
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
+        why = "waits for you" if summary.waits_for_people(self._run, failed) else ""
         for host in list(self._steps):
-            self._end_step(host, is_done=False)
+            self._end_step(host, is_done=False, why=why)
         self._end_line()
         repeated = summary.texts(self._run, failed)
         self._print_messages(repeated)

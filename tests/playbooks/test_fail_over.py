@@ -68,7 +68,7 @@ def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None
     assert (played.code, modules(played)) == (0, ["restore"]), played.output
     (record,) = (json.loads(path.read_text()) for path in prepared.file("store1", STORE).glob("*/drills/*.json"))
     assert record["result"] == "passed" and "create" in [one["name"] for one in record["steps"]]
-    assert f"Step 1 of 2: restore backup {record['backup']['id']} on dr1" in played.output
+    assert f"Step 2 of 3: restore backup {record['backup']['id']} on dr1" in played.output
 
 
 def recorded(site: Site) -> dict[str, Any]:
@@ -314,6 +314,7 @@ def test_without_an_api_key_a_person_vouches_for_the_recovery(prepared: Site) ->
     opened = prepared.play("fail_over", dsm_accept=["CANARY_NOT_PROVED"], **OPENING)
     assert (opened.code, modules(opened)) == (0, ["isolate", "cluster_create", "restore"]), opened.output
     assert prepared.events("restored", "proved") == [("restored", "dr1")]
+    assert "Its keys were not checked." in opened.summary and "Failed on" not in opened.output
     assert prepared.world.service == prepared.cluster_on("dr1") and prepared.events("accepted")
 
 

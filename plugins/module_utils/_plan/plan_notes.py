@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from .._base.playbooks import command
 from . import losses, recovery_config
 from .goal_facts import holds_last_writes, sides, why_it_needs_a_token
@@ -32,7 +34,8 @@ def about_the_site(goal: Goal, site: Site) -> list[str]:
     notes = about_silent_hosts(site)
     if site.store is None and goal.kind != "test_node":
         notes.append("The store does not respond. It may have newer backups.")
-    if goal.kind in ("prepare", "rehearse"):
+    # Until its keys are checked, a rehearsal may still prove another scheduled backup.
+    if goal.kind == "prepare" or (goal.kind == "rehearse" and goal.did(CHECK_KEYS)):
         notes += losses.how_often_to_prepare(site, goal.host)
     recovery = site.cluster_on(goal.host)
     if goal.is_failover and recovery and recovery.stage is Stage.RESTORED:
@@ -51,8 +54,14 @@ def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
         return _about_the_last_backup(step, site)
     if step.kind in (JOIN, JOIN_AS_GUEST):
-        return [f"With Secure Node Join, a system administrator has to approve {step.host} while it joins."]
+        return about_joins([step])
     return []
+
+
+def about_joins(steps: t.Iterable[Step]) -> list[str]:
+    """Return what people have to do while these steps run."""
+    hosts = [step.host for step in steps if step.kind in (JOIN, JOIN_AS_GUEST)]
+    return [f"With Secure Node Join, a system administrator has to approve {host} while it joins." for host in hosts]
 
 
 def _about_the_last_backup(reset: Step, site: Site) -> list[str]:
@@ -69,12 +78,7 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site) or _majority_moves_at_once(goal, site)
-    return (
-        is_not_saved(goal, planned, site)
-        or _no_backups_are_made(goal, site)
-        or _majority_moves_at_once(goal, site)
-        or _deliveries_have_stopped(goal, site)
-    )
+    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _majority_moves_at_once(goal, site)
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -94,17 +98,6 @@ def about_accepting(planned: Plan) -> list[str]:
     against_wipes = [refusal for refusal in planned.refusals if refusal.wipes and not refusal.is_hard]
     hosts = dict.fromkeys(refusal.step.host for refusal in against_wipes if refusal.step)
     return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if hosts else []
-
-
-def _deliveries_have_stopped(goal: Goal, site: Site) -> str:
-    """Return the warning for people who ship, while the newest backup is too old and nothing waits."""
-    production = site.production_with_quorum()
-    if goal.kind != "ship" or not production or site.unshipped != ():
-        return ""
-    backups = [backup for backup in site.backups if backup.cluster == production.name]
-    if not backups or not all(backup.is_old for backup in backups):
-        return ""
-    return f"DSM has delivered no backup since {backups[-1].taken_text}. What to do: {Remedy(Action.CHECK_JOB).text}"
 
 
 def _production_is_alive(goal: Goal, site: Site) -> str:

@@ -13,11 +13,10 @@ import shlex
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import YOUR_NAME, command, option, prepare, rehearse
+from .._base.playbooks import CHECK_BACKUP_JOB, YOUR_NAME, command, option, prepare, rehearse
 from .._plan.backups import certainty, newest_first, why_not_on
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
-from .._plan.remedies import Action, Remedy
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup, Site
 from .._report.formatting import between, count, duration, when
@@ -192,7 +191,7 @@ def _clock_facts(known: Situation) -> list[Fact]:
 def _how_to_get_a_backup(known: Situation) -> str:
     """Return the remedy for backups that are too old. Shipping only helps if one waits, or may."""
     if known.surroundings.get("has_shipped_all"):
-        return f"No backup waits to be shipped, so {Remedy(Action.CHECK_JOB).text}"
+        return CHECK_BACKUP_JOB
     return command("ship_backups")
 
 
@@ -274,7 +273,7 @@ def _no_recovery(known: Situation) -> Fact:
     if former and current.get("accepted_at"):
         nodes = ", ".join(str(member["name"]) for member in log.members())
         host = former[0].name
-        since = f"{when(current['accepted_at'], clock=False)} (accepted by {current.get('accepted_by')})"
+        since = f"{when(current['accepted_at'], clock=False)} (approved by {current.get('accepted_by')})"
         message = f"production has run on {nodes} since {since}, with {message}"
         remedy = (
             f"Add {host} to dsm_dr_nodes{'' if former[0].state else ' once it is repaired'}. "

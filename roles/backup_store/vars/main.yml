@@ -68,6 +68,8 @@ __backup_store_wish:
   drop_texts: ["{{ __backup_store_drop_conf }}", "{{ __backup_store_drop_keys_text }}"]
   timers: "{{ backup_store_timers }}"
   leave_timers: "{{ backup_store_leave_timers | bool }}"
+  timer_spread: "{{ backup_store_timer_spread }}"
+  timer_variables: "{{ __backup_store_timer_given | combine(backup_store_timer_variables) }}"
 # Empty if the store has no suitable Python, which the preflight checks report.
 __backup_store_here: "{{ __backup_store_look.stdout | default('{}', true) | from_json }}"
 # Optional parts are only read if they are enabled, because an earlier run of this role in the play may have set them.
@@ -115,8 +117,10 @@ __backup_store_timer_names:
   - dsm_backup_provenance
   - dsm_backup_quiet
   - dsm_backup_schedule
+  - dsm_bandwidth_limit
   - dsm_cluster_id
   - dsm_keep
+  - dsm_keep_history
   - dsm_keep_within
   - dsm_master_key_rotated_at
   - dsm_max_age
@@ -132,6 +136,10 @@ __backup_store_timer_variables: >-
      | combine({'dsm_backup_schedule': __backup_store_schedule} if __backup_store_schedule else {},
                __backup_store_timer_given, backup_store_timer_variables) }}
 __backup_store_schedule: "{{ ('dsm_backup' | kmsops.fortanix_dsm._setting).cron_schedule | default('', true) }}"
+# A job waits two hours for the others. Behind a limited transfer, which may take any time, it does not give up.
+__backup_store_lock_options: >-
+  {{ '' if __backup_store_timer_variables.dsm_bandwidth_limit | default('', true) | kmsops.fortanix_dsm._bytes_per_second
+     else '--timeout 7200 --conflict-exit-code 75 ' }}
 __backup_store_timer_paths:
   ansible_connection: local
   ansible_python_interpreter: "{{ __backup_store_python }}"
