@@ -285,9 +285,11 @@ $(RULEBOOK):
 	@requirements/make-venv "$(PYTHON)" build/ansible-rulebook requirements/ansible-rulebook.txt
 	@touch $@
 
+# The site for practice is built with it, so that its shell opens at once.
 $(DEMO):
 	@requirements/make-venv "$(PYTHON)" build/demo-venv requirements/demo.txt
 	@touch $@
+	@build/demo-venv/bin/python simulator/practice true
 
 $(DOCS):
 	@requirements/make-venv "$(PYTHON)" build/docs-venv requirements/docs.txt

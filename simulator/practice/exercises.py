@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import pickle
 import random
 import re
 import sys
@@ -18,6 +17,7 @@ from playbook_site import API_KEY, DR_NODE, NODES, SPARE_NODES, STORE_HOST
 
 from . import breakdowns, verdict
 from .practice_site import HOUR, NEW_NODE, PracticeSite, clear
+from .situations import played_once
 from .workspace import Refusal, Workspace
 
 #: The keys of clients: the first is older than the golden backup, and the others follow in this order.
@@ -70,27 +70,7 @@ def _play(site: PracticeSite, playbook: str) -> None:
 # -- situations -------------------------------------------------------------------------------------------------------
 
 
-def _saved(build: Callable[[Workspace], PracticeSite]) -> Callable[[Workspace], PracticeSite]:
-    """Let a situation be played only once in a workspace. Afterwards it is restored, with its clock."""
-
-    def restore(workspace: Workspace) -> PracticeSite:
-        path = workspace.saved / build.__name__
-        if not path.exists():
-            built = build(workspace)
-            partial = path.with_suffix(".partial")
-            partial.write_bytes(pickle.dumps((built, built.save())))
-            partial.rename(path)
-        site, snapshot = pickle.loads(path.read_bytes())
-        clear(workspace)
-        (workspace.top / "hosts").mkdir()
-        site.go_back(snapshot)
-        site.hand_out_inventory()
-        return site
-
-    return restore
-
-
-@_saved
+@played_once
 def _fill_in(workspace: Workspace) -> PracticeSite:
     """The inventory is complete, and no playbook has changed a host."""
     clear(workspace)
@@ -100,7 +80,7 @@ def _fill_in(workspace: Workspace) -> PracticeSite:
     return site
 
 
-@_saved
+@played_once
 def prepare(workspace: Workspace) -> PracticeSite:
     """The DR node is prepared, and the store has its golden backup."""
     site = _fill_in(workspace)
@@ -108,7 +88,7 @@ def prepare(workspace: Workspace) -> PracticeSite:
     return site
 
 
-@_saved
+@played_once
 def _operate(workspace: Workspace) -> PracticeSite:
     """The store has a scheduled backup, and production has a key that is newer."""
     site = prepare(workspace)
@@ -121,7 +101,7 @@ def _operate(workspace: Workspace) -> PracticeSite:
     return site
 
 
-@_saved
+@played_once
 def _fail_over(workspace: Workspace) -> PracticeSite:
     """Production is off, and the DR node serves clients without the newest key."""
     site = _operate(workspace)
@@ -256,7 +236,7 @@ def _solve_false_alarm(site: PracticeSite) -> Iterator[str]:
     yield from [line.strip() for line in lines if "ansible-playbook" in line and "WAS_OPENED:" in line][-1:]
 
 
-@_saved
+@played_once
 def _begin_way_home(workspace: Workspace) -> PracticeSite:
     site = _fail_over(workspace)
     _play(site, "expand_cluster")

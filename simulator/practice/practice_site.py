@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 import guide_site
 import yaml
-from guide_site import HOSTS_FILE, VARIABLES_FILE, VAULT_FILE, GuideSite
+from guide_site import HOSTS_FILE, PASSWORD_FILE, VARIABLES_FILE, VAULT_FILE, VAULT_PASSWORD, GuideSite
 from playbook_site import DR_NODE, RELEASE, ROOT, STORE, Host, opened
 
 from .workspace import Refusal, Workspace
@@ -83,8 +83,8 @@ class PracticeSite(GuideSite):
         for name in self.world.hosts:
             self.file(name, "/tmp").mkdir(parents=True)
         self._files = {name: LOCAL_SETTINGS.sub("", text) for name, text in self._files.items()}
-        self._files[VARIABLES_FILE] += f"dsm_report_directory: {json.dumps(str(self.top / 'reports'))}\n"
         self._files[VAULT_FILE] = self.encrypted(self.vault)
+        self._authority = (self.top / "dsm-ca.pem").read_text()
         #: the secrets that the vault's file has got from this class
         self._entered = dict(self.vault)
 
@@ -112,8 +112,11 @@ class PracticeSite(GuideSite):
             file.truncate(0)
             pickle.dump(self.world, file)
 
-    def hand_out_inventory(self) -> None:
+    def hand_out_files(self) -> None:
         """Write the files that the first day leads to."""
+        self.variables["dsm_report_directory"] = str(self.top / "reports")
+        (self.top / PASSWORD_FILE).write_text(VAULT_PASSWORD)
+        (self.top / "dsm-ca.pem").write_text(self._authority)
         for name, text in self._files.items():
             path = self.top / "inventory" / name
             path.parent.mkdir(parents=True, exist_ok=True)

@@ -23,6 +23,7 @@ from unittest import mock
 
 import site_modules
 from ansible.errors import AnsibleError
+from ansible.module_utils.basic import AnsibleModule
 from ansible.modules import ping
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader
@@ -210,6 +211,16 @@ def _connect_to_nothing() -> None:
     connection_loader.get("local", class_only=True).fetch_file = fetch_file
 
 
+def _hide_optional_programs() -> None:
+    """Let the hosts lack the programs with which ``stat`` and ``copy`` look at a file if they find them."""
+    find = AnsibleModule.get_bin_path
+
+    def find_other(module: AnsibleModule, name: str, *given: Any, **options: Any) -> str | None:
+        return None if name in ("file", "lsattr") else find(module, name, *given, **options)
+
+    AnsibleModule.get_bin_path = find_other
+
+
 def confine() -> None:
     """Check all tasks of this process. Call it after :func:`site_modules.take_over`."""
     site_modules.OWN = OWN
@@ -218,3 +229,4 @@ def confine() -> None:
     ActionBase._execute_module = execute
     _do_without_shell()
     _connect_to_nothing()
+    _hide_optional_programs()

@@ -59,9 +59,10 @@ class Workspace:
         self.lock_password = self.own / "lock-password"
         #: the output of the last playbook
         self.last_run = self.own / "last-run"
-        #: the site as it is now, and the situations with which exercises begin
-        self.saved = self.own / "saved"
-        self.state = self.saved / "site"
+        #: the site as it is now
+        self.state = self.own / "site"
+        #: the digest of the code that has built it, and the paths that its programs have
+        self._version = self.own / "version"
 
     @classmethod
     def of_shell(cls) -> Workspace:
@@ -82,11 +83,15 @@ class Workspace:
                 directory.mkdir(parents=True, exist_ok=True)
         except OSError as error:
             raise Refusal(f"There can be no site in {self.top}: {error.strerror}. Name another directory.") from None
-        version = self.own / "version"
-        current = self._compute_version()
-        if not version.exists() or version.read_text() != current:
+        current = f"{_digest_code()} {self.top} {CHECKOUT} {sys.executable}"
+        if not self._version.exists() or self._version.read_text() != current:
             self._install()
-            version.write_text(current)
+            self._version.write_text(current)
+
+    def list_situation_folders(self) -> list[Path]:
+        """Return where played situations are kept: for all sites of the checkout, or for this one if it is read-only."""
+        digest = self._version.read_text().split()[0]
+        return [place / "situations" / digest for place in (CHECKOUT / "build" / "site-cache", self.own)]
 
     def environment(self) -> dict[str, str]:
         """Return the environment of the shell: that of the user, with a home and an Ansible of its own."""
@@ -123,18 +128,8 @@ class Workspace:
         locked = VaultLib().encrypt("site_is_simulated: true\n", VaultSecret(LOCK_PASSWORD.encode()))
         (variables / LOCK_FILE).write_bytes(locked)
 
-    def _compute_version(self) -> str:
-        """Return a digest of all that a saved site depends on."""
-        digest = hashlib.sha256(f"{self.top} {CHECKOUT} {sys.executable}".encode())
-        for folder in ("simulator", "playbooks", "plugins", "roles"):
-            for path in sorted((CHECKOUT / folder).rglob("*")):
-                if path.suffix in (".py", ".yml"):
-                    digest.update(path.read_bytes())
-        return digest.hexdigest()
-
     def _install(self) -> None:
-        shutil.rmtree(self.saved, ignore_errors=True)
-        self.saved.mkdir()
+        self.state.unlink(missing_ok=True)
         self.shell_settings.write_text(SHELL_SETTINGS)
         self.lock_password.write_text(LOCK_PASSWORD)
         for name, module in PROGRAMS.items():
@@ -161,3 +156,13 @@ class Workspace:
         ]
         (self.programs / name).write_text("\n".join(lines) + "\n")
         (self.programs / name).chmod(0o755)
+
+
+def _digest_code() -> str:
+    """Return a digest of all that a saved site depends on."""
+    digest = hashlib.sha256()
+    for folder in ("simulator", "playbooks", "plugins", "roles"):
+        for path in sorted((CHECKOUT / folder).rglob("*")):
+            if path.suffix in (".py", ".yml"):
+                digest.update(path.read_bytes())
+    return digest.hexdigest()

@@ -132,9 +132,12 @@ def test_the_first_day_solves_its_exercise(shell: Shell) -> None:
     shell.type("site check")
     assert_reaches_nothing(shell)
 
-    last_step = page.partition("\n## 8. ")[2]
-    shell.write("inventory/group_vars/all/zz.yml", re.findall(r"(?s)```yaml\n(.*?)```", last_step)[0])
-    shell.type("\n".join(re.findall(r"(?m)^[\d *]+ chronic (.*)$", last_step)))
+
+@whole_story
+def test_the_scheduled_jobs_of_the_first_day_run(fresh: Shell) -> None:
+    last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
+    fresh.write("inventory/group_vars/all/zz.yml", re.findall(r"(?s)```yaml\n(.*?)```", last_step)[0])
+    fresh.type("\n".join(re.findall(r"(?m)^[\d *]+ chronic (.*)$", last_step)))
 
 
 @whole_story
@@ -222,6 +225,15 @@ def test_a_recovery_that_stays_does_not_solve_a_false_alarm(shell: Shell) -> Non
 
 
 @whole_story
+def test_a_person_does_what_the_last_summary_asks(shell: Shell) -> None:
+    shell.start("false-alarm")
+    shell.type(f"{PLAYBOOK}cluster_status", None)
+    shell.type("site do")
+    assert {shell.read_truth()["hosts"][name] for name in PRODUCTION} == {"off"}
+    shell.type("site check", NOT_SOLVED)
+
+
+@whole_story
 def test_the_old_cluster_is_no_way_home(shell: Shell) -> None:
     shell.start("way-home")
     shell.type("site point fra-dsm1")
@@ -241,11 +253,11 @@ def test_another_shipment_does_not_repair_a_failure(shell: Shell, failure: str) 
 # -- site -------------------------------------------------------------------------------------------------------------
 
 
-def test_time_delivers_backups_and_a_person_does_what_the_summary_asks(fresh: Shell) -> None:
+def test_time_delivers_backups_and_a_person_does_what_is_asked(fresh: Shell) -> None:
     fresh.type("site key new\nsite wait 3h\nsite break member off")
     assert len(list(fresh.top.glob("hosts/fra-landing/home/dsmbackup/backup/backup_2*_*"))) == 3
     assert fresh.read_truth()["hosts"]["par-dsm1"] == "off"
-    fresh.type(f"{PLAYBOOK}cluster_status\nsite do")
+    fresh.type("site do start par-dsm1")
     truth = fresh.read_truth()
     assert truth["served_by"] == PRODUCTION
     assert truth["keys"]["new"] == {"served": True, "in_store": False}
@@ -292,7 +304,7 @@ def test_a_directory_with_other_files_is_refused(tmp_path: Path) -> None:
 def test_the_prompt_says_that_the_site_is_simulated(fresh: Shell) -> None:
     on_terminal = "import pty, sys; pty.spawn(sys.argv[1:])"
     practice = [sys.executable, ROOT / "simulator/practice", "--directory=site"]
-    assert "[SIMULATED] site " in fresh.run_outside(sys.executable, "-c", on_terminal, *practice, text="exit\n").stdout
+    assert "[SIMULATED] ~ " in fresh.run_outside(sys.executable, "-c", on_terminal, *practice, text="exit\n").stdout
 
 
 # -- confinement ------------------------------------------------------------------------------------------------------

@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the situations with which exercises begin, because playing their past takes many seconds."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import pickle
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+from .practice_site import PracticeSite, clear
+from .workspace import Workspace
+
+Build = Callable[[Workspace], PracticeSite]
+
+
+def played_once(build: Build) -> Build:
+    """Let a situation be played once for each version of the code. Afterwards it is restored, with its clock."""
+
+    def restore(workspace: Workspace) -> PracticeSite:
+        paths = [folder / build.__name__ for folder in workspace.list_situation_folders()]
+        content = next((path.read_bytes() for path in paths if os.access(path, os.R_OK)), None)
+        if content is None:
+            built = build(workspace)
+            content = pickle.dumps((built, built.save()))
+            _keep(content, paths)
+        site: PracticeSite
+        site, snapshot = pickle.loads(content)
+        site.workspace, site.top = workspace, workspace.top
+        clear(workspace)
+        (site.top / "hosts").mkdir()
+        site.go_back(snapshot)
+        site.hand_out_files()
+        return site
+
+    return restore
+
+
+def _keep(content: bytes, paths: list[Path]) -> None:
+    """Write to the first of the paths that allows it, and delete the situations of other versions there."""
+    for path in paths:
+        with contextlib.suppress(OSError):
+            path.parent.mkdir(parents=True, exist_ok=True)
+            partial = path.with_suffix(f".{os.getpid()}")
+            partial.write_bytes(content)
+            partial.rename(path)
+            for outdated in set(path.parents[1].iterdir()) - {path.parent}:
+                shutil.rmtree(outdated, ignore_errors=True)
+            return
