@@ -4,6 +4,10 @@
 
 from __future__ import annotations
 
+import copy
+import tempfile
+from pathlib import Path
+
 import failures
 from failures import FAILURES, Failure
 from guide_site import GuideSite
@@ -49,6 +53,23 @@ def let_happen(site: PracticeSite, name: str) -> None:
         raise Refusal(f"'{name}' cannot happen now: the site does not have that part.") from None
     if name not in site.story.failures:
         site.story.failures.append(name)
+
+
+def forget_mended(site: PracticeSite) -> None:
+    """Take the failures off the list that were repaired in another way."""
+    site.story.failures = [name for name in site.story.failures if not _is_mended(site, BY_NAME[name])]
+
+
+def _is_mended(site: PracticeSite, failure: Failure) -> bool:
+    """Whether the repair would change nothing. It is tried on a copy, whose files go to an empty directory."""
+    if failure.repair is None:
+        return False
+    trial = copy.deepcopy(site)
+    with tempfile.TemporaryDirectory() as directory:
+        trial.top = Path(directory)
+        failure.repair(trial)
+        has_written = any(trial.top.iterdir())
+    return not has_written and (trial.world, trial.variables, trial.vault) == (site.world, site.variables, site.vault)
 
 
 def repair(site: PracticeSite, wanted: str) -> list[str]:

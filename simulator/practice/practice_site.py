@@ -78,8 +78,7 @@ class PracticeSite(GuideSite):
         super().__init__(workspace.top)
         self.world.hosts[NEW_NODE] = Host(NEW_NODE, NEW_NODE_ADDRESS, production=True)
         shutil.copytree(self.file(DR_NODE, "/"), self.file(NEW_NODE, "/"))
-        # Reports tell by the release that they are not about a real DSM.
-        self.upgrade(f"{RELEASE}-simulated", *self.world.hosts)
+        self.upgrade(RELEASE, *self.world.hosts)
         for name in self.world.hosts:
             self.file(name, "/tmp").mkdir(parents=True)
         self._files = {name: LOCAL_SETTINGS.sub("", text) for name, text in self._files.items()}
@@ -137,6 +136,10 @@ class PracticeSite(GuideSite):
         streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         done = subprocess.run(argv, cwd=self.top, env=self.environment(), text=True, check=False, **streams)
         return done.returncode, done.stdout
+
+    def upgrade(self, release: str, *names: str) -> None:
+        """Install a release under a name by which reports tell that they are not about a real DSM."""
+        super().upgrade(f"{release.removesuffix('-simulated')}-simulated", *names)
 
     def create_key(self, name: str) -> None:
         """Let a client of the service name create a key."""

@@ -180,6 +180,7 @@ def do(workspace: Workspace, words: list[str]) -> int:
     if not text:
         raise Refusal("The last playbook has printed no summary. Run one, or say what to do: site do start fra-dsm1")
     done = person.do_as_asked(site, text, lost=site.story.destroyed)
+    breakdowns.forget_mended(site)
     site.store()
     print(*[f"Done by hand: {what}." for what in done] or ["That asks for nothing that changes the site."], sep="\n")
     return 0 if done else 1

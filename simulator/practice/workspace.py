@@ -89,7 +89,7 @@ class Workspace:
             self._version.write_text(current)
 
     def list_situation_folders(self) -> list[Path]:
-        """Return where played situations are kept: for all sites of the checkout, or for this one if it is read-only."""
+        """Return where situations are kept: for all sites of the checkout, or here if that is read-only."""
         digest = self._version.read_text().split()[0]
         return [place / "situations" / digest for place in (CHECKOUT / "build" / "site-cache", self.own)]
 

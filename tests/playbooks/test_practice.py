@@ -260,6 +260,7 @@ def test_time_delivers_backups_and_a_person_does_what_is_asked(fresh: Shell) -> 
     fresh.type("site do start par-dsm1")
     truth = fresh.read_truth()
     assert truth["served_by"] == PRODUCTION
+    assert truth["failures"] == []
     assert truth["keys"]["new"] == {"served": True, "in_store": False}
 
 
@@ -317,6 +318,7 @@ OWN_PLAYBOOK = """
     - ansible.builtin.copy: {content: "{{ ansible_facts.hostname }} {{ node.membership }}", dest: /tmp/note}
     - ansible.builtin.fetch: {src: /tmp/note, dest: "{{ lookup('env', 'HOME') }}/note", flat: true}
       become: false
+    - ansible.builtin.stat: {path: /tmp/note}
     - ansible.builtin.command: dsm-release
     - ansible.builtin.fail:
 """
