@@ -39,7 +39,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def run_site(workspace: Workspace, *words: str) -> None:
     """Run ``site``, and exit if it fails. The standard output is left to the user's command."""
-    argv = [workspace.programs / "site", *words]
+    argv = [str(workspace.programs / "site"), *words]
     done = subprocess.run(argv, env=workspace.environment(), stdin=subprocess.DEVNULL, stdout=sys.stderr, check=False)
     if done.returncode:
         sys.exit(done.returncode)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import copy
+import dataclasses
 import tempfile
 from pathlib import Path
 
@@ -69,7 +70,11 @@ def _is_mended(site: PracticeSite, failure: Failure) -> bool:
         trial.top = Path(directory)
         failure.repair(trial)
         has_written = any(trial.top.iterdir())
-    return not has_written and (trial.world, trial.variables, trial.vault) == (site.world, site.variables, site.vault)
+    return not has_written and _describe_repairable(trial) == _describe_repairable(site)
+
+
+def _describe_repairable(site: PracticeSite) -> object:
+    return dataclasses.replace(site.world, clusters={}), site.variables, site.vault
 
 
 def repair(site: PracticeSite, wanted: str) -> list[str]:

@@ -13,7 +13,6 @@ import os
 import socket
 import sys
 import threading
-from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -128,7 +127,7 @@ class Confinement:
         if address:
             self._check_file(address, None, follows_link=True)
 
-    def _check_program(self, argv: Sequence[Any] | str | bytes) -> None:
+    def _check_program(self, argv: Any) -> None:
         """Admit the two tools whose results have to be genuine, for work on files of the site."""
         words = [os.fsdecode(word) for word in ([argv] if isinstance(argv, (str, bytes)) else argv)]
         program, options = os.path.basename(words[0]), words[1:]

@@ -15,7 +15,7 @@ import subprocess
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import guide_site
 import yaml
@@ -133,7 +133,7 @@ class PracticeSite(GuideSite):
 
     def run_ansible(self, arguments: list[str]) -> tuple[int, str]:
         argv = [str(self.workspace.programs / "ansible-playbook"), *arguments]
-        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        streams: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         done = subprocess.run(argv, cwd=self.top, env=self.environment(), text=True, check=False, **streams)
         return done.returncode, done.stdout
 
