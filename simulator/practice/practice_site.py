@@ -30,6 +30,8 @@ NEW_NODE, NEW_NODE_ADDRESS = "ams-dsm2", "192.0.2.76"
 PARTS = ("ansible.cfg", "calls", "hosts", "inventory", "logins", "plans", "reports", "syslog", "world")
 #: What ``discover`` has taken over from the way in which tests reach their hosts
 LOCAL_SETTINGS = re.compile(r"(?m)^(ansible_connection|ansible_python_interpreter):.*\n")
+#: What each Linux has, and playbooks do not create
+USUAL_DIRECTORIES = ("/etc/systemd/system", "/opt", "/root", "/tmp", "/usr/local/bin")
 HOUR = 3600
 #: A longer wait delivers only so many of the newest backups, because each of them has to be shipped.
 MOST_BACKUPS = 24
@@ -80,7 +82,8 @@ class PracticeSite(GuideSite):
         shutil.copytree(self.file(DR_NODE, "/"), self.file(NEW_NODE, "/"))
         self.upgrade(RELEASE, *self.world.hosts)
         for name in self.world.hosts:
-            self.file(name, "/tmp").mkdir(parents=True)
+            for directory in USUAL_DIRECTORIES:
+                self.file(name, directory).mkdir(parents=True, exist_ok=True)
         self._files = {name: LOCAL_SETTINGS.sub("", text) for name, text in self._files.items()}
         self._files[VAULT_FILE] = self.encrypted(self.vault)
         self._authority = (self.top / "dsm-ca.pem").read_text()

@@ -39,7 +39,7 @@ SIMULATION = f"""\
 ansible_connection: only_in_make_practice
 """
 #: It is no secret: it only keeps Ansible from reading the inventory by mistake.
-LOCK_PASSWORD = "make practice"
+LOCK_PASSWORD = "lock-of-the-simulated-inventory"
 
 
 class Refusal(Exception):
