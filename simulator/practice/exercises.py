@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 import re
 import sys
+import textwrap
 import time
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
@@ -268,10 +269,11 @@ def _begin_with_failure(workspace: Workspace, name: str = "") -> PracticeSite:
     breakdowns.let_happen(site, site.story.drawn)
     site.let_time_pass(3 * HOUR)
     print("Building the site: the scheduled jobs ...", file=sys.stderr, flush=True)
-    jobs = {job: site.play(job) for job in ("ship_backups", "report_readiness")}
-    alerts = [f"{job} has failed: {run.summary_lines[0]}" for job, run in jobs.items() if run.code and run.summary]
-    alert = alerts[0] if alerts else "No job has failed, but a colleague thinks that something was changed today."
-    site.story.page = f"WARNING: {alert}\n\nFind the cause, and get ready for a disaster again."
+    runs = [site.play(job) for job in ("ship_backups", "report_readiness")]
+    silence = "No job has failed, but a colleague thinks that something was changed today."
+    alert = next((run.summary for run in runs if run.code != 0), silence)
+    page = textwrap.fill(f"WARNING: {alert}", width=100, max_lines=2)
+    site.story.page = f"{page}\n\nFind the cause, and get ready for a disaster again."
     return site
 
 

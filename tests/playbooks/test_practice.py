@@ -247,7 +247,9 @@ def test_another_shipment_does_not_repair_a_failure(shell: Shell, failure: str) 
     shell.start(f"random {failure}")
     shell.type(f"site wait 1h\n{PLAYBOOK}ship_backups", None)
     shell.type("site check", NOT_SOLVED)
-    shell.type(f"site repair\nsite wait 1h\n{PLAYBOOK}ship_backups\nsite check")
+    # Shipping goes on complaining about empty backups until somebody deletes them.
+    shell.type(f"site repair\nsite wait 1h\n{PLAYBOOK}ship_backups", None)
+    shell.type("site check")
 
 
 # -- site -------------------------------------------------------------------------------------------------------------
