@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 import failures
-from guide_site import LANDING, GuideSite
+from guide_site import BACKUP, LANDING, SCP_PASSWORD, GuideSite
 from playbook_site import NODES
 
 #: Yields what it does, in words. It gets the sentence that asks for that.
@@ -77,6 +77,12 @@ def _install_release(site: GuideSite, asked: str) -> Iterator[str]:
         yield from _change(site, lambda site, name=name: site.upgrade(release, name), f"installed {release} on {name}")
 
 
+def _deliver_at_home(site: GuideSite) -> None:
+    site.vault["vault_dsm_scp_password"] = SCP_PASSWORD
+    site.variables["dsm_backup"] = {**BACKUP, "scp": {**BACKUP["scp"], "password": "{{ vault_dsm_scp_password }}"}}
+    site.groups["dsm_backup_sources"] = [LANDING]
+
+
 def _enter_serial(name: str, site: GuideSite) -> None:
     if site.world.hosts[name].exchanged:
         site.enter_serial(name)
@@ -94,7 +100,7 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"\bon \S+, see why its database is down", _do_to_hosts(failures.start_database, "repaired the database of {}")),
     (rf"install DSM \S+ on {_HOSTS}", _install_release),
     (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
-    (r"SERIAL_MISMATCH: .*? correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
+    (r"\S+: serial .*? correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
     (r"\S+ cannot be reached: [^.]+\. What to do: start that host", _START),
     (r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed space for deliveries")),
     (r"check the backup job", _do(failures.repair_backup_job, "repaired the backup job")),
@@ -103,6 +109,7 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"check the path of the source", _do(failures.create_delivery_account, "created the directory for deliveries")),
     (r"repair its disk|repair the disk of (the )?store", _do(failures.free_store, "repaired the disk of the store")),
     (r"check dsm_api_key|check the API key", _do(failures.enter_api_key, "put the new API key into the vault")),
+    (r"give dsm_backup its value from before", _do(_deliver_at_home, "entered the destination at home")),
     (r"set dsm_api_ca", _do(failures.enter_authority, "entered the new CA")),
     (r"when that is repaired", _do(failures.repair_redirection, "repaired the redirection")),
 )

@@ -26,7 +26,7 @@ def _command(playbook: str) -> str:
 SHIP, READINESS = _command("ship_backups"), _command("report_readiness")
 #: The crontab of the first day, as far as it notices failures
 JOBS = (SHIP, _command("verify_backups"), READINESS)
-REHEARSE = _command("rehearse")
+REHEARSE, EXPAND = _command("rehearse"), _command("expand_cluster")
 PREPARE = _command(f"prepare_dr_node -e dsm_confirm={DR_NODE}")
 SERVE = _command(f"fail_over -e dsm_confirm={DR_NODE} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"")
 #: What the first day sets at its end, and the command that its first page asks the vendor for
@@ -115,10 +115,9 @@ def begin_preparation(unprepared: GuideSite) -> None:
 def begin_way_home(ready: GuideSite) -> None:
     """Fail over, grow, and play the first stage of the way home."""
     ready.lose_production()
-    _succeed(ready, SERVE, _command("expand_cluster"))
+    _succeed(ready, SERVE, EXPAND, _command("discover"))
     ready.bring_production_back()
-    leaving = [DR_NODE, *ready.groups["dsm_spare_nodes"]]
-    ready.groups.update(dsm_nodes=leaving, dsm_dr_nodes=[], dsm_spare_nodes=[], dsm_home_nodes=list(NODES))
+    leaving = ready.groups["dsm_nodes"]
     _succeed(ready, _command(f"fail_back -e dsm_confirm={','.join(leaving)} -e dsm_attested_by=Ada"))
 
 
@@ -157,11 +156,11 @@ def _meet_disaster(operator: OnCall, failure: Failure) -> None:
 
     # He decides that production is lost, and carries on if shipping fails, as the runbook says.
     operator.run(SHIP)
+    operator.first_failure = ""
     while not is_served():
         operator.follow(SERVE, operator.run(SERVE), is_served)
     if failure.part == "spare-node":
-        grow = _command("expand_cluster")
-        operator.keep_jobs_green([grow])
+        operator.follow(EXPAND, operator.run(EXPAND), lambda: len(site.world.members(site.served_by())) == len(NODES))
     if failure.part != "newest-backup" and LAST_KEY not in site.world.clusters[site.served_by()].keys:
         raise Stuck("clients lack a key that the store has")
 
@@ -172,7 +171,8 @@ def _finish_preparation(operator: OnCall, _failure: Failure) -> None:
         raise Stuck("the DR node is still a member")
 
 
-def _go_home(operator: OnCall, _failure: Failure) -> None:
+def go_home(operator: OnCall, _failure: Failure | None = None) -> None:
+    """Ask the status how the way home goes on, until production is there."""
     site = operator.site
     status = _command("cluster_status")
 
@@ -181,12 +181,11 @@ def _go_home(operator: OnCall, _failure: Failure) -> None:
 
     while not is_home():
         operator.follow(status, operator.run(status), is_home)
-    operator.keep_jobs_green([READINESS])
-    if site.world.clusters[site.world.service].backup["scp"]["server_ip"] != LANDING_ADDRESS:
-        raise Stuck("backups are not delivered at home")
+    if not site.served_by():
+        raise Stuck("clients are not served")
 
 
-_SHIFTS = {DAY: _spend_day, DISASTER: _meet_disaster, PREPARATION: _finish_preparation, WAY_HOME: _go_home}
+_SHIFTS = {DAY: _spend_day, DISASTER: _meet_disaster, PREPARATION: _finish_preparation, WAY_HOME: go_home}
 
 
 def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
@@ -204,6 +203,6 @@ def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
             operator.faults.append(str(stuck))
     finally:
         site.close()
-    if operator.has_failed and not any(re.search(_NAMES[cell.failure.part], summary) for summary in operator.summaries):
-        operator.faults.append("no summary names the broken part")
+    if operator.first_failure and not re.search(_NAMES[cell.failure.part], operator.first_failure):
+        operator.faults.append("the first run that fails does not name the broken part")
     return operator

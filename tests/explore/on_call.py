@@ -42,7 +42,7 @@ class OnCall:
     summaries: list[str] = field(default_factory=list)
     faults: list[str] = field(default_factory=list)
     transcript: list[str] = field(default_factory=list)
-    has_failed: bool = False
+    first_failure: str = ""
     _last_success: str = ""
     _by_hand: list[str] = field(default_factory=list)
     _advised: set[tuple[object, str]] = field(default_factory=set)
@@ -78,7 +78,8 @@ class OnCall:
         played = _run_ad_hoc(self.site, line) if is_ad_hoc else self.site.paste(line.replace("YOUR-NAME", NAME))
         self.site.wait(READING)
         self._last_success = "" if played.code else line
-        self.has_failed = self.has_failed or bool(played.code)
+        if played.code and not self.first_failure:
+            self.first_failure = played.summary
         self.summaries.append(played.summary)
         self.transcript += ["", f"$ {line}  # {played.code}", *(played.summary_lines or [played.output[-2000:]])]
         self.faults += [f"a summary says twice: {sentence}" for sentence in _find_repeated_sentences(played)]

@@ -14,7 +14,7 @@ from dataclasses import replace
 from . import launching, unreadable
 from .command_lines import Command, pieces
 from .offers import Offer
-from .playbooks import HOST, THIS_RUN, command, prepare, rehearse
+from .playbooks import THIS_RUN, command, prepare, rehearse
 from .reasons import describe_override
 from .remedy_commands import Line, with_remedy_commands
 from .run_notes import Part, Run
@@ -26,7 +26,6 @@ BANNER = "SUMMARY " + "*" * 71
 LINES = 40
 #: Next steps after playbooks of the first day that have changed something
 _NEXT = {
-    "configure_backup": f"test the DR node, unless it is prepared: {command('test_dr_node', dsm_confirm=HOST)}",
     "test_dr_node": f"prepare the DR node, unless that is done: {prepare()}",
     "prepare_dr_node": f"prove that the backup decrypts there: {rehearse()}",
 }

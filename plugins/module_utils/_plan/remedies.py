@@ -38,6 +38,8 @@ _ABORT = _RUN + "abort_recovery -e dsm_confirm={hosts} " + ATTESTED
 _AGAIN = _Again("run this again")
 _GIVE_UP = _starting_over("Only to wipe the recovery and begin again, add")
 _START = "start {hosts}: nodes that are only down rejoin on reboot"
+#: People paste the first command. So this stands between what they do by hand, and a way that gives something up.
+_THEN_AGAIN = (". Then ", _AGAIN, ". ")
 _KUBECONFIG = variables.default_of("dsm_kubeconfig")
 _PODS = f"find out why DSM does not start: ssh {{hosts}} sudo kubectl --kubeconfig {_KUBECONFIG} get pods"
 _LEAD_AWAY = (
@@ -128,8 +130,9 @@ class Action(enum.Enum):
     )
     OTHER_HOST_OR_SWITCH_OFF = "choose a DR node that was no member, or switch these off: {power_off}"
     OTHER_STORE = (
-        "start the store or mount its disk, ",
-        _Again("or use the second store with", dsm_store_group="{detail}"),
+        "start the store or mount its disk",
+        *_THEN_AGAIN,
+        _Again("Or use the second store with", dsm_store_group="{detail}"),
     )
     START_OVER = (_starting_over("to wipe it and restore that backup, add"),)
     START_OVER_WITH = (_starting_over("to wipe {hosts} and restore that backup, add", dsm_backup_id="{detail}"),)
@@ -143,19 +146,29 @@ class Action(enum.Enum):
     START = _START
     START_APART = _START + ". If clients use another cluster, first make sure that they cannot reach {hosts}"
     START_FORMER = ("start {hosts} where no client reaches the old site, then ", _AGAIN)
-    START_OR_FAIL_OVER = "start {hosts}. Or use another DR node: " + _RUN + "fail_over -e dsm_confirm={detail} --check"
+    START_OR_FAIL_OVER = (
+        "start {hosts}",
+        *_THEN_AGAIN,
+        "Or use another DR node: " + _RUN + "fail_over -e dsm_confirm={detail} --check",
+    )
     START_OR_GO_BACK = (
-        "repair {hosts}. If it is lost for good, only the former production is left, without what clients wrote since. "
-        "Start its nodes, point the service name there, and correct the record: " + _DECLARE
+        "repair {hosts}",
+        *_THEN_AGAIN,
+        "If it is lost for good, only the former production is left, without what clients wrote since. "
+        "Start its nodes, point the service name there, and correct the record: " + _DECLARE,
     )
     START_STANDBY = ("start or repair {hosts}, then ", _AGAIN)
-    START_OR_GIVE_UP = (_START, ". ", _GIVE_UP)
+    START_OR_GIVE_UP = (_START, *_THEN_AGAIN, _GIVE_UP)
     START_OR_LOSE = (
-        "start {hosts}: it rejoins on reboot. ",
+        "start {hosts}: it rejoins on reboot",
+        *_THEN_AGAIN,
         _Again("If it never comes back, add", dsm_also_dead="{hosts}"),
     )
-    START_OR_OPEN = "start {hosts}. Or go on with the other nodes of the recovery: " + (
-        _RUN + "fail_over -e dsm_dr_host={detail} -e dsm_confirm={detail} -e dsm_open_service=true " + ACCEPTED
+    START_OR_OPEN = (
+        "start {hosts}",
+        *_THEN_AGAIN,
+        "Or go on with the other nodes of the recovery: "
+        + (_RUN + "fail_over -e dsm_dr_host={detail} -e dsm_confirm={detail} -e dsm_open_service=true " + ACCEPTED),
     )
 
     # -- clients

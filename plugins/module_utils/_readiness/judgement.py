@@ -414,7 +414,8 @@ def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact
     add = f"{count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
     remedy = f"Add {add}"
     if remedies:
-        remedy = f"Either {'; '.join(dict.fromkeys(remedies))}. Or add {add}"
+        sentences = (text[:1].upper() + text[1:] for text in dict.fromkeys(remedies))
+        remedy = f"{'. '.join(sentences)}. Or add {add}"
 
     return [Fact("TOO_FEW_SPARES", known.cluster_id, AT_RISK, OBSERVED, "; ".join([few, *problems.values()]), remedy)]
 

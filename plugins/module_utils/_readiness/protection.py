@@ -13,6 +13,12 @@ from .._cluster.event_log import EventLog
 from .._plan.copies import ENOUGH
 from .situation import AT_RISK, GOOD, OBSERVED, Fact, Situation
 
+_DELIVER_AT_HOME = (
+    "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. Put "
+    f"that delivery host into dsm_backup_sources in place of the present one. Then: {command('configure_backup')}. "
+    "Or, to go on delivering there, give dsm_recovery_backup and dsm_recovery_sources another directory."
+)
+
 
 def changed_at(log: EventLog) -> str:
     """Return when production was last replaced or moved (UTC), or an empty text."""
@@ -79,7 +85,16 @@ class Protection:
         remedy = f"Change the groups yourself, or in an inventory that discover wrote: {command('discover')}"
         return self._left("INVENTORY", f"the inventory is outdated: dsm_nodes has to be {members}", remedy)
 
+    def _delivers_as_the_recovery(self) -> bool:
+        """Return whether a recovery has moved home, and the inventory still has its destination for production."""
+        record = self._log.generation(self._log.production)
+        is_shared = any(reason["code"] == "DIRECTORY_REUSED" for reason in self._around.get("destination_problems", ()))
+        return bool(record.get("backup") and record.get("moved_at")) and is_shared
+
     def _destination(self) -> Fact:
+        if self._delivers_as_the_recovery():
+            message = "production has moved, and dsm_backup still has the destination of the recovery"
+            return self._left("BACKUP_DESTINATION", message, _DELIVER_AT_HOME)
         if self._around["is_configured"]:
             return self._done("BACKUP_DESTINATION", "the destination of the backups is set for these nodes")
         if remedy := self._around.get("to_enable_backups"):
@@ -129,7 +144,7 @@ class Protection:
     def _next_destination(self) -> t.Iterator[Fact]:
         """Yield what is wrong with the place to which the next restored cluster would deliver its backups."""
         # Until the inventory has followed production, its variables are about the recovery that has happened.
-        if self._since and self._inventory().state != GOOD:
+        if self._since and (self._inventory().state != GOOD or self._delivers_as_the_recovery()):
             return
         for reason in self._around.get("destination_problems", ()):
             remedy = f"{_capitalised(reason['remedy'])}."

@@ -13,7 +13,6 @@ import typing as t
 
 from .._base import certificate, names, variables
 from .._base.offers import adding
-from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons
 from .._cluster import ca_fingerprint, config_yaml
 from .._lifecycle import backup_job_rules
@@ -48,6 +47,7 @@ _PLAIN = re.compile(r"[A-Za-z_/][A-Za-z0-9_./-]*|\d+\.\d+\.\d+\.\d+")
 _WORDS = ("y", "n", "yes", "no", "on", "off", "true", "false", "null")
 HOSTS_FILE, VARIABLES_FILE, CA_FILE = "hosts.yml", "group_vars/all/dsm.yml", "group_vars/dsm-ca.pem"
 #: First line of files that playbook ``discover`` writes. Files without it belong to the user.
+_AT_HOME = "# The value before the failover, for the way home:"
 _HEADER = "# Written by playbook discover."
 #: The end of that line, which shows whether the lines below it were edited
 _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
@@ -500,7 +500,8 @@ def regrouped(
 def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
     """Update ``group_vars/all/dsm.yml`` after production was replaced: copy ``dsm_recovery_backup`` to ``dsm_backup``.
 
-    Returns None if that is impossible, because the variable is in another file or refers to ``dsm_backup``.
+    The former value stays as a comment. Returns None if that is impossible, because the variable is in another file
+    or refers to ``dsm_backup``.
     """
     text = _without_overridden_proposals(text)
     lines = text.split("\n")
@@ -514,7 +515,13 @@ def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
             return None
         old = blocks.get("dsm_backup") or new._replace(end=new.start)
         copied = lines[new.start : new.end]
-        lines[old.start : old.end] = [copied[0].replace("dsm_recovery_backup", "dsm_backup", 1), *copied[1:]]
+        replaced = [f"# {line}" for line in lines[old.start : old.end] if line]
+        is_first_change = cluster["fingerprint"] not in text and bool(replaced)
+        lines[old.start : old.end] = [
+            *([_AT_HOME, *replaced] if is_first_change else []),
+            copied[0].replace("dsm_recovery_backup", "dsm_backup", 1),
+            *copied[1:],
+        ]
     # A repeated run would derive them from the new dsm_backup.
     if successor.former_sources and cluster["fingerprint"] not in text:
         lines = [line for line in lines if not line.startswith(f"{FORMER}: [")]
@@ -562,10 +569,9 @@ def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor,
 
 def _afterwards(successor: Successor) -> list[str]:
     """Return notes for the time after the inventory has the new production."""
-    lines = [f"Do not start: {', '.join(successor.former)}. Their cluster would run beside production."]
-    if not successor.former:
-        configure = command("configure_backup")
-        lines = [f"Backups are delivered where they were. To change that, set dsm_backup, then apply it: {configure}"]
+    lines = []
+    if successor.former:
+        lines.append(f"Do not start: {', '.join(successor.former)}. Their cluster would run beside production.")
     if successor.backup or successor.sources:
         lines.append(
             "Before the next disaster, set dsm_recovery_backup and dsm_recovery_sources to a host that survives the "

@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""After each ordinary failure, the first command of each summary leads to READY or to served clients."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from explore import cells
+from explore.on_call import OnCall
+from failures import FAILURES
+from guide_site import LANDING_ADDRESS, GuideSite
+from playbook_site import Played
+
+#: One of each part. The others are slow.
+IN_CI = (
+    "day: member reinstalled",
+    "disaster: dr-node off",
+    "day: spare-node off",
+    "day: delivery-host off",
+    "day: backup-job off",
+    "disaster: store damaged",
+    "day: newest-backup damaged",
+    "day: api-key changed",
+    "day: certificate changed",
+    "disaster: master-key changed",
+    "disaster: redirection off",
+)
+SLOW = pytest.mark.slow(reason="the whole table takes an hour of processor time")
+BEGINNINGS = {cells.DAY: "ready", cells.DISASTER: "ready", cells.PREPARATION: "joined", cells.WAY_HOME: "half_home"}
+
+
+@pytest.fixture(scope="module")
+def ready(preparation: tuple[GuideSite, Played], tmp_path_factory: pytest.TempPathFactory) -> GuideSite:
+    site = preparation[0].copy(tmp_path_factory.mktemp("ready"))
+    cells.make_ready(site)
+    return site
+
+
+@pytest.fixture(scope="module")
+def joined(tmp_path_factory: pytest.TempPathFactory) -> GuideSite:
+    site = GuideSite(tmp_path_factory.mktemp("joined"))
+    cells.begin_preparation(site)
+    return site
+
+
+@pytest.fixture(scope="module")
+def half_home(ready: GuideSite, tmp_path_factory: pytest.TempPathFactory) -> GuideSite:
+    site = ready.copy(tmp_path_factory.mktemp("half_home"))
+    site.rewind_clock()
+    cells.begin_way_home(site)
+    return site
+
+
+@pytest.mark.parametrize(
+    "cell", [pytest.param(cell, id=cell.name, marks=() if cell.name in IN_CI else SLOW) for cell in cells.CELLS]
+)
+def test_the_advice_helps(cell: cells.Cell, request: pytest.FixtureRequest, tmp_path: Path) -> None:
+    operator = cells.play(cell, request.getfixturevalue(BEGINNINGS[cell.occasion]), tmp_path)
+    assert not operator.faults, "\n".join(operator.transcript)
+
+
+def test_ci_plays_each_part() -> None:
+    played = {cell.failure.part for cell in cells.CELLS if cell.name in IN_CI}
+    assert played == {failure.part for failure in FAILURES}
+
+
+@pytest.mark.slow(reason="two stages of a move, and three rehearsals")
+def test_the_way_home_ends_at_ready_with_backups_delivered_at_home(half_home: GuideSite, tmp_path: Path) -> None:
+    site = half_home.copy(tmp_path)
+    site.rewind_clock()
+    operator = OnCall(site)
+    cells.go_home(operator)
+    operator.keep_jobs_green([cells.READINESS])
+    assert not operator.faults and "READY." in operator.summaries[-1], "\n".join(operator.transcript)
+    assert site.world.clusters[site.served_by()].backup["scp"]["server_ip"] == LANDING_ADDRESS
