@@ -89,6 +89,7 @@ def _enter_serial(name: str, site: GuideSite) -> None:
 
 
 _START = _do_to_hosts(failures.switch_on, "started {}")
+_REPAIR_DATABASE = _do_to_hosts(failures.start_database, "repaired the database of {}")
 _SWITCH_OFF = _do_to_hosts(failures.switch_off, "switched off {}")
 _HOSTS = r"(?:[\w.-]*\w(?:, | and )?)+"
 #: The words of a request, and what he does then
@@ -97,7 +98,8 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"switch (the )?old production off|the old production is off", _switch_off_production),
     (rf"\bstart (or repair )?{_HOSTS}", _START),
     (r"no response from [^:]+: [^:]+: start what is down", _START),
-    (r"\bon \S+, see why its database is down", _do_to_hosts(failures.start_database, "repaired the database of {}")),
+    (r"\bon \S+, see why its database is down", _REPAIR_DATABASE),
+    (r"\S+ is a full member.*? see why the database of the new node", _REPAIR_DATABASE),
     (rf"install DSM \S+ on {_HOSTS}", _install_release),
     (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
     (r"\S+: serial .*? correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),

@@ -38,7 +38,7 @@ SETTINGS = {
 }
 #: How a summary names each part
 _NAMES = {
-    "member": f"{MEMBER}|5\\.6\\.2919",
+    "member": f"{MEMBER}|5\\.6\\.2919|upgraded",
     "dr-node": DR_NODE,
     "spare-node": SPARE_NODE,
     "delivery-host": f"{LANDING}|{LANDING_ADDRESS}|delivery host",

@@ -128,7 +128,10 @@ def _find_first_command(played: Played) -> tuple[str, str]:
     first = next((number for number, line in enumerate(lines) if line.startswith(_COMMAND)), None)
     if first is None:
         return " ".join(lines), ""
-    return " ".join(lines[:first]), lines[first].strip()
+    words = " ".join(lines[:first])
+    # An alarm has its command before the cause.
+    reads_on = "Repair what has failed" in " ".join(words.split())
+    return " ".join(lines) if reads_on else words, lines[first].strip()
 
 
 def _find_repeated_sentences(played: Played) -> list[str]:

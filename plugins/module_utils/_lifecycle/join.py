@@ -216,7 +216,10 @@ class Joining:
             status = self._shell.operations.status(OPERATION)
             if status is not None and status.running and self._wants_approval(status):
                 return self._outcome("awaiting_approval", words=status.output_tail)
-            error.remedy = "Run this again: it attaches to the running join instead of starting another one."
+            error.remedy = (
+                "Run this again: it attaches to the running join instead of starting another one. If the join does not "
+                "advance, see why the database of the new node is down (kubectl get pods)."
+            )
             error.details["output_tail"] = status.output_tail if status else ""
             raise
         return outcome

@@ -15,6 +15,7 @@ import typing as t
 
 from .._base.playbooks import CHECK_BACKUP_JOB, HOST, YOUR_NAME, command, prepare
 from .overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, REPLACED, Overview, Seen
+from .remedies import Action, Remedy
 from .reports import Result
 from .second_cluster import alarm
 from .site import RECOVERY
@@ -330,9 +331,7 @@ class _Adviser:
     # -- production, and hosts without a cluster ----------------------------------------------------------------------
     def _unfinished(self) -> Advice:
         if emptied := self._overview.emptied:
-            empty = f"{', '.join(emptied)}: empty, but still a member of production. Starting it does not help."
-            replace = command("replace_node", dsm_broken_node=emptied[0])
-            return Advice(urgent=f"{empty} Remove it, and let it join again: {replace}", alone=True)
+            return Advice(urgent=Remedy(Action.REJOIN, emptied[0]).text, alone=True)
         if self._overview.move:
             return Advice(urgent=self._overview.move)
         if undone := self._overview.undone:

@@ -92,6 +92,9 @@ class Action(enum.Enum):
     )
     OPEN = _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true " + ACCEPTED
     PREPARE = _RUN + "prepare_dr_node -e dsm_confirm={hosts}"
+    REJOIN = "{hosts} is empty, so starting it does not help. Remove it, and let it join again: " + (
+        _RUN + "replace_node -e dsm_broken_node={hosts}"
+    )
     REPLACE = _RUN + "replace_node -e dsm_broken_node={hosts} -e dsm_new_node=HOST"
     RESTORE_ANOTHER = "start the replaced production. Or, to restore another backup instead: " + (
         _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_start_over=true " + ATTESTED
@@ -198,6 +201,11 @@ class Action(enum.Enum):
         "put the config.yaml of production at {detail} on {hosts}, or save the one that is there as UTF-8. "
         "prepare_dr_node copies it while production runs. The store has an encrypted copy below config/ if "
         "escrow_parts has run (docs/backups.md)"
+    )
+    REPAIR_OR_LOSE = (
+        "on {hosts}, see why its database is down (kubectl get pods)",
+        *_THEN_AGAIN,
+        _Again("If it never comes back, add", dsm_also_dead="{hosts}"),
     )
     REPAIR_STORE = "start the store, or mount its disk"
     SET = "set {detail} in the inventory"

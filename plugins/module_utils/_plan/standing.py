@@ -108,8 +108,9 @@ def _who_failed_over(cluster: Cluster, site: Site, log: EventLog) -> str:
     is_history = log.is_retired(cluster.name) or record.get("moved_at")
     if not began or log.is_drill(cluster.name) or is_history:
         return ""
-    hosts = cluster.restored_on or ", ".join(sorted(site.hosts_with(cluster.name)))
-    sentence = f"The failover to {hosts} was begun{f' by {person}' if person else ''} at {began}"
+    hosts = site.hosts_with(cluster.name)
+    host = cluster.restored_on or (hosts[0] if len(hosts) == 1 else "")
+    sentence = f"The failover{f' to {host}' if host else ''} was begun{f' by {person}' if person else ''} at {began}"
     is_said = site.is_production(cluster) and reached_by_clients(cluster, site)
     if record.get("accepted_by") and not is_said:
         return f"{sentence}, and approved by {record['accepted_by']} at {record['accepted_at']}."

@@ -158,7 +158,7 @@
   ansible.builtin.fail:
     msg: >-
       NOT_GOLDEN: none of {{ backup_ship_backups | map(attribute='id') | join(', ') }} was provably taken while
-      {{ backup_ship_golden_for }} was a member. The node is still a member. What to do: run this playbook again.
+      {{ backup_ship_golden_for }} was a member, as when DSM is upgraded meanwhile. What to do: run this playbook again.
   when:
     - not ansible_check_mode
     - backup_ship_golden_for | length > 0

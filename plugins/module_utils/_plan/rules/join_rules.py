@@ -82,10 +82,20 @@ def _no_majority(name: str, members: str, cluster: Cluster | None) -> str:
 
 def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """No member of the cluster is down, unless people have given it up. DSM lets nobody join meanwhile."""
-    down = joined(_awaited_members(goal, step, site))
-    if down:
-        remedy = Remedy(Action.START_OR_LOSE, down)
-        yield Refusal("OTHER_NODE_DOWN", step.cluster, f"{down}: down in that cluster", remedy)
+    if down := _awaited_members(goal, step, site):
+        why = f"{joined(down)}: down in that cluster"
+        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, _bring_back_members(down, goal, site))
+
+
+def _bring_back_members(down: frozenset[str], goal: Goal, site: Site) -> Remedy:
+    """Return what helps members that are down. Only those that do not respond need to be started."""
+    responding = {host: node for host, node in site.nodes.items() if node.name in down}
+    empty = [host for host, node in responding.items() if not node.cluster and not node.is_joining]
+    if empty and goal.kind != "replace":
+        return Remedy(Action.REJOIN, empty[0])
+    if len(responding) >= len(down) and not empty:
+        return Remedy(Action.REPAIR_OR_LOSE, joined(down))
+    return Remedy(Action.START_OR_LOSE, joined(down))
 
 
 def _awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
