@@ -93,7 +93,9 @@ def find_next_step(
         is_outdated = not overview.production.hosts.keys().isdisjoint(dr_nodes)
         advice = _Adviser(overview, standby, is_outdated).advice()
     step = advice.urgent or (_CARRY_ON if overview.is_silent else "")
-    return [line for line in dict.fromkeys([*advice.told, step]) if line and line != _SEE_ABOVE]
+    # People paste the first command, and a dispute between two clusters has its own.
+    lines = advice.told if _SEE_ABOVE in step else [step, *advice.told]
+    return list(filter(None, lines))
 
 
 def _hosts_and_advice(compared: Compared, overview: Overview | None, standby: Standby) -> tuple[list[str], Advice]:

@@ -110,7 +110,7 @@ class _Comparison:
         production = ", ".join(wanted[self._group]) + (_since(self._record) if self._holds_former() else "")
         regrouping = [
             f"Production is {production}.",
-            "Change the groups of the inventory now. Until then, playbooks that change production refuse to run.",
+            "Change the groups of the inventory once it has three nodes. Until then, most changes to it are refused.",
             *lines,
         ]
         if self._holds_former() and self._listed:
