@@ -15,6 +15,13 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
+    - name: Stop if a slip in the settings would delete too much
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_slips }}"
+      vars:
+        __dsm_slips: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._retention_slips }}"
+      when: __dsm_slips | length > 0
+
     - name: Apply the retention policy to the stored backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_prune

@@ -47,6 +47,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+import site_server
 import site_shortcuts
 from fake_node import Tokens, kubeconfig
 from site_appliance import KUBELET_KEEP, Appliance
@@ -157,6 +158,8 @@ class Cluster:
     self_signed: bool = False
     #: the backup section of the ``config.yaml`` that it was created with, or that was applied last
     backup: dict[str, Any] = field(default_factory=dict)
+    #: the last entry of its audit log, if backups are to differ although no key has changed
+    audit: str = ""
 
     def label(self, argv: list[str]) -> str:
         """``kubectl label node NAME KEY=VALUE``, or ``KEY-`` to remove a label."""
@@ -389,6 +392,8 @@ class World:
 def deliver(cluster: Cluster, release: str, path: Path, now: float | None = None) -> None:
     """Write a backup as DSM delivers it. ``now``: its modification time."""
     made = {"by": release, "under": cluster.sealed_under, "of": ca_fingerprint.fingerprint(cluster.ca)}
+    if cluster.audit:
+        made["audit"] = cluster.audit
     if cluster.api_key != API_KEY:
         made["api_key"] = cluster.api_key
     path.write_text(json.dumps([cluster.keys, cluster.sealed_for, made]))
@@ -749,6 +754,8 @@ class Site:
 
     def run_ansible(self, arguments: list[str]) -> tuple[int, str]:
         """Run ``ansible-playbook`` with these arguments, and return its exit code and output."""
+        if site_shortcuts.are_allowed():
+            return site_server.play(self.top, self.environment(), arguments)
         done = subprocess.run(
             [sys.executable, str(Path(__file__).with_name("site_playbook.py")), *arguments],
             cwd=self.top,

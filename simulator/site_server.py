@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A simulated site for hundreds of plays: Ansible is loaded once, and each play is a fork of that process."""
+"""Loads Ansible once for a simulated site. Each play is a fork of that process, which saves a second."""
 
 from __future__ import annotations
 
+import atexit
 import contextlib
 import gc
 import json
@@ -12,8 +13,22 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
+from pathlib import Path
+from typing import Any, NamedTuple
 
 OUTPUT = "output"
+
+
+class Server(NamedTuple):
+    """A process with Ansible, and the site and configuration that it was started for."""
+
+    process: subprocess.Popen[str]
+    purpose: str
+
+
+#: Each thread has a server for the site that it has played last.
+_servers: dict[int, Server] = {}
 
 
 def main() -> None:
@@ -45,12 +60,37 @@ def main() -> None:
         print(code, flush=True)
 
 
-def ask(server: subprocess.Popen[str], arguments: list[str]) -> int:
-    """Let a server process run a playbook, and return its exit code. The output is in the file :data:`OUTPUT`."""
-    assert server.stdin and server.stdout
-    server.stdin.write(json.dumps(arguments) + "\n")
-    server.stdin.flush()
-    return int(server.stdout.readline())
+def play(top: Path, environment: dict[str, str], arguments: list[str]) -> tuple[int, str]:
+    """Run ``ansible-playbook`` on the site in ``top``, and return its exit code and output.
+
+    Ansible reads its configuration when it is loaded, so another site or configuration gets a new server.
+    """
+    configuration = top / "ansible.cfg"
+    purpose = repr((top, top.stat().st_ino, environment, configuration.exists() and configuration.read_bytes()))
+    thread = threading.get_ident()
+    if thread in _servers and _servers[thread].purpose != purpose:
+        _servers.pop(thread).process.communicate()
+    if thread not in _servers:
+        pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+        process = subprocess.Popen([sys.executable, __file__], cwd=top, env=environment, **pipes)
+        _servers[thread] = Server(process, purpose)
+    # A play that is interrupted leaves no server whose answer is outstanding.
+    server = _servers.pop(thread)
+    assert server.process.stdin and server.process.stdout
+    print(json.dumps(arguments), file=server.process.stdin, flush=True)
+    code = int(server.process.stdout.readline())
+    _servers[thread] = server
+    output = (top / OUTPUT).read_text("utf-8", "replace")
+    (top / OUTPUT).unlink()
+    return code, output
+
+
+@atexit.register
+def close() -> None:
+    """End all servers."""
+    while _servers:
+        _thread, server = _servers.popitem()
+        server.process.communicate()
 
 
 def _play(arguments: list[str], temporary: str) -> None:

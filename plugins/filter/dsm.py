@@ -44,6 +44,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     commands,
     config_search,
     discovery,
+    retention_slips,
     values,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import clocks, known_sources, source_cleanup
@@ -192,6 +193,12 @@ def timer_problems(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
     return value_problems(checked) + _durations.problems({"backup_store_timer_spread": wish.get("timer_spread")})
 
 
+def list_retention_slips(known: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
+    """Return the reasons not to delete anything with the variables of this host."""
+    given = _variables.read(known, (*retention_slips.AGES, retention_slips.HISTORY))
+    return [reason.as_dict() for reason in retention_slips.find_slips([str(name) for name in known], given)]
+
+
 def value_problems(given: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
     """Return what is wrong with the values of variables, such as a password that YAML has read as a number."""
     return [reason.as_dict() for name, value in given.items() for reason in values.wrong(name, value)]
@@ -243,6 +250,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_command_seconds": _stopwatch.seconds_of_commands,
     "_dns_records": dns_records.records,
     "_duration": _durations.in_words,
+    "_retention_slips": list_retention_slips,
     "_duration_problems": _durations.problems,
     "_failed_commands": _failed_commands.described,
     "_failed_tasks": _task_files.failure,

@@ -168,6 +168,8 @@ class PracticeSite(GuideSite):
         """Let each cluster that works make a scheduled backup, and return how many have arrived."""
         name = time.strftime("backup_%Y%m%d_%H%M%S", time.gmtime(self.world.now()))
         working = [cluster for cluster in self.world.clusters if self.world.works(cluster)]
+        for cluster in working:
+            self.world.clusters[cluster].audit = name
         return sum(self.world.send_backup(self.world.members(cluster)[0], name, self.top) for cluster in working)
 
     def point_clients_to(self, name: str) -> None:

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from explore.on_call import NO_RECOVERY, OnCall, Stuck
-from explore.story import ServedSite
 from failures import DR_NODE, FAILURES, MEMBER, SPARE_NODE, Failure
 from guide_site import LANDING, LANDING_ADDRESS, GuideSite
 from playbook_site import NODES
@@ -191,8 +190,6 @@ _SHIFTS = {DAY: _spend_day, DISASTER: _meet_disaster, PREPARATION: _finish_prepa
 def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
     """Play a cell on a copy of the site of its occasion. The ``faults`` of the result are empty if it has passed."""
     site = beginning.copy(top)
-    site.__class__ = ServedSite
-    assert isinstance(site, ServedSite)
     site.rewind_clock()
     operator = OnCall(site)
     cell.failure.happen(site)
@@ -201,8 +198,6 @@ def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
     except Stuck as stuck:
         if not (cell.name in _HOPELESS and str(stuck) == NO_RECOVERY):
             operator.faults.append(str(stuck))
-    finally:
-        site.close()
     if operator.first_failure and not re.search(_NAMES[cell.failure.part], operator.first_failure):
         operator.faults.append("the first run that fails does not name the broken part")
     return operator

@@ -5,14 +5,11 @@
 from __future__ import annotations
 
 import re
-import subprocess
-import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-import site_server
 from explore.judgement import RECOVERING, Finding, Outcome, again, judge
 from explore.paster import Paster, Shift
 from explore.steps import DR_NODES, EVENTS, STANDBY, Step, happen, play
@@ -25,31 +22,9 @@ GO_ON = "(go on)"
 TRIES = 5
 
 
-class ServedSite(GuideSite):
-    """A site with a server process that has Ansible in memory and forks for each playbook. :meth:`close` ends it."""
-
-    _server: subprocess.Popen[str] | None = None
-
-    def run_ansible(self, arguments: list[str]) -> tuple[int, str]:
-        server = self._server or self._start()
-        return site_server.ask(server, arguments), (self.top / site_server.OUTPUT).read_text("utf-8", "replace")
-
-    def _start(self) -> subprocess.Popen[str]:
-        pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-        command = [sys.executable, site_server.__file__]
-        self._server = subprocess.Popen(command, cwd=self.top, env=self.environment(), **pipes)
-        return self._server
-
-    def close(self) -> None:
-        """End the server process."""
-        if self._server:
-            self._server.communicate()
-            self._server = None
-
-
-def new_site(top: Path) -> ServedSite:
+def new_site(top: Path) -> GuideSite:
     """Return the site on which every story begins: that of the first day, with two DR nodes."""
-    site = ServedSite(top)
+    site = GuideSite(top)
     site.groups["dsm_dr_nodes"] = list(DR_NODES)
     site.variables["dsm_version_argv"] = ["dsm-release"]
     return site

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -12,10 +11,8 @@ from explore.story import Moment, Teller, new_site
 
 
 @pytest.fixture
-def teller(tmp_path: Path) -> Iterator[Teller]:
-    site = new_site(tmp_path)
-    yield Teller(site)
-    site.close()
+def teller(tmp_path: Path) -> Teller:
+    return Teller(new_site(tmp_path))
 
 
 def told(teller: Teller, moment: Moment, text: str) -> Moment:

@@ -129,3 +129,11 @@ def test_every_role_takes_durations_with_units(site: Site) -> None:
         assert played.code == 0, played.output
     checked = site.play("check_setup", **{**given, "dsm_start_timeout": "1M", "dsm_keep_history": {"dayly": 7}})
     assert "dsm_start_timeout is 1M" in checked.output and "no key dayly" in checked.output, checked.output
+
+
+def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -> None:
+    prepared.variables.update(dsm_keep_histroy={"daily": 7}, dsm_keep_within="6m")
+    pruned = prepared.play("prune_backups", "-e", "dsm_max_age=30 days")
+    assert pruned.code != 0 and "backup_prune" not in [call.module for call in pruned.calls], pruned.output
+    for said in ("split an option -e at a blank", "Did you mean dsm_keep_history?", "write 6min or 186d"):
+        assert said in pruned.summary, pruned.summary
