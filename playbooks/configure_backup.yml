@@ -61,7 +61,7 @@
       kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_is_first_day | ternary(__dsm_on_the_first_day, __dsm_later) }}"
       vars:
-        __dsm_is_first_day: "{{ hostvars.localhost.__dsm_production.generation | default(0) == 0 }}"
+        __dsm_is_first_day: "{{ hostvars.localhost.__dsm_production.generation | default(0) | kmsops.fortanix_dsm._from_host == 0 }}"
         __dsm_on_the_first_day: >-
           Next: test the DR node, unless it is prepared: ansible-playbook -i inventory kmsops.fortanix_dsm.test_dr_node -e dsm_confirm=HOST
         __dsm_later: >-

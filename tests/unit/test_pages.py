@@ -30,8 +30,8 @@ def test_the_changelog_and_the_pages_have_the_version_of_the_collection() -> Non
 def test_all_pages_use_the_hosts_of_the_example_inventory() -> None:
     hosts = re.compile(r"\b(?:[a-z]{3}-(?:dsm|dr|spare)\d|[a-z]{3}-landing|dsm-[a-c]\d|dr\d|dc\d-n\d|dsm\d)\b")
     known = set(hosts.findall((ROOT / "examples/inventory/hosts.yml").read_text("utf-8")))
-    # It replaces a broken node.
-    known.add("ams-dsm2")
+    # They replace broken nodes.
+    known.update({"ams-dsm2", "oor-dsm4"})
     for page in (*MANUAL, *ROOT.glob("roles/*/README.md")):
         assert set(hosts.findall(page.read_text("utf-8"))) <= known, page
 

@@ -269,8 +269,8 @@ def _put_override_last(message: str, offers: t.Sequence[Offer]) -> str:
 
 
 def _offers(run: Run, failed: t.Collection[str]) -> list[Offer]:
-    failures = [plain(run.failures[host]) for host in failed if host in run.failures]
-    offers = [offer for failure in failures for offer in run.offers_of(failure)]
+    failures = [run.failures[host] for host in failed if host in run.failures]
+    offers = [offer for failure in failures for offer in run.offers_of(plain(failure))]
     if any(map(unreadable.asks_for_the_vault, failures)):
         offers.append(Offer(unreadable.OPEN_THE_VAULT))
     return offers

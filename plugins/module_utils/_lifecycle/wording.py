@@ -24,18 +24,19 @@ def explained(reason: Reason, has_remedy: bool = True) -> str:
     return f"{cause} {_remedy(reason.remedy)}" if has_remedy else cause
 
 
-def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
+def sentences(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool = False) -> list[str]:
     """Return a line for each reason, and how to accept those that are soft.
 
     :param accepted: codes that this run already accepts; the suggested option repeats them
+    :param condensed: alike reasons share a line, and a remedy stands once, after the last reason that it ends
     """
     reasons = list(reasons)
-    found = _join_alike([Reason.from_dict(given) for given in reasons])
-    remedies = [reason.remedy for reason in found]
-    # A remedy stands once, after the last reason that it ends.
-    lines = [
-        explained(reason, has_remedy=reason.remedy not in remedies[number + 1 :]) for number, reason in enumerate(found)
-    ]
+    found = [Reason.from_dict(given) for given in reasons]
+    found = _join_alike(found) if condensed else found
+    lines = []
+    for number, reason in enumerate(found, 1):
+        comes_again = condensed and any(later.remedy == reason.remedy for later in found[number:])
+        lines.append(explained(reason, has_remedy=not comes_again))
     acceptance = accepting(_with_tokens(reasons), accepted)
     if not acceptance:
         return lines
@@ -56,7 +57,7 @@ def _join_alike(reasons: t.Sequence[Reason]) -> list[Reason]:
 
 def refusal(reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()) -> dict[str, t.Any]:
     """Return the result of a task that refuses: these sentences after the notes, and the offers in them."""
-    lines = [*notes, *sentences(reasons, accepted)]
+    lines = [*notes, *sentences(reasons, accepted, condensed=True)]
     return {"msg": "\n".join(lines), **beside(offered(_with_tokens(reasons), accepted))}
 
 

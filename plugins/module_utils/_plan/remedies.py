@@ -165,7 +165,7 @@ class Action(enum.Enum):
     START_OR_LOSE = (
         "start {hosts}: it rejoins on reboot",
         *_THEN_AGAIN,
-        _Again("If it never comes back, add", dsm_also_dead="{hosts}"),
+        _Again("If it never comes back, add", dsm_also_dead="{listed}"),
     )
     START_OR_OPEN = (
         "start {hosts}",
@@ -205,7 +205,7 @@ class Action(enum.Enum):
     REPAIR_OR_LOSE = (
         "on {hosts}, see why its database is down (kubectl get pods)",
         *_THEN_AGAIN,
-        _Again("If it never comes back, add", dsm_also_dead="{hosts}"),
+        _Again("If it never comes back, add", dsm_also_dead="{listed}"),
     )
     REPAIR_STORE = "start the store, or mount its disk"
     SET = "set {detail} in the inventory"
@@ -270,6 +270,7 @@ class Remedy(t.NamedTuple):
     def _parts(self) -> list[str | Offer]:
         fields = {
             "hosts": self.hosts.replace(",", ", ") or "HOST",
+            "listed": self.hosts,
             "detail": self.detail,
             "power_off": "; ".join(f"ssh {shlex.quote(host)} sudo poweroff" for host in self.hosts.split(",")),
         }

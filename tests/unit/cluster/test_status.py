@@ -159,7 +159,7 @@ def test_a_database_that_its_label_stops_is_told_with_the_way_back() -> None:
     found = decide(SITES, HOSTVARS, {"here": here, "p1": there})
     assert "The database of m1 does not start: its label was changed to another data centre." in found["cause"]
     assert found["next"].startswith(
-        "Set the label back: kubectl label node madrid-1 datacenter=dc1 --overwrite. Start the"
+        "Set the label back: kubectl label node madrid-1 datacenter=dc1 --overwrite. Start m1"
     )
     # This node is down, but its label matches its database.
     there = place("---.-", nodes=kubernetes(), ring=ring("m1"))
@@ -177,7 +177,7 @@ def test_a_node_that_others_respond_for_has_its_own_next_step() -> None:
     assert found["cause"].startswith("p2 does not work,") and found["next"].startswith("See why the DSM pod on p2")
     assert "Start the nodes" not in found["next"]
     found = decide(SITES, HOSTVARS, {"here": place("FFFF."), "p1": place("----.", nodes=known)})
-    assert "pod on p2" in found["next"] and "Start the nodes that are down" in found["next"]
+    assert "pod on p2" in found["next"] and "Start m2, then wait" in found["next"]
     # All nodes respond although no back end seems ready: the pods have other labels than expected.
     unknown = [{**one, "backend": False} for one in kubernetes()]
     assert decide(SITES, HOSTVARS, {"here": place("FFFFF"), "p1": place("-----", nodes=unknown)})["state"] == "full"

@@ -229,7 +229,7 @@ def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path) -> No
     checker.feed(page)
     checker.close()
     assert checker.open == []
-    assert "**" not in page and "\0" not in page
+    assert "**" not in re.sub(r"(?s)<pre>.*?</pre>", "", page) and "\0" not in page
     assert "oor-dsm1" not in page and "ansible-playbook -i inventory" not in page and "```" not in page
     for link in checker.links:
         name = link.partition("#")[0]

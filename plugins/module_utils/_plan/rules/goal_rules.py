@@ -47,8 +47,12 @@ def against_the_goal(goal: Goal, site: Site) -> list[Refusal]:
 def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """Each host that the goal names responds. Only a move goes on without those that people have given up."""
     named = {goal.host, goal.peer, *(set(goal.hosts) - goal.dead_nodes)} - {""}
-    for host in sorted(named - site.nodes.keys()):
-        yield Refusal("NODE_UNREADABLE", host, f"{host} does not respond", _without_host(host, goal, site))
+    silent = named - site.nodes.keys()
+    for host in sorted(silent):
+        remedy = (
+            Remedy(Action.START_OR_LOSE, joined(silent)) if goal.kind == "move" else _without_host(host, goal, site)
+        )
+        yield Refusal("NODE_UNREADABLE", host, f"{host} does not respond", remedy)
 
 
 def _without_host(host: str, goal: Goal, site: Site) -> Remedy:
@@ -60,7 +64,7 @@ def _without_host(host: str, goal: Goal, site: Site) -> Remedy:
         return _without_dr_node(host, goal, site)
     if goal.kind == "expand" and host == goal.host:
         return Remedy(Action.START_STANDBY, host)
-    return Remedy(Action.START_OR_LOSE if goal.kind == "move" else Action.START, host)
+    return Remedy(Action.START, host)
 
 
 def _without_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
