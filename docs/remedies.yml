@@ -139,6 +139,7 @@ Other refusals and errors:
   LEFTOVER: Check that it is the right host, then wipe it with module `cluster_reset`. Never reset it by hand.
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED: Wait until the other run has ended.
+  LOST: Find out what deleted the backup. Then run the printed command, which records that it is gone.
   MASTER_KEY: Run `ship_backups` after a scheduled backup, then `rehearse`. Or [attest it](readiness.md#where-each-fact-comes-from).
   NODE_IN_USE: Find out who works on that node, and see its state with `cluster_status`. Or choose another host.
   NODE_MACHINE: Install `dmidecode` on the node, or rehearse. Or [attest it](readiness.md#where-each-fact-comes-from).
@@ -153,7 +154,6 @@ Other refusals and errors:
   OTHER_NODE_DOWN: Start that node. If it is lost as well, add `-e dsm_also_dead=NAME`, and replace it next.
   PLAIN_SECRETS: Encrypt these secrets with `ansible-vault`, or set `dsm_recovery_kit_password_file`.
   PRODUCTION_SILENT: Run `cluster_status`.
-  LOST: Find out what deleted the backup. Then run the printed command, which records that it is gone.
   QUORUM_LOST: Start other nodes first. If [too many are lost](quorum.md#when-too-many-nodes-are-lost), fail over.
   REDIRECTION: Correct the [task file or its settings](redirection.md), and rehearse again.
   REDIRECT_BY_HAND: Have your network team make that change, then run the same command again.

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import re
 import subprocess
 import sys
@@ -238,3 +239,6 @@ def main() -> None:
         sys.exit(Refusal.EXIT_CODE)
     except KeyboardInterrupt:
         sys.exit(130)
+    except BrokenPipeError:
+        # Python would complain again when it closes the output.
+        os._exit(141)

@@ -247,7 +247,12 @@ class _Adviser:
         if not replaced.works:
             return []
         if self._production.works:
-            return [f"Keep clients away from {replaced.names}, and save its keys: {command('save_former_production')}"]
+            false_alarm = (
+                f"If the failover was a false alarm, point the service name back to {replaced.names}, and run "
+                "cluster_status again. Otherwise:"
+            )
+            save = f"Keep clients away from {replaced.names}, and save its keys: {command('save_former_production')}"
+            return [false_alarm, save] if self._outdated and self._production.kind == RECOVERED else [save]
         return [
             f"To go back to {replaced.names} for good, point the service name there and correct the record: {_DECLARE}",
             "Otherwise repair production.",
@@ -282,7 +287,7 @@ class _Adviser:
         if not other.requested:
             return Advice(urgent=f"{begun} {call_off}")
         # People who ask for an earlier backup may know that the data of production is damaged.
-        return Advice(urgent=f"{begun} {call_off}. Or, to go back to {other.requested}: {self._restore(other)}")
+        return Advice(urgent=f"{begun} To go back to {other.requested}, go on: {self._restore(other)}. {call_off}")
 
     def _recovery(self, other: Seen) -> Advice:
         """A restored recovery that nobody has accepted."""

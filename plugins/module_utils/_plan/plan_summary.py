@@ -51,7 +51,7 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
         notes=[note for note in planned.notes if note not in left_out],
         restore_notes=list(planned.restore_notes),
         ending=(answer or _ending(goal, site)) if is_a_result and is_about_clients else [],
-        following=_following(goal, site, planned, bool(answer)) if is_reached else [],
+        following=_following(goal, site, planned, bool(answer)) if is_reached else _after_a_check(run, planned),
         goes_on=bool(planned.steps) and not planned.refusals,
     )
 
@@ -115,6 +115,16 @@ def _keep_off(cluster: Cluster, site: Site) -> list[str]:
 
 
 # -- the next command --------------------------------------------------------------------------------------------------
+
+
+def _after_a_check(run: Run, planned: Plan) -> list[str]:
+    """Return the command that serves clients, if a failover was checked while production is down."""
+    goal = run.goal
+    is_possible = goal.is_failover and run.given.check_mode and not planned.refusals
+    if not is_possible or goal.start_over or production_works(run.site):
+        return []
+    serve = Remedy(Action.OPEN, goal.host).text
+    return [f"Next: make sure that the old production is off, then restore and redirect clients: {serve}"]
 
 
 def _following(goal: Goal, site: Site, planned: Plan, has_answer: bool) -> list[str]:

@@ -14,6 +14,7 @@ from .._base.cron import CronError
 from .._base.cron import parse as parse_schedule
 from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import command, is_placeholder, prepare, rehearse
+from .._cluster import versions
 from .._plan import states
 from .._plan.backups import PassedOver, best, passed_over, surely_opens
 from .._plan.requests import utc
@@ -63,6 +64,15 @@ class Candidate(t.NamedTuple):
     def can_recover_newest(self) -> bool:
         """Whether it can recover from the newest intact backup."""
         return self.can_recover and not self.unfit
+
+    @property
+    def how_to_prepare(self) -> str:
+        """What makes the node fit for new backups. A preparation does not change its release."""
+        again = prepare(self.host.name)
+        newest = next(iter(self.unfit), None)
+        if newest and newest.code == "VERSION" and versions.differ(newest.backup.release, self.node.release):
+            return f"Install DSM {newest.backup.release} on {self.host.name}, unless it has that by now. Then: {again}"
+        return again
 
     def rank(self, known: Situation) -> tuple[bool, int, bool, bool, float, bool]:
         """Return a key that is highest for the best node: by data loss, whether it responds and is free, backup age."""
@@ -175,7 +185,7 @@ def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fac
     """Return the facts about the backups that the node opens, and whether it will open the next ones."""
     name = dr_node.host.name
     skipped = dr_node.unfit
-    again = prepare(dr_node.host.name)
+    again = dr_node.how_to_prepare
     if dr_node.backup is None or skipped:
         first = skipped[-1] if skipped else None
         message = f"{name} has nothing to restore, because the store has no intact backup"

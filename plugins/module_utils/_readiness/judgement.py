@@ -115,7 +115,7 @@ def _facts(
     """Return the facts of the verdict, worst first, and the list of what protects production after a change."""
     # A node that opens a backup is named even if it is ruled out: the fact about its refusal says why.
     opening = best or next((dr_node for dr_node in candidates if dr_node.backup), None)
-    no_recovery = [] if opening else [_no_recovery(known)]
+    no_recovery = [] if opening else [_no_recovery(known, candidates)]
     kit = _kit_facts(known)
     protection = Protection(known).facts(opening.host.name if opening else "", no_recovery, kit)
     # While one node can open the newest backup, a problem of another node is only a risk.
@@ -222,7 +222,7 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int |
     else:
         message += f", and the target is {duration(limit)}"
         # A new backup only helps if the node can open it.
-        remedy = prepare(best.host.name) if best.unfit else ship
+        remedy = best.how_to_prepare if best.unfit else ship
         loss = Fact("DATA_LOSS", name, state, OBSERVED, message, remedy, taken.text, None, then)
     return [loss, *found]
 
@@ -257,13 +257,14 @@ def _integrity_facts(backup: Result) -> list[Fact]:
     return found
 
 
-def _no_recovery(known: Situation) -> Fact:
+def _no_recovery(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -> Fact:
     """Return the fact that no backup can be restored on any node, with the cause."""
     good = [backup for backup in known.backups if backup.get("published") and backup.get("verdict") != "failed"]
     if not good:
         return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no intact backup is stored", command("ship_backups"))
-    if node := next((standby.name for standby in known.standby if standby.role == "dr"), ""):
-        return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", prepare(node))
+    if candidates:
+        remedy = candidates[0].how_to_prepare
+        return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", remedy)
     message = "no DR node: if this site is lost, no other host can decrypt its backups"
     remedy = f"Add an empty host to dsm_dr_nodes, then: {prepare()}"
     log = known.event_log

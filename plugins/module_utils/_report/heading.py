@@ -52,8 +52,10 @@ def is_rehearsal(drill: Record) -> bool:
 def is_restored_unchecked(drill: Record) -> bool:
     """Return whether a real recovery has ended with a good restore, because a person has vouched for its keys."""
     last = (records(drill.get("steps")) or [{}])[-1]
-    ends_with_a_restore = (last.get("name"), last.get("result")) == ("restore", "ok")
-    return drill.get("result") == "failed" and ends_with_a_restore and not is_rehearsal(drill)
+    # A check of the keys that was accepted counts as a step that has ended well, and proves nothing.
+    has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"
+    is_only_unproved = has_ended_well and drill.get("result") == "failed" and not drill.get("differences")
+    return is_only_unproved and not is_rehearsal(drill)
 
 
 def purpose(drill: Record) -> str:

@@ -14,7 +14,7 @@ from .._api import canary_rules, watch_rules
 from .._base import appliance, bandwidth, durations, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules, firewall_policy
-from .._plan.requests import TIME_FORM, asks_for_older, wish_problems
+from .._plan.requests import TIME_FORM, asks_for_older, utc, wish_problems
 from .._readiness import scenarios
 from .._store import retention_history
 from . import entries
@@ -104,10 +104,15 @@ def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     return found
 
 
+#: The end of a name that people may guess for dsm_backup_id
+_NAMES_A_CHOICE = re.compile(r"_(before|until|(restore|recovery|backup)_(id|point|time|to))$")
+
+
 def like_backup_id(given: t.Iterable[t.Any]) -> list[str]:
     """Return the names of variables that no playbook reads, and that are similar to ``dsm_backup_id``."""
     candidates = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
-    return [name for name in candidates if difflib.get_close_matches(name.lower(), ["dsm_backup_id"], 1, 0.8)]
+    similar = [name for name in candidates if difflib.get_close_matches(name.lower(), ["dsm_backup_id"], 1, 0.8)]
+    return [name for name in candidates if name in similar or _NAMES_A_CHOICE.search(name.lower())]
 
 
 def mistyped_choice(similar: Known) -> list[Reason]:
@@ -117,7 +122,7 @@ def mistyped_choice(similar: Known) -> list[Reason]:
     """
     found = Reasons()
     for name, value in similar.items():
-        if isinstance(value, str) and asks_for_older(value):
+        if isinstance(value, str) and (asks_for_older(value) or utc(value)):
             found.add("VARIABLE_UNKNOWN", f"{name} asks for a backup, but no playbook reads it", "write dsm_backup_id")
     return found
 

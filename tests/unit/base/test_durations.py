@@ -111,7 +111,16 @@ def module_options() -> Iterator[tuple[str, str, dict[str, Any]]]:
 
 
 def test_every_option_of_a_module_that_takes_seconds_is_converted_and_no_other() -> None:
-    measured = {"clock_skew", "snapshot_clock_skew", "controller_time", "mtime", "seconds", "vendor", "site"}
+    measured = {
+        "clock_skew",
+        "snapshot_clock_skew",
+        "controller_time",
+        "mtime",
+        "seconds",
+        "vendor",
+        "site",
+        "rate_limit",
+    }
     for outer, name, spec in module_options():
         is_number = spec.get("type") in ("int", "float")
         if name in _durations.OPTIONS and outer in ("", *_durations.WITH_OPTIONS):

@@ -49,7 +49,12 @@ def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: 
     """Return a run of ``fail_over`` that ended with these lines and reasons."""
     reasons = [part.as_dict() for part in refusal if isinstance(part, Reason)]
     result = wording.refusal(reasons, notes=[part for part in refusal if isinstance(part, str)])
-    run = Run("fail_over", failures={"dr1": result["msg"]}, offers={result["msg"]: offers_in(result)}, dr_node="dr1")
+    run = Run(
+        "fail_over",
+        failures={"dr1": result["msg"]},
+        offers={summary.plain(result["msg"]): offers_in(result)},
+        dr_node="dr1",
+    )
     if file:
         run.note_variables(file, "my site.yml")
     run.note_variables(typed)
@@ -221,7 +226,7 @@ def test_the_error_of_a_module_has_its_offers_and_its_acceptance() -> None:
     error = Refused("No.", reasons=[reason("A", adding("add", dsm_also_dead="n1")), reason("B", hard=False)])
     result = error.as_result()
     text = f"{result['msg']} What to do: {result['remedy']}"
-    run = Run("fail_over", failures={"dr1": text}, offers={result["msg"]: offers_in(result)})
+    run = Run("fail_over", failures={"dr1": text}, offers={summary.plain(result["msg"]): offers_in(result)})
     assert commands(run) == ["fail_over -e dsm_also_dead=n1 -e dsm_accept=B"]
 
 

@@ -119,10 +119,9 @@ def test_what_a_person_wrote_follows_the_new_production() -> None:
 
     before, after = yaml.safe_load(GIVEN), yaml.safe_load(texts[VARIABLES])
     assert after == {**before, "dsm_backup": before["dsm_recovery_backup"], discovery.FORMER: [{"path": "/old"}]}
-    assert (
-        "# 2 nodes, fingerprint of the Kubernetes CA: of ('dr1', 'spare1')\n\ndsm_backup:\n  # to Madrid\n"
-        in texts[VARIABLES]
-    )
+    assert "# 2 nodes, fingerprint of the Kubernetes CA: of ('dr1', 'spare1')\n\n" in texts[VARIABLES]
+    assert "for the way home:\n# dsm_backup:" in texts[VARIABLES]
+    assert "\ndsm_backup:\n  # to Madrid\n" in texts[VARIABLES]
     # If a run was interrupted between the two files, the next one completes the second.
     assert followed({HOSTS: COMPLETED, VARIABLES: texts[VARIABLES]}) == (texts, {})
 

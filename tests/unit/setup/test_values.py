@@ -129,3 +129,10 @@ def test_one_data_centre_in_two_spellings() -> None:
 def test_a_mistyped_request_for_an_older_backup_is_not_ignored(given: dict[str, str], is_refused: bool) -> None:
     similar = {name: given[name] for name in values.like_backup_id(given)}
     assert bool(values.mistyped_choice(similar)) is is_refused
+
+
+@pytest.mark.parametrize("name", ["dsm_backup_before", "dsm_before", "dsm_restore_point"])
+def test_a_time_under_a_guessed_name_is_refused(name: str) -> None:
+    assert values.like_backup_id([name, "dsm_installed_at"]) == [name]
+    (reason,) = values.mistyped_choice({name: "2026-12-31T17:41:16Z"})
+    assert reason.remedy == "write dsm_backup_id"

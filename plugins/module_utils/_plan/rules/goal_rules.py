@@ -209,7 +209,9 @@ def _if_clients_are_elsewhere(site: Site) -> Remedy | None:
     if site.service_answers and a_recovery_runs and not site.production_with_quorum():
         return Remedy(Action.FIND_CLIENTS)
 
-    if site.service <= production.members or not production.members:
+    # Without a quorum, nobody lists the guests, which are part of production, too.
+    unlisted = set() if site.production_with_quorum() else {site.nodes[host].name for host in hosts}
+    if site.service <= production.members | unlisted or not production.members:
         return None
     # A recovery that clients found and that does not work is no reason to leave them there.
     if hosts and site.service <= _known_nodes(site):

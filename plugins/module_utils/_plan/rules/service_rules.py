@@ -57,6 +57,9 @@ def _before_switching_off(goal: Goal, host: str, site: Site) -> str:
     only_if = "Only if clients cannot use that cluster, or its data is corrupt: "
     cluster = site.cluster_on(host)
     is_only_planned = cluster is not None and cluster.name == PLANNED_CLUSTER
+    if cluster and cluster.backup_was_chosen and not cluster.is_old and not is_only_planned:
+        # People go back in time on purpose, and know that production works.
+        return "to go back to the chosen backup, switch the old production off: "
     if is_only_planned and not goal.start_over:
         return f"if that cluster serves clients, stop here: no failover is needed. {only_if}"
     return f"if that cluster serves clients, call this recovery off: {Remedy(Action.ABORT, host).text}. {only_if}"

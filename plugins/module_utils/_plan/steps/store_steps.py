@@ -109,7 +109,11 @@ BACK_UP = StepKind(
     observe_before=Observe.NOTHING,
     effect=_delivered,
     changes_backups=True,
-    no_progress=expecting("a new backup should have been delivered", but="none was", remedy=CHECK_DELIVERY),
+    no_progress=expecting(
+        "a new backup should have been delivered",
+        but="none was",
+        remedy=f"{CHECK_DELIVERY}. If it does, see whether a node that has just joined has another release of DSM",
+    ),
 )
 
 
