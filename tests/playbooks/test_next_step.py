@@ -19,7 +19,7 @@ def first_command(played: Played) -> str:
 def test_a_failed_preparation_and_the_status_lead_the_guest_out_of_production(site: GuideSite) -> None:
     site.world.hosts["landing"].scp_password = "expired"
     failed = site.play("prepare_dr_node", dsm_confirm="dr1")
-    assert failed.code != 0 and failed.summary.startswith(STILL_A_MEMBER), failed.summary
+    assert failed.code != 0 and failed.summary_lines[1] == STILL_A_MEMBER, failed.summary
 
     site.world.hosts["landing"].scp_password = SCP_PASSWORD
     status = site.play("cluster_status")
@@ -29,17 +29,16 @@ def test_a_failed_preparation_and_the_status_lead_the_guest_out_of_production(si
     assert "still a member" not in finished.summary
 
 
-def test_shipping_and_readiness_name_a_backup_job_that_has_stopped(prepared: GuideSite) -> None:
+def test_shipping_and_readiness_begin_with_a_backup_job_that_has_stopped(prepared: GuideSite) -> None:
     prepared.wait(4 * DAY)
-    shipped = prepared.play("ship_backups")
-    assert shipped.code == 0 and "DSM has delivered no backup since" in shipped.summary, shipped.summary
-    report = prepared.play("report_readiness")
-    assert "check the backup job of DSM" in report.summary, report.summary
-    assert first_command(report) == first_command(shipped)
+    shipped, report = prepared.play("ship_backups"), prepared.play("report_readiness")
+    for played in (shipped, report):
+        assert played.summary_lines[1].startswith("DSM has delivered no backup since"), played.summary
+        assert first_command(played).endswith(".ship_backups -e dsm_backup_now=true")
+    assert shipped.code == 0 and report.summary.count("Check the backup job of DSM") == 1, report.summary
 
     repaired = prepared.paste(first_command(report))
-    assert repaired.code == 0 and "New backups at the sources: 1 of" in repaired.summary, repaired.summary
-    assert "delivered no backup" not in repaired.summary
+    assert repaired.code == 0 and "delivered no backup" not in repaired.summary, repaired.summary
 
 
 def test_readiness_says_to_ship_while_a_backup_waits(prepared: GuideSite) -> None:

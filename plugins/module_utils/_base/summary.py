@@ -105,6 +105,7 @@ def waits_for_people(run: Run, failed: t.Collection[str]) -> bool:
 def _tell(run: Run, failed: t.Collection[str]) -> _Told:
     told = _Told()
     told.add(_standing(run))
+    told.next_step = [line for line in run.outlook.next_step if line in told.said]
     if failed:
         _tell_failure(run, failed, told)
     elif _ending(run):
@@ -130,14 +131,21 @@ class _Told:
     def __init__(self) -> None:
         self.lines: list[Line] = []
         self.said: set[str] = set()
+        #: The lines of the site's next step. Later messages that have one as their remedy refer to it.
+        self.next_step: t.Sequence[str] = ()
 
     def add(self, *messages: t.Sequence[str], offers: t.Sequence[Offer] = ()) -> None:
         for message in messages:
             new = [text for text in message if text.strip() and text not in self.said]
             self.said.update(new[:LINES])
-            self.lines += with_remedy_commands(new[:LINES], offers)
+            self.lines += with_remedy_commands([self._shorten(text) for text in new[:LINES]], offers)
             if new[LINES:]:
                 self.lines.append([f"{len(new) - LINES} more lines are in the output above."])
+
+    def _shorten(self, text: str) -> str:
+        for line in self.next_step:
+            text = text.replace(line, "See above")
+        return text
 
 
 # -- the three ends of a run -------------------------------------------------------------------------------------------

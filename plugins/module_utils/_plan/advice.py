@@ -94,7 +94,7 @@ def find_next_step(
         advice = _Adviser(overview, standby, is_outdated).advice()
     step = advice.urgent or (_CARRY_ON if overview.is_silent else "")
     # People paste the first command, and a dispute between two clusters has its own.
-    lines = advice.told if _SEE_ABOVE in step else [step, *advice.told]
+    lines = advice.told if _SEE_ABOVE in step else [*step.splitlines(), *advice.told]
     return list(filter(None, lines))
 
 
@@ -365,7 +365,7 @@ class _Adviser:
     def _deliveries(self) -> Advice | None:
         if not self._overview.last_delivery:
             return None
-        return Advice(urgent=f"DSM has delivered no backup since {self._overview.last_delivery}. {CHECK_BACKUP_JOB}")
+        return Advice(urgent=f"DSM has delivered no backup since {self._overview.last_delivery}.\n{CHECK_BACKUP_JOB}")
 
     def _isolation(self) -> Advice:
         """An isolated, empty host is all that the first step of a failover leaves, or the last wipe of its end."""

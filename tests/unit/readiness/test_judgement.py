@@ -374,7 +374,8 @@ def test_a_node_that_responds_is_preferred_within_the_target_and_another_node_ne
 def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     newer = backup(3, "2026-12-22T01:43:00Z", NEW)
     found = judgement.judge(replace(READY, backups=(SCHEDULED, newer), data_loss_target=600))
-    again = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
+    prepare = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
+    again = f"Install DSM {NEW} on dr1, unless it has that by now. Then: {prepare}"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
     assert readiness_wording.lines([found]).count(f"  {again}") == 1
 
