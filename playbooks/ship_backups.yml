@@ -34,7 +34,15 @@
         __dsm_just_observed: true
       register: __dsm_planned
 
-    - name: Ship, and then tell what the site needs
+    - name: Find the next step of the site
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: outlook.yml
+        rolespec_validate: false
+      vars:
+        __carry_out_looks: []
+
+    - name: Ship new backups
       block:
         - name: Stop if a check has failed
           kmsops.fortanix_dsm.refuse:
@@ -61,7 +69,8 @@
             msg: "{{ __dsm_changed_host_keys | join('\n') }}"
           when: __dsm_changed_host_keys | length > 0
       always:
-        - name: Find the next step of the site
+        - name: Look again if the shipment has failed, or may have been that step
+          when: backup_ship_backups is not defined or __carry_out_outlook.next_step | length > 0
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
             tasks_from: outlook.yml

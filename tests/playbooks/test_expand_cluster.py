@@ -94,7 +94,7 @@ def test_a_lost_node_of_the_recovery_does_not_count(recovered: Site) -> None:
     recovered.upgrade("5.5.1", "dr2")
     refused = recovered.play("expand_cluster")
     assert refused.code != 0 and "has 2 of 3 nodes" in refused.output, refused.output
-    assert "VERSION: dr2: this host runs DSM 5.5.1" in refused.output and refused.ran("cluster_join") == []
+    assert "VERSION: dr2 has DSM 5.5.1" in refused.output and refused.ran("cluster_join") == []
 
     recovered.upgrade("5.4.2031", "dr2")
     played = recovered.play("expand_cluster")
