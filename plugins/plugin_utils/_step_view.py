@@ -144,7 +144,8 @@ class StepView(Summarizer):
         """A task succeeded."""
         super().v2_runner_on_ok(result)
         found, action, host = part(result, "result"), part(result, "task").action, part(result, "host").name
-        if action == "kmsops.fortanix_dsm.plan" and "round" in found:
+        # The status of the site, as after a failure, ends no step.
+        if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
             self._note_plan(host, found)
         for kind, lines in shown_by(result).items():
             if not (kind is Part.DETAILS and found.get("details_are_extra")):
