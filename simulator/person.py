@@ -23,7 +23,7 @@ Action = Callable[[GuideSite, str], Iterator[str]]
 def do_as_asked(site: GuideSite, text: str, lost: frozenset[str] = frozenset()) -> list[str]:
     """Do what a text asks for, and return in words what has changed.
 
-    :param lost: hosts that nobody can start or repair
+    :param lost: hosts that are lost for good
     """
     done: list[str] = []
     for words, action in _REQUESTS:

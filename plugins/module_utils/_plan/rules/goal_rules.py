@@ -209,7 +209,7 @@ def _if_clients_are_elsewhere(site: Site) -> Remedy | None:
     if site.service_answers and a_recovery_runs and not site.production_with_quorum():
         return Remedy(Action.FIND_CLIENTS)
 
-    # Without a quorum, nobody lists the guests, which are part of production, too.
+    # Guests belong to production, but only a cluster with a quorum lists them.
     unlisted = set() if site.production_with_quorum() else {site.nodes[host].name for host in hosts}
     if site.service <= production.members | unlisted or not production.members:
         return None
