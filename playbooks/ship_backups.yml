@@ -70,7 +70,7 @@
           when: __dsm_changed_host_keys | length > 0
       always:
         - name: Look again if the shipment has failed, or may have been that step
-          when: backup_ship_backups is not defined or __carry_out_outlook.next_step | length > 0
+          when: backup_ship_backups is not defined or __dsm_outlook.next_step | length > 0
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
             tasks_from: outlook.yml

@@ -175,7 +175,7 @@ class Summarizer:
             self._run.note_plan(host, Planned(**found["summary"]))
         facts = found.get("ansible_facts", {})
         self._selection = facts.get("__dsm_selection", self._selection)
-        if outlook := facts.get("__carry_out_outlook"):
+        if outlook := facts.get("__dsm_outlook"):
             self._run.outlook = Outlook(*(list(map(terminal.as_text, outlook[name])) for name in Outlook._fields))
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)

@@ -21,7 +21,7 @@
 
 - name: Determine the next step
   ansible.builtin.set_fact:
-    __carry_out_outlook:
+    __dsm_outlook:
       standing: "{{ __carry_out_status.standing | default([]) }}"
       next_step: >-
         {{ __carry_out_compared | kmsops.fortanix_dsm._next_step(

@@ -17,6 +17,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _transfer_progress
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
 
+ROOT = Path(__file__).resolve().parents[3]
 #: Says each line of its input, as a transfer does
 MODULE = """
 import sys
@@ -41,7 +42,10 @@ class Connection:
         return done.returncode, done.stdout, done.stderr
 
 
-def test_the_sign_of_life_has_the_last_line_of_the_module_until_that_ends() -> None:
+def test_the_sign_of_life_has_the_last_line_of_the_module_until_that_ends(tmp_path: Path) -> None:
+    collection = tmp_path / "ansible_collections" / "kmsops" / "fortanix_dsm"
+    collection.parent.mkdir(parents=True)
+    collection.symlink_to(ROOT)
     task = SimpleNamespace(environment=[{"LANG": "C"}])
     printed: queue.SimpleQueue[str] = queue.SimpleQueue()
     sign = SignOfLife(printed.put, minute=0.02)
@@ -49,7 +53,7 @@ def test_the_sign_of_life_has_the_last_line_of_the_module_until_that_ends() -> N
     lines = (printed.get() for _minute in range(3000))
     with _transfer_progress.following(task, Connection(), interval=0.02):
         of_task, added = task.environment
-        environment = {**os.environ, **of_task, **added, "PYTHONPATH": os.pathsep.join(sys.path)}
+        environment = {**os.environ, **of_task, **added, "PYTHONPATH": str(tmp_path)}
         with subprocess.Popen([sys.executable, "-c", MODULE], env=environment, stdin=subprocess.PIPE) as module:
             assert module.stdin
             for said, shown in (("a: 900 MB of 4 GB\x1b", "a: 900 MB of 4 GB\\x1b"), ("a: 1 GB", "a: 1 GB")):
