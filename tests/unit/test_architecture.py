@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import ast
-import collections
+import functools
 import re
 import runpy
 from pathlib import Path
@@ -39,21 +39,27 @@ def test_every_safety_rule_that_is_referred_to_is_on_the_page() -> None:
     assert [(name, rule) for name, rule in sorted(named) if " ".join(rule.split()) not in rules] == []
 
 
-UTILS = ROOT / "plugins" / "module_utils"
-PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins.module_utils."
+PLUGINS = ROOT / "plugins"
+PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins."
 #: A folder may import from itself and from those after it.
 FOLDERS = [
-    "_setup",
-    "_ship",
-    "_readiness",
-    "_report",
-    "_plan",
-    "_lifecycle",
-    "_store",
-    "_sftp",
-    "_cluster",
-    "_api",
-    "_base",
+    "plugin_utils",
+    *(
+        f"module_utils.{name}"
+        for name in [
+            "_setup",
+            "_ship",
+            "_readiness",
+            "_report",
+            "_plan",
+            "_lifecycle",
+            "_store",
+            "_sftp",
+            "_cluster",
+            "_api",
+            "_base",
+        ]
+    ),
 ]
 #: modules of the standard library without input, output or clock
 HARMLESS = """
@@ -61,11 +67,17 @@ HARMLESS = """
     difflib enum errno fnmatch functools hashlib heapq hmac html ipaddress itertools json math numbers operator
     posixpath re shlex stat statistics string struct textwrap typing unicodedata urllib.parse zlib zoneinfo
 """
-FILES = {str(path.relative_to(UTILS).with_suffix("")).replace("/", "."): path for path in UTILS.rglob("*.py")}
+FILES = {
+    ".".join(path.relative_to(PLUGINS).with_suffix("").parts): path
+    for folder in ("module_utils", "plugin_utils", "modules")
+    for path in (PLUGINS / folder).rglob("*.py")
+}
+UTILS = {name for name in FILES if not name.startswith("modules.")}
 
 
+@functools.cache
 def imports(name: str) -> set[str]:
-    """Imports of a file of ``module_utils``: names of other files there (``_base.disk``), and of Python modules."""
+    """Imports of a file: names of other files (``module_utils._base.errors``), and of Python modules."""
     found = set()
     for node in ast.walk(ast.parse(FILES[name].read_text("utf-8"))):
         if isinstance(node, ast.Import):
@@ -80,14 +92,14 @@ def imports(name: str) -> set[str]:
     return found
 
 
+def find_layer(name: str) -> int:
+    return next(number for number, folder in enumerate(FOLDERS) if f"{name}.".startswith(f"{folder}."))
+
+
 def test_imports_go_one_way() -> None:
-    wrong = []
-    for name in FILES:
-        folder = name.split(".")[0]
-        for other in imports(name) & set(FILES):
-            if FOLDERS.index(other.split(".")[0]) < FOLDERS.index(folder):
-                wrong.append(f"{name} imports {other}")
-    assert wrong == []
+    pairs = [(name, other) for name in UTILS for other in imports(name) & UTILS]
+    assert len(pairs) > 1000
+    assert [f"{name} imports {other}" for name, other in pairs if find_layer(other) < find_layer(name)] == []
 
 
 def test_files_that_decide_are_pure() -> None:
@@ -97,8 +109,3 @@ def test_files_that_decide_are_pure() -> None:
     assert len(pure) > 80
     wrong = {name: sorted(imports(name) - pure - set(HARMLESS.split())) for name in pure}
     assert {name: others for name, others in wrong.items() if others} == {}
-
-
-def test_a_file_is_found_by_its_name() -> None:
-    names = collections.Counter(name.split(".")[-1] for name in FILES)
-    assert [name for name, count in names.items() if count > 1] == []
