@@ -28,6 +28,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     derived,
     discovery,
     recovery_backups,
+    recovery_places,
     values,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _appliance_options, _inventory_file, _variables
@@ -259,7 +260,7 @@ def _successor(
         bool(given.get("dsm_recovery_backup")) or "dsm_recovery_backup" in broken,
         new or {discovery.HOME: former},
         sources([host.name for host in seen if groups["dsm_backup_sources"] in host.groups], hostvars),
-        recovery_backups.scp_of(given.get("dsm_recovery_backup")),
+        recovery_places.scp_of(given.get("dsm_recovery_backup")),
     )
 
 

@@ -12,7 +12,11 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import unreadable, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived, recovery_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
+    derived,
+    recovery_backups,
+    recovery_places,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup.recovery_backups import Machine, Places
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
@@ -46,7 +50,7 @@ def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports
     host = next(name for name in candidates if name and name in hostvars)
     given = settings.of_host(host, recovery_backups.VARIABLES)
     errors = settings.failures(host, [name for name in recovery_backups.needed(given) if name not in given])
-    if recovery_backups.BACKUP in errors:
+    if recovery_places.BACKUP in errors:
         errors.pop("dsm_backup", None)
     if errors:
         return Problems([unreadable.reason(name, error) for name, error in errors.items()])
@@ -59,8 +63,8 @@ def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports
         risks=recovery_backups.destination_problems(given, known),
         directories=recovery_backups.directories_on_the_store(given),
         notes=recovery_backups.notes_on_second_store(given, known.store) if is_on_second_store else (),
-        destination=recovery_backups.describe_destination(given.get(recovery_backups.BACKUP)),
-        pulls=[recovery_backups.describe_source(source) for source in recovery_backups.sources_on_other_hosts(given)],
+        destination=recovery_places.describe_destination(given.get(recovery_places.BACKUP)),
+        pulls=[recovery_places.describe_source(source) for source in recovery_places.sources_on_other_hosts(given)],
     )
 
 

@@ -37,6 +37,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     derived,
     discovery,
     recovery_backups,
+    recovery_places,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _host_text,
@@ -230,13 +231,13 @@ def _group_problems(setup: _Setup) -> list[Reason]:
 def _source_problems(setup: _Setup) -> list[Reason]:
     """Return what is wrong with the places to which production and a restored cluster deliver their backups."""
     production = _recovery_backups.production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
-    recovery = recovery_backups.sources(setup.given)
+    recovery = recovery_places.sources(setup.given)
     sources = [*production, *recovery]
     sections = [results["sections"] for results in setup.results.values()]
     listings = setup.store["listings"].get("results") or ()
     return [
         *recovery_backups.whole_directories(setup.given.get("dsm_backup"), production),
-        *recovery_backups.whole_directories(setup.given.get(recovery_backups.BACKUP), recovery),
+        *recovery_backups.whole_directories(setup.given.get(recovery_places.BACKUP), recovery),
         *_recovery_problems(setup),
         *check.audit_problems(sources, setup.given, sections),
         *check.bucket_problems(sources, setup.given.get("dsm_bucket_credentials"), listings),
@@ -281,8 +282,8 @@ def _delivery_notes(setup: _Setup) -> list[str]:
     if "worked" in tried:
         return [*tried["worked"], *tried["untried"]]
     if "error_code" in tried:
-        return [f"The delivery to {recovery_backups.BACKUP} is untried, because of {tried['error_code']}."]
-    return [f"The delivery to {recovery_backups.BACKUP} is untried: it needs dsm_store_python, from prepare_dr_node."]
+        return [f"The delivery to {recovery_places.BACKUP} is untried, because of {tried['error_code']}."]
+    return [f"The delivery to {recovery_places.BACKUP} is untried: it needs dsm_store_python, from prepare_dr_node."]
 
 
 def _command_problems(setup: _Setup) -> list[Reason]:

@@ -18,8 +18,8 @@ from .._sftp.endpoint import SftpEndpoint
 from .._sftp.password_delivery import ACCOUNT, DIRECTORY, HOST, PASSWORD, SPACE, TRIAL_FILE, Undeliverable
 from .._sftp.ssh import SshTarget
 from .._ship.glob import split
-from . import recovery_backups
-from .recovery_backups import BACKUP, Known
+from . import recovery_places
+from .recovery_places import BACKUP, Known
 
 #: DSM has no setting for another one.
 SSH_PORT = 22
@@ -39,7 +39,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int) -> Try:
     :param login: the time limits and the known hosts of the store
     :param needed: bytes of a backup
     """
-    place = recovery_backups.describe_destination({"scp": scp})
+    place = recovery_places.describe_destination({"scp": scp})
     if not place:
         return Try(DELIVERY, place, UNTRIED, "no host and directory are set, and no run can try a bucket as DSM does")
     if (scp["authmode"] or "password") != "password":
@@ -59,7 +59,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int) -> Try:
 
 def try_pull(source: Known, login: SshTarget) -> Try:
     """List the directory of a source on another host, with the key of the store."""
-    place = recovery_backups.describe_source(source)
+    place = recovery_places.describe_source(source)
     port = str(source.get("port", SSH_PORT)).strip()
     if not port.isdecimal() or int(port) > 65535 or not source.get("user"):
         return Try(PULL, place, FAILED, "the source has no user, or a wrong port", "Correct it in the inventory")
@@ -80,7 +80,7 @@ def try_pull(source: Known, login: SshTarget) -> Try:
 
 def try_all(scp: Known, sources: t.Iterable[Known], login: SshTarget, needed: int) -> list[Try]:
     """Try the delivery, and the pull from each source on another host."""
-    remote = recovery_backups.sources_on_other_hosts({recovery_backups.SOURCES: list(sources)})
+    remote = recovery_places.sources_on_other_hosts({recovery_places.SOURCES: list(sources)})
     return [try_delivery(scp, login, needed), *(try_pull(source, login) for source in remote)]
 
 

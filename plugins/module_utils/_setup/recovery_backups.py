@@ -17,10 +17,8 @@ from .._lifecycle import backup_job_rules
 from .._ship import bucket_settings
 from .._ship.plan import place_of
 from . import values
+from .recovery_places import AUDIT_BACKUP, BACKUP, SOURCES, Known, scp_of, sources
 
-Known = t.Mapping[str, t.Any]
-
-BACKUP, AUDIT_BACKUP, SOURCES = "dsm_recovery_backup", "dsm_recovery_audit_backup", "dsm_recovery_sources"
 #: The variables that :func:`refused_settings` and :func:`destination_problems` read
 VARIABLES = (BACKUP, AUDIT_BACKUP, SOURCES, "dsm_backup", "dsm_backup_exclude")
 _COMPLETE = (
@@ -97,36 +95,11 @@ def needed(given: Known) -> list[str]:
     return [BACKUP, AUDIT_BACKUP] if given.get(BACKUP) else [BACKUP, AUDIT_BACKUP, "dsm_backup"]
 
 
-def sources(given: Known) -> list[Known]:
-    """Return the entries of ``dsm_recovery_sources`` that have a path."""
-    listed = given.get(SOURCES)
-    entries = listed if isinstance(listed, (list, tuple)) else ()
-    return [source for source in entries if isinstance(source, t.Mapping) and source.get("path")]
-
-
 def directories_on_the_store(given: Known) -> list[str]:
     """Return the directories in which the store would look for the backups of a restored cluster on its own disk."""
     paths = [str(source["path"]) for source in sources(given) if not source.get("address") and not source.get("bucket")]
     directories = [posixpath.dirname(path) for path in paths]
     return [directory for directory in directories if directory.startswith("/") and not _has_wildcard(directory)]
-
-
-def sources_on_other_hosts(given: Known) -> list[Known]:
-    """Return the sources of a restored cluster from which the store pulls over SSH."""
-    return [source for source in sources(given) if source.get("address") and not source.get("bucket")]
-
-
-def describe_source(source: Known) -> str:
-    """Return a source on another host as ``user@host:pattern``."""
-    return f"{source.get('user') or ''}@{source['address']}:{source['path']}".lstrip("@")
-
-
-def describe_destination(backup: t.Any) -> str:
-    """Return where a backup section delivers as ``user@host:directory``, or an empty text if that is no host."""
-    scp = scp_of(backup)
-    if not scp:
-        return ""
-    return describe_source({"user": backup["scp"].get("username"), "address": scp["server_ip"], "path": scp["path"]})
 
 
 def _misspelled(name: str, value: t.Any) -> list[Reason]:
@@ -278,18 +251,6 @@ def _names_backups(parts: t.Sequence[str]) -> bool:
 
 def _has_wildcard(text: str) -> bool:
     return any(character in text for character in "*?[")
-
-
-def scp_of(backup: t.Any) -> dict[str, str]:
-    """Return server, user and directory of a backup section. It is empty unless it has a server and a directory."""
-    scp = backup.get("scp") if isinstance(backup, t.Mapping) else None
-    if not isinstance(scp, t.Mapping) or not scp.get("server_ip") or not scp.get("path"):
-        return {}
-    return {
-        "server_ip": str(scp["server_ip"]),
-        "username": str(scp.get("username")),
-        "path": posixpath.normpath(str(scp["path"])),
-    }
 
 
 def whole_directories(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Reason]:
