@@ -17,10 +17,10 @@ from unittest import mock
 from ansible.module_utils import basic
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Completed, OperationResult
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.site_commands import redact
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import site_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Completed, OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import redact
 
 PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins"
 

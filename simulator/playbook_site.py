@@ -53,7 +53,7 @@ from fake_node import Tokens, kubeconfig
 from site_appliance import KUBELET_KEEP, Appliance
 from site_clock import machine_time
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import ca_fingerprint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site as Observation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 

@@ -71,19 +71,19 @@ from site_appliance import DOCKER0
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, TimedOut
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import (
     Completed,
     OperationResult,
     Runner,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import node_firewall
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint, password_delivery
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import staged_names
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import described, read_published_file
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.staging import described, read_published_file
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _controller_probe
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import controller_probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 
 HOST_PYTHON = "3.8.10"
 #: The directory of the site. In practice, commands can begin in any directory.
@@ -801,7 +801,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         for patch in real_buckets(network, args) if name == "backup_ship" else ():
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["node_firewall"], "source_towards", lambda _to: here.address))
-        patches.enter_context(mock.patch.object(firewall, "_session", firewall.Session))
+        patches.enter_context(mock.patch.object(node_firewall, "_session", node_firewall.Session))
         patches.enter_context(mock.patch.object(MODULES["store_access"], "find_user", find_user))
         if name in OURS:
             # The hosts have the same Python and the same user on every machine that runs the tests.
@@ -1004,7 +1004,7 @@ def take_over() -> None:
         if world.listing_seconds:
             slow_down_listings(world.listing_seconds)
     socket.getaddrinfo = resolve
-    _controller_probe.start_probe = start_probe
+    controller_probe.start_probe = start_probe
     ActionBase._execute_module = execute
     ActionBase._low_level_execute_command = with_simulated_raw(ActionBase._low_level_execute_command)
     task_executor.time = SimpleNamespace(sleep=between_retries)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Tasks for a job in AWX, before it connects to any host. _setup/known_keys.py says how it checks their keys.
+# Tasks for a job in AWX, before it connects to any host. plugin_utils/_setup/team_host_keys.py says how it checks their keys.
 - name: Find out which SSH host keys this job trusts
   ansible.builtin.set_fact:
     __dsm_host_keys: >-

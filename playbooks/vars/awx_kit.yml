@@ -69,7 +69,7 @@ credentials:
   awx: {name: AWX, type: Red Hat Ansible Automation Platform, for: report_failover}
 
 # By playbook, of which project/ has a wrapper each. The name is that of the playbook, unless it is given.
-# Summaries name them, too, from the tables in plugins/module_utils/_base/launching.py.
+# Summaries name them, too, from the tables in plugins/module_utils/_base/output/awx_launch.py.
 job_templates:
   abort_recovery: {description: Cancels a recovery after a false alarm}
   build_recovery_kit: {description: Packs what a recovery needs without AWX}

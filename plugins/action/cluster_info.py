@@ -4,13 +4,13 @@
 
 """The name under which meta/runtime.yml finds the action of all modules but ``plan``.
 
-``ansible-test sanity`` only accepts an action that has the name of a module. The code is in ``_module_action.py``.
+``ansible-test sanity`` only accepts an action that has the name of a module. The code is in ``module_action.py``.
 """
 
 from __future__ import annotations
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_action import ModuleAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_action import ModuleAction
 
 
 class ActionModule(ModuleAction):
-    """Runs any module that has a row in ``_module_table.py``."""
+    """Runs any module that has a row in ``module_table.py``."""

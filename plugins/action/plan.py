@@ -15,8 +15,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Shell, result_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._durations import require_clear_steps
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planner_observations import (
     accepted_by_name,
     accepted_now,
     collect_planner_input,
@@ -24,8 +24,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation i
     today,
     window_of,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.duration_settings import require_clear_steps
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
 
 def _checked(args: dict[str, t.Any]) -> dict[str, t.Any]:

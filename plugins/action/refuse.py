@@ -10,7 +10,7 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import refusal
 
 
 class ActionModule(ActionBase):

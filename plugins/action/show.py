@@ -11,7 +11,7 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _output
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 
 #: A variable of the task: callback steps leaves out the details, because the summary or its next command has them.
 DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
@@ -27,8 +27,8 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         shown = show.texts(self._task.args)
         # That callback prints the result itself.
-        if shown["msg"] and not self._task.no_log and not _output.is_steps():
-            _output.tell(shown["msg"])
+        if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps():
+            stdout_owner.tell(shown["msg"])
         if (task_vars or {}).get(DETAILS_ARE_EXTRA):
             result["details_are_extra"] = True
         return {**result, "changed": False, **shown}

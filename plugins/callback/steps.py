@@ -33,9 +33,9 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _output
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._step_view import StepView
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._task_results import SHOW, part, shown_by
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import SHOW, part, shown_by
 
 
 class CallbackModule(UsualOutput):
@@ -49,12 +49,12 @@ class CallbackModule(UsualOutput):
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """Choose the output for this playbook."""
-        self._view = StepView() if _output.shows_only_steps(playbook) else None
+        self._view = StepView() if stdout_owner.shows_only_steps(playbook) else None
         self._pass_on("v2_playbook_on_start", playbook)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """Module ``show`` leaves the printing to this callback, whichever output it has chosen."""
-        if not self._view and _output.is_steps() and part(result, "task").action == SHOW:
+        if not self._view and stdout_owner.is_steps() and part(result, "task").action == SHOW:
             for lines in shown_by(result).values():
                 self._display.display("\n".join(lines))
         self._pass_on("v2_runner_on_ok", result)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, FOR_USERS
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._host_text import marking
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.host_text import marking
 
 
 class FilterModule:

@@ -65,7 +65,7 @@ answers:
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import api_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import Survey
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.appliance_survey import Survey
 
 
 def body(shell: module.Shell) -> module.Outcome:

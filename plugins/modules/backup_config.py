@@ -192,11 +192,12 @@ import os
 import stat
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import config_yaml
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_job_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import config_yaml
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_file import ConfigFile
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_config_rules
 
 BLOCK = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -243,19 +244,19 @@ def body(shell: module.Shell) -> module.Outcome:
     old = config.read()
     now, wanted, new, emptied = _plan(old, params)
     text_changes = new != old
-    has_secrets = any(map(backup_job_rules.secrets, now.values()))
+    has_secrets = any(map(backup_config_rules.secrets, now.values()))
     others_have_access = bool(config.mode & (stat.S_IRWXG | stat.S_IRWXO))
     exposed = has_secrets and others_have_access
     pending = bool(config.pending_since())
     inherited = config.is_inherited()
     rewrite = text_changes or exposed
-    apply = params["apply"] and backup_job_rules.has_to_be_applied(text_changes, pending, inherited)
+    apply = params["apply"] and backup_config_rules.has_to_be_applied(text_changes, pending, inherited)
 
     argv, spoiled = _command(params) if apply else ([], [])
-    reasons = emptied + backup_job_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
+    reasons = emptied + backup_config_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
     sets_a_block = bool(params["backup"] or params["audit_backup"])
     if sets_a_block:
-        reasons += backup_job_rules.mixed_reasons(wanted)
+        reasons += backup_config_rules.mixed_reasons(wanted)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
 
     ends_applied = params["apply"] or not pending
@@ -279,7 +280,7 @@ def body(shell: module.Shell) -> module.Outcome:
         applied=bool(apply),
         inherited=inherited,
         accepted=[reason.as_dict() for reason in accepted],
-        settings=config_yaml.digests_besides(old, now, backup_job_rules.SECRET),
+        settings=config_yaml.digests_besides(old, now, backup_config_rules.SECRET),
     )
 
 
@@ -316,13 +317,13 @@ def _apply(shell: module.Shell, argv: list[str], hidden: list[str], since: str) 
 def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Reason]]:
     """Return the current blocks, the wanted blocks, the new text, and a reason if all other settings are missing."""
     try:
-        now = {key: config_yaml.read_block(text, key) for key in backup_job_rules.BLOCKS.values()}
+        now = {key: config_yaml.read_block(text, key) for key in backup_config_rules.BLOCKS.values()}
         wanted = {}
         new = text
-        for option, key in backup_job_rules.BLOCKS.items():
-            wanted[key] = backup_job_rules.desired(now[key], params[option])
+        for option, key in backup_config_rules.BLOCKS.items():
+            wanted[key] = backup_config_rules.desired(now[key], params[option])
             new = config_yaml.write_block(new, key, wanted[key])
-        emptied = backup_job_rules.emptied(params["path"], config_yaml.settings_besides(text, now))
+        emptied = backup_config_rules.emptied(params["path"], config_yaml.settings_besides(text, now))
     except config_yaml.ConfigTextError as error:
         raise errors.Refused(
             f"{params['path']} cannot be edited safely: {error}",
@@ -335,14 +336,14 @@ def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, lis
 
 def _secrets(blocks: Blocks) -> list[str]:
     """Return the values in all blocks that may be secrets."""
-    return [secret for block in blocks.values() for secret in backup_job_rules.hidden_values(block)]
+    return [secret for block in blocks.values() for secret in backup_config_rules.hidden_values(block)]
 
 
 def _shown(blocks: Blocks, other: Blocks | None, mode: int, applied: bool) -> dict[str, t.Any]:
     """Return the state of the file for ``before`` and ``after``, without secrets."""
     found = {}
     for key, block in blocks.items():
-        found[key] = backup_job_rules.shown(block, None if other is None else other[key] or {})
+        found[key] = backup_config_rules.shown(block, None if other is None else other[key] or {})
     return dict(found, mode=f"{mode:04o}", applied=applied)
 
 

@@ -201,8 +201,8 @@ table:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import brief_info, info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import brief_info, info
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -83,16 +83,19 @@ cleared:
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.clearing import clear
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    utc_seconds,
+    utc_text,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.suspect_clearing import clear
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
     store_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Annotation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation
 
 
 def argument_spec() -> dict[str, t.Any]:

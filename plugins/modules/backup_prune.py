@@ -234,17 +234,17 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import rotation_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import rotation_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import needed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.formats import as_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import as_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
     store_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import Pruning
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import Pruning
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import Policy
 
 
 def argument_spec() -> dict[str, t.Any]:

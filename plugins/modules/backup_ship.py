@@ -639,17 +639,17 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import fill_template
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket_settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import stage
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import fill_template
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets import bucket_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import list_sources, ship
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.staging import stage
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives.sidecar_files import EXCLUDE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     bucket_spec,
     login_spec,
     store_spec,
     transfer_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sidecar_files import EXCLUDE
 
 
 def argument_spec() -> dict[str, t.Any]:

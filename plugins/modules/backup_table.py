@@ -96,14 +96,14 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import rotation_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import rotation_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import needed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import Contents, lines, listing
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.formats import as_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import as_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import decide
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.space import Room
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import Room
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import decide
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import Policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore, identities
 
 

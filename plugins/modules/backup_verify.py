@@ -199,7 +199,6 @@ notes:
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.cron import CronError, parse
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     Outcome,
@@ -207,15 +206,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     accept_spec,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import CronError, parse
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import needed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.verify import Request, Verification
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import check_path, write
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
     store_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import Request, Verification
 
 
 def argument_spec() -> dict[str, t.Any]:

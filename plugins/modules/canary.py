@@ -179,7 +179,7 @@ recovery_point_seconds:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_app, canary_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
     Api,
@@ -190,7 +190,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import app
 
 ARGUMENT_SPEC = dict(
     login_spec(),
@@ -275,10 +274,10 @@ def _of_marker(marker: canary_rules.Marker | None, reference_time: str | None) -
 
 def _lacking(api: Api, api_key: str | None) -> list[str]:
     """Return the permissions that the app needs and does not have, as far as the API shows them."""
-    name = app.app_id(api_key or "")
+    name = canary_app.app_id(api_key or "")
     path = f"/sys/v1/apps/{name}?group_permissions=true"
     try:
-        return app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
+        return canary_app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
     except Intercepted:
         return []
 

@@ -111,14 +111,16 @@ import shlex
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import holders, nodetool, pod_roles
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import DATABASE, Cluster, Pod
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import (
     ClusterReader,
     reader_of,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import DATABASE, Cluster, Pod
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import keyspace_holders
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import local_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import nodetool, pod_roles
 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
 LOGINS = "system_auth"
@@ -148,7 +150,7 @@ def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> tuple[dict[str, t
     with ThreadPoolExecutor() as pool:
         answers = dict(zip(pods, pool.map(filled, pods)))
     problems = [cluster.ring_problem or problem, *(why for _found, why in answers.values())]
-    keyspaces = holders.of_keyspaces(named or {}, {node: found for node, (found, _why) in answers.items()})
+    keyspaces = keyspace_holders.of_keyspaces(named or {}, {node: found for node, (found, _why) in answers.items()})
     return keyspaces or None, [why for why in problems if why]
 
 

@@ -131,8 +131,9 @@ accepted:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
 
 
 def main() -> None:
@@ -147,8 +148,8 @@ def main() -> None:
         **module.confirmed_spec(),
         **module.accept_spec(),
         **module.appliance_spec(),
-        **node.state_paths_spec(),
-        **isolation.isolation_spec(),
+        **local_node.state_paths_spec(),
+        **isolation_check.isolation_spec(),
     )
     spec["run_id"] = {"type": "str", "required": True}
     module.run_module(spec, lambda shell: create.Creating(shell).run())

@@ -263,25 +263,24 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import free_bytes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import free_bytes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import appliance_mismatch, local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Party
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import (
+    backup_schedule,
     config_addresses,
-    kept_copies,
-    misfits,
-    node,
-    schedule,
-    versions,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_file import ConfigFile
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import kept_copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import versions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import firewall_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import (
     config_outline,
-    firewall_state,
-    left_behind,
+    leftover_secrets,
 )
 
 
@@ -301,13 +300,13 @@ def body(shell: module.Shell) -> module.Outcome:
         described = None
         unfit = []
         if cluster is not None:
-            unfit = misfits.of_cluster(cluster, shell.appliance)
+            unfit = appliance_mismatch.of_cluster(cluster, shell.appliance)
             described = _cluster.describe(reader.with_replication(cluster, host.name))
         if cluster is not None and described is not None and health is not None and version is not None:
             described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
             described["version"], described["server_mode"] = version.result()
             is_connected = any(answer.connected for answer in health.result().values())
-            unfit += misfits.of_api(cluster.member(*me.names), shell.params["api_port"], is_connected)
+            unfit += appliance_mismatch.of_api(cluster.member(*me.names), shell.params["api_port"], is_connected)
         # The API of a host that is no member may be that of another one, behind a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
     copies = kept_copies.listed(shell.appliance.kept_path)
@@ -317,23 +316,23 @@ def body(shell: module.Shell) -> module.Outcome:
         host=host.as_dict(),
         membership=membership,
         membership_why=why,
-        fingerprint=node.local_fingerprint(shell.params["kubeconfig"]),
+        fingerprint=local_node.local_fingerprint(shell.params["kubeconfig"]),
         cluster=described,
-        marker=node.read_marker(),
-        restore=node.read_restore(),
-        requested=node.read_request(),
-        staged=node.read_staged(),
+        marker=local_node.read_marker(),
+        restore=local_node.read_restore(),
+        requested=local_node.read_request(),
+        staged=local_node.read_staged(),
         joining=_is_joining(shell, membership),
-        isolated=bool(firewall or node.present_state([node.ISOLATED_MARKER])),
+        isolated=bool(firewall or local_node.present_state([local_node.ISOLATED_MARKER])),
         firewall=firewall,
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
         free=free_bytes(shell.params["staging"]),
         kept_copies=[dict(copy._asdict(), expired=copy.has_expired(time.time())) for copy in copies],
-        store_keys=left_behind.store_keys(),
-        plain_secrets=secrets if secrets and left_behind.has_plain_secrets(secrets) else None,
+        store_keys=leftover_secrets.store_keys(),
+        plain_secrets=secrets if secrets and leftover_secrets.has_plain_secrets(secrets) else None,
         misfits=[reason.as_dict() for reason in unfit],
-        state_files=node.files_of(node.cluster_files(shell.params["state_paths"])),
+        state_files=local_node.files_of(local_node.cluster_files(shell.params["state_paths"])),
         **(_of_config(shell, config, membership) if config else {}),
     )
 
@@ -351,11 +350,11 @@ def _is_joining(shell: module.Shell, membership: str) -> bool:
 
 def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t.Any]:
     """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
-    state_dir = os.path.dirname(node.CREATION_MARKER)
+    state_dir = os.path.dirname(local_node.CREATION_MARKER)
     for_recovery = shell.appliance.config_of_recovery
-    found = schedule.configured(config, state_dir)
+    found = backup_schedule.configured(config, state_dir)
     if found is None and for_recovery and membership == NONE:
-        found = schedule.configured(for_recovery, state_dir)
+        found = backup_schedule.configured(for_recovery, state_dir)
     path = for_recovery or config
     text = _text_of(path)
     create_config = {
@@ -392,7 +391,7 @@ def _printed_release(runner: Runner, argv: list[str] | None) -> str | None:
 
 
 def main() -> None:
-    spec = dict(module.kubeconfig_spec(60.0), **node.state_paths_spec())
+    spec = dict(module.kubeconfig_spec(60.0), **local_node.state_paths_spec())
     spec.update(_cluster.api_spec())
     spec.update(module.appliance_spec())
     spec.update(

@@ -176,7 +176,7 @@ accepted:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import join
 
 
@@ -203,7 +203,7 @@ def main() -> None:
     )
     spec.update(module.accept_spec())
     spec.update(module.appliance_spec())
-    spec.update(node.state_paths_spec())
+    spec.update(local_node.state_paths_spec())
     module.run_module(spec, lambda shell: join.Joining(shell).run())
 
 

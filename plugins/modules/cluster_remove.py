@@ -88,14 +88,16 @@ accepted:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, site_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.names import spelling, spellings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peers
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peer_results
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Cluster, Member, Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import NodeRecord
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Member, Party
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards, vendor
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import vendor_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
 
 REPEAT = "Read the state with cluster_info. Run the task again to complete the removal."
 
@@ -108,10 +110,10 @@ def names(cluster: Cluster) -> dict[str, list[str]]:
 def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.HostIdentity) -> list[Reason]:
     """Return the accepted reasons against the removal. Raises Refused if there are others."""
     params = shell.params
-    observations = peers.required(params)
+    observations = peer_results.required(params)
     reasons = shell.wrong_host_reasons(host)
     reasons += site_commands.argv_reasons([params["node"], *params["extra_args"]])
-    reasons += guards.removal_reasons(
+    reasons += membership_guards.removal_reasons(
         cluster,
         target,
         Party(host.name, tuple(host.addresses)),
@@ -124,7 +126,7 @@ def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.H
 
 def former_nodes(shell: module.Shell) -> list[frozenset[str]]:
     """Return the names and addresses of each known former member, from this host, its peers and the event log."""
-    observations = peers.read(shell.params["testimony"]) or peers.Observations()
+    observations = peer_results.read(shell.params["testimony"]) or peer_results.Observations()
     log = observations.log
     recorded: list[tuple[str, NodeRecord]] = [(member["name"], member) for member in log.newest_members]
     recorded += [*log.joins.items(), *log.removals.items()]
@@ -148,9 +150,11 @@ def act(shell: module.Shell, reader: _cluster.ClusterReader, name: str, target: 
         is_down = bool((earlier.note or {}).get("is_down"))
     note = {"nodes": removed, "is_down": is_down}
     settings = [*shell.appliance.remove_args, *(shell.appliance.remove_dead_args if is_down else ())]
-    ended = vendor.run(shell, vendor.remove(name, [*vendor.filled(shell, settings), *params["extra_args"]]), note=note)
+    ended = vendor_command.run(
+        shell, vendor_command.remove(name, [*vendor_command.filled(shell, settings), *params["extra_args"]]), note=note
+    )
     keys = ("remove_args", "remove_dead_args") if is_down else ("remove_args",)
-    remedy = f"{REPEAT} {vendor.settings_hint(*keys)}"
+    remedy = f"{REPEAT} {vendor_command.settings_hint(*keys)}"
 
     def gone() -> tuple[bool, dict[str, t.Any]]:
         seen = reader.read()
@@ -161,10 +165,10 @@ def act(shell: module.Shell, reader: _cluster.ClusterReader, name: str, target: 
         _elapsed, seen = _cluster.wait_until(gone, params["timeout"] if ended.rc == 0 else 30.0, 2.0, f"{name} is gone")
     except errors.TimedOut as error:
         still = error.details.get("last_state") or {}
-        raise vendor.failed(
+        raise vendor_command.failed(
             "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
         ) from None
-    vendor.warn_of_exit_code(shell, "remove", ended, f"{name} was removed")
+    vendor_command.warn_of_exit_code(shell, "remove", ended, f"{name} was removed")
     cluster: Cluster = seen["cluster"]
     return cluster
 
@@ -188,7 +192,7 @@ def body(shell: module.Shell) -> module.Outcome:
             f"{params['node']} is not a node of Kubernetes, and the database ring could not be read: "
             f"{cluster.ring_problem}. So it is unknown whether it was removed.",
             "RING_UNKNOWN",
-            f"{REPEAT} {guards.IF_NODETOOL_FAILS}",
+            f"{REPEAT} {membership_guards.IF_NODETOOL_FAILS}",
         )
     status = shell.operations.status("remove")
     under_way = status is not None and status.running

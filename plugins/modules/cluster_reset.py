@@ -147,21 +147,27 @@ tried:
   version_added: 0.3.0
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, site_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party, Pod
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import required
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards, vendor
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guard_parts import ResetCase
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keeping import Keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Party, Pod
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_results import required
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import vendor_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import Keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards.common import ResetCase
 
 
 def holding(shell: module.Shell) -> dict[str, list[str]]:
     """Return the cluster state and the markers that exist on this node."""
-    markers = (node.CREATION_MARKER, node.OPENED_MARKER)
-    return {"state": list(node.cluster_files(shell.params["state_paths"])), "markers": node.present_state(markers)}
+    markers = (local_node.CREATION_MARKER, local_node.OPENED_MARKER)
+    return {
+        "state": list(local_node.cluster_files(shell.params["state_paths"])),
+        "markers": local_node.present_state(markers),
+    }
 
 
 def examine(shell: module.Shell, host: module.HostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
@@ -173,16 +179,16 @@ def examine(shell: module.Shell, host: module.HostIdentity) -> tuple[ResetCase, 
     api = _cluster.api_of(params, host.addresses)
     standing, why, cluster = reader.own_standing(me, params["state_paths"], api)
     members = cluster.members if cluster else ()
-    fingerprint = node.local_fingerprint(params["kubeconfig"])
-    restored = node.read_restore()
+    fingerprint = local_node.local_fingerprint(params["kubeconfig"])
+    restored = local_node.read_restore()
     case = ResetCase(
         subject=me,
         host_role=params["host_role"],
         membership=standing,
         membership_why=why,
         fingerprint=fingerprint,
-        marker=node.read_marker(),
-        opened=bool(node.present_state([node.OPENED_MARKER])),
+        marker=local_node.read_marker(),
+        opened=bool(local_node.present_state([local_node.OPENED_MARKER])),
         own_listed=tuple(Party(member.name, member.addresses) for member in members),
         declared_hosts=tuple(params["trial_hosts"]),
         approval=params["approval"],
@@ -197,9 +203,9 @@ def decide(shell: module.Shell, host: module.HostIdentity, case: ResetCase) -> l
     """Return the accepted reasons against the reset. Raises Refused if there are others."""
     params = shell.params
     reasons = shell.wrong_host_reasons(host)
-    reasons += guards.reset_reasons(params["because"], case)
+    reasons += membership_guards.reset_reasons(params["because"], case)
     reasons += site_commands.argv_reasons(params["extra_args"])
-    reasons += vendor.conflict_reasons(shell, "reset")
+    reasons += vendor_command.conflict_reasons(shell, "reset")
     return errors.refuse_unless_accepted(
         reasons, params["accept"], f"{host.name} was not reset.", because=params["because"]
     )
@@ -207,17 +213,18 @@ def decide(shell: module.Shell, host: module.HostIdentity, case: ResetCase) -> l
 
 def act(shell: module.Shell, note: dict[str, str]) -> None:
     """Run the vendor's command, or attach to it, and check that no cluster state is left."""
-    arguments = [*vendor.filled(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
-    ended = vendor.run(shell, vendor.reset(arguments), note=note)
-    left = node.cluster_files(shell.params["state_paths"])
+    arguments = [*vendor_command.filled(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
+    ended = vendor_command.run(shell, vendor_command.reset(arguments), note=note)
+    left = local_node.cluster_files(shell.params["state_paths"])
     if left:
-        found = f"but data remains in {', '.join(left)} ({', '.join(node.files_of(left))})"
+        found = f"but data remains in {', '.join(left)} ({', '.join(local_node.files_of(left))})"
         remedy = (
             "Run the task again. If the error persists, check which process uses these files. If they are not of the "
-            f"cluster, narrow {appliance.named('state_paths', 'database_path')}. {vendor.settings_hint('reset_args')}"
+            f"cluster, narrow {appliance.named('state_paths', 'database_path')}. "
+            f"{vendor_command.settings_hint('reset_args')}"
         )
-        raise vendor.failed("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
-    vendor.warn_of_exit_code(shell, "reset", ended, "this node is clean")
+        raise vendor_command.failed("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
+    vendor_command.warn_of_exit_code(shell, "reset", ended, "this node is clean")
 
 
 def wipe(shell: module.Shell, keeping: Keeping, under_way: bool) -> list[Reason]:
@@ -234,8 +241,8 @@ def wipe(shell: module.Shell, keeping: Keeping, under_way: bool) -> list[Reason]
     if not shell.check_mode:
         shell.require_confirmed_host()
         act(shell, keeping.note())
-        node.remove_markers()
-        for name in vendor.EXCLUDES["reset"]:
+        local_node.remove_markers()
+        for name in vendor_command.EXCLUDES["reset"]:
             shell.operations.forget(name)
         keeping.after_reset(host.name)
     return accepted
@@ -251,11 +258,11 @@ def body(shell: module.Shell) -> module.Outcome:
     clean: dict[str, list[str]] = {"state": [], "markers": []}
     keeping = Keeping(shell)
     has_nothing_to_wipe = not before["state"] and not under_way
-    if has_nothing_to_wipe and not vendor.conflict_reasons(shell, "reset"):
+    if has_nothing_to_wipe and not vendor_command.conflict_reasons(shell, "reset"):
         changed = bool(before["markers"] or keeping.expired())
         if changed and not shell.check_mode:
             shell.require_confirmed_host()
-            node.remove_markers()
+            local_node.remove_markers()
         keeping.delete_expired()
         return module.Outcome(
             changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeping.returns()
@@ -285,7 +292,7 @@ def main() -> None:
         keep_days={"type": "int", "default": 30},
         extra_args={"type": "list", "elements": "str", "default": []},
     )
-    for more in (module.confirmed_spec(), module.accept_spec(), node.state_paths_spec(), _cluster.api_spec()):
+    for more in (module.confirmed_spec(), module.accept_spec(), local_node.state_paths_spec(), _cluster.api_spec()):
         spec.update(more)
     spec.update(module.appliance_spec())
     module.run_module(spec, body)

@@ -83,8 +83,9 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, topology
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model, replication, topology
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import replication
 
 OF_THE_API = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all", "started": "quorum"}
 CHOICES = ["member_ready", "ring_normal", "node_absent", "node_object", *OF_THE_API]
@@ -117,7 +118,7 @@ def look_at_cluster(shell: module.Shell, condition: str, former: list[frozenset[
     node = shell.params["node"]
     reader = _cluster.reader_of(shell)
     if condition == "node_object":
-        found = _cluster.named_node(model.Cluster(tuple(reader.nodes()), False), node)
+        found = _cluster.named_node(cluster_model.Cluster(tuple(reader.nodes()), False), node)
         return found is not None, {"nodes": [found.name] if found else []}
     cluster = reader.read()
     member = _cluster.named_node(cluster, node, former) if node else None
@@ -136,7 +137,7 @@ def look_at_cluster(shell: module.Shell, condition: str, former: list[frozenset[
     return member is not None and topology.is_healthy(member), seen
 
 
-def ring_codes(members: t.Iterable[model.Member | None]) -> dict[str, str | None]:
+def ring_codes(members: t.Iterable[cluster_model.Member | None]) -> dict[str, str | None]:
     """Return the state of each member in the database ring, such as ``UN``, or None if it is not there."""
     return {member.name: member.ring.code if member.ring else None for member in members if member}
 

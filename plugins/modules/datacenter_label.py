@@ -66,8 +66,9 @@ accepted:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, topology
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model, relabelling, topology
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import relabelling
 
 
 def body(shell: module.Shell) -> module.Outcome:
@@ -82,7 +83,7 @@ def body(shell: module.Shell) -> module.Outcome:
     after = plan.after
     if not shell.check_mode:
         for node, datacenter in plan.change.items():
-            reader.label(node, model.DATACENTER_LABEL, datacenter, overwrite=node in plan.overwrite)
+            reader.label(node, cluster_model.DATACENTER_LABEL, datacenter, overwrite=node in plan.overwrite)
         if plan.change:
             cluster = reader.read()
             known = [member for member in cluster.members if member.in_kubernetes and member.name in plan.before]

@@ -106,15 +106,19 @@ drill:
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import delivery_tries, drills
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import delivery_tries, drill_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import Try
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import FAILED, UNTRIED, WORKED
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import destination_trial
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
+    FAILED,
+    UNTRIED,
+    WORKED,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import SshTarget
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import delivery_trial
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
@@ -137,7 +141,7 @@ def find_store(params: Params) -> ClusterStore | None:
 
 def record(store: ClusterStore, drill_id: str | None, tries: t.Sequence[Try]) -> dict[str, t.Any]:
     """Add the tries to a record, and return it."""
-    records = drills.read_all(store)
+    records = drill_files.read_all(store)
     if drill_id:
         candidates = [drill for drill in records if drill["id"] == drill_id]
     else:
@@ -146,15 +150,15 @@ def record(store: ClusterStore, drill_id: str | None, tries: t.Sequence[Try]) ->
     if not candidates or not tries:
         return {}
     drill = delivery_tries.added(candidates[-1], tries)
-    drills.write(store, drill)
+    drill_files.write(store, drill)
     return drill
 
 
 def make_tries(params: Params, store: ClusterStore | None) -> list[Try]:
-    sizes = [(drill.get("backup") or {}).get("bytes") for drill in drills.read_all(store)] if store else []
+    sizes = [(drill.get("backup") or {}).get("bytes") for drill in drill_files.read_all(store)] if store else []
     needed = next(filter(None, reversed(sizes)), 0)
     login = SshTarget("", "", key_file=params["key_file"], known_hosts=params["known_hosts"], connect_timeout=15)
-    tries = destination_trial.try_all(params["scp"], params["sources"], login, needed)
+    tries = delivery_trial.try_all(params["scp"], params["sources"], login, needed)
     playbook = delivery_tries.REHEARSE if params["drill"] else delivery_tries.CHECK_SETUP
     return [one._replace(at=utc_text(time.time()), by=playbook) for one in tries]
 

@@ -190,8 +190,8 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    drill,
-    drills,
+    drill_files,
+    drill_record,
     redirection,
     time_to_serve,
 )
@@ -217,7 +217,7 @@ def argument_spec() -> dict[str, t.Any]:
             "choices": ["begun", "step", "failed", "ended", "served", "timed", "redirected"],
             "required": True,
         },
-        "scenario": {"type": "str", "choices": list(drill.SCENARIOS), "default": "rehearsal"},
+        "scenario": {"type": "str", "choices": list(drill_record.SCENARIOS), "default": "rehearsal"},
         "node": {"type": "str"},
         "name": text,
         "operator": text,
@@ -225,7 +225,7 @@ def argument_spec() -> dict[str, t.Any]:
         "version": text,
         "production": {"type": "dict", "default": {}},
         "configs": {"type": "list", "elements": "dict", "default": []},
-        "step": {"type": "str", "choices": list(drill.STEPS)},
+        "step": {"type": "str", "choices": list(drill_record.STEPS)},
         "backup": {"type": "str"},
         "problem": text,
         "findings": {"type": "dict", "default": {}},
@@ -243,13 +243,13 @@ def body(shell: Shell) -> Outcome:
     params = shell.params
     now = time.time()
     store = chosen_store(params)
-    name = drills.name_of(params["id"])
-    earlier = drills.read(store, name)
+    name = drill_files.name_of(params["id"])
+    earlier = drill_files.read(store, name)
     if earlier and (params["run"] or params["state"] == "served"):
         earlier = time_to_serve.with_runs_from_steps(earlier)
-    nodes = drill.nodes_of(params["production"], params["configs"])
+    nodes = drill_record.nodes_of(params["production"], params["configs"])
     if params["state"] == "begun":
-        found = drill.begin(
+        found = drill_record.begin(
             name,
             params["scenario"],
             now,
@@ -272,10 +272,10 @@ def body(shell: Shell) -> Outcome:
     elif params["state"] == "step":
         found = _begin_step(store, earlier, params, now)
     elif params["state"] == "failed":
-        found = drill.fail(earlier, now, params["problem"])
+        found = drill_record.fail(earlier, now, params["problem"])
     elif params["state"] == "ended":
         more = {key: params[key] for key in ("proved", "not_proved", "objects", "version")}
-        found = drill.end(earlier, now, nodes=nodes, problem=params["problem"], **more)
+        found = drill_record.end(earlier, now, nodes=nodes, problem=params["problem"], **more)
         found["log"] = _end_of_log(store)
     elif params["state"] == "redirected":
         found = redirection.tried(earlier, now, params["problem"], params["findings"])
@@ -287,15 +287,17 @@ def body(shell: Shell) -> Outcome:
         found = time_to_serve.served(found, now, is_complete=bool(params["run"]), proved=params["proved"])
         found["log"] = _end_of_log(store)
     if params["state"] == "served" and not found.get("approved"):
-        found = drill.with_approval(found, store.ledger.chain().events)
+        found = drill_record.with_approval(found, store.ledger.chain().events)
     if not shell.check_mode:
-        drills.write(store, found)
+        drill_files.write(store, found)
     return Outcome(False, drill=found)
 
 
-def _begin_step(store: ClusterStore, record: drill.Drill, params: dict[str, t.Any], now: float) -> dict[str, t.Any]:
-    backup = drills.backup(store, params["backup"]) if params["backup"] else None
-    return drill.step(record, params["step"], now, backup, params["problem"])
+def _begin_step(
+    store: ClusterStore, record: drill_record.Drill, params: dict[str, t.Any], now: float
+) -> dict[str, t.Any]:
+    backup = drill_files.backup(store, params["backup"]) if params["backup"] else None
+    return drill_record.step(record, params["step"], now, backup, params["problem"])
 
 
 def _end_of_log(store: ClusterStore) -> dict[str, t.Any]:

@@ -121,7 +121,7 @@ file:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import evidence
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import chosen_store
 
 
@@ -144,13 +144,13 @@ def body(shell: Shell) -> Outcome:
     """Read, sign or keep the evidence."""
     params = shell.params
     if params["state"] == "signed":
-        signed, signature = evidence.sign(shell.runner, params["key"], params["statement"])
+        signed, signature = ledger_signatures.sign(shell.runner, params["key"], params["statement"])
         return Outcome(False, statement=signed, signature=signature)
     store = chosen_store(params)
     if params["state"] == "kept":
-        path, new = evidence.keep(store, params["statement"], params["signature"], not shell.check_mode)
+        path, new = ledger_signatures.keep(store, params["statement"], params["signature"], not shell.check_mode)
         return Outcome(new, before={"file": None if new else path}, after={"file": path}, file=path)
-    statement, log = evidence.draft(store, params["began"], params["reports"], params["checksums"])
+    statement, log = ledger_signatures.draft(store, params["began"], params["reports"], params["checksums"])
     if log["lost"]:
         shell.warn(
             f"The event log no longer has the events of {len(log['lost'])} signatures. If it was repaired, keep the "

@@ -70,9 +70,9 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module, names
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import local_fingerprint
 
 
 class Labels(t.NamedTuple):
@@ -82,13 +82,13 @@ class Labels(t.NamedTuple):
     guest: bool | None
 
 
-def is_among(node: model.Member, given: t.Iterable[str]) -> bool:
+def is_among(node: cluster_model.Member, given: t.Iterable[str]) -> bool:
     """Whether one of the names is that of the node."""
     return any(names.alike(node.name, name) for name in given)
 
 
 def wanted_labels(
-    params: t.Mapping[str, t.Any], fingerprint: str | None, nodes: list[model.Member]
+    params: t.Mapping[str, t.Any], fingerprint: str | None, nodes: list[cluster_model.Member]
 ) -> dict[str, Labels]:
     """Return the labels that each node of the cluster with this fingerprint should have."""
     recorded = [
@@ -106,12 +106,12 @@ def wanted_labels(
     return wanted
 
 
-def relabel(reader: ClusterReader, node: model.Member, generation: int | None) -> None:
+def relabel(reader: ClusterReader, node: cluster_model.Member, generation: int | None) -> None:
     """Label a node as a member of this generation, and no longer as a guest."""
     if node.guest:
-        reader.label(node.name, model.GUEST_LABEL, None)
+        reader.label(node.name, cluster_model.GUEST_LABEL, None)
     if generation and node.generation != generation:
-        reader.label(node.name, model.GENERATION_LABEL, str(generation))
+        reader.label(node.name, cluster_model.GENERATION_LABEL, str(generation))
 
 
 def body(shell: module.Shell) -> module.Outcome:

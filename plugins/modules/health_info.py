@@ -204,8 +204,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     appliance_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cached_view import cluster_seen
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import resolve
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cached_cluster_view import cluster_seen
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import resolve
 
 ARGUMENT_SPEC = dict(
     api_spec(),

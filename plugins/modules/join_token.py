@@ -98,8 +98,8 @@ import datetime
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Completed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import kubeadm
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Completed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import kubeadm
 
 MARK = "kmsops.fortanix_dsm"
 

@@ -300,24 +300,24 @@ folded:
 import contextlib
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import unwritable
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import unwritable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.playbooks import command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
     FoldedLog,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import shortened
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import KINDS, STATE_KINDS, Chain
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import brief_info
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import KINDS, STATE_KINDS, Chain
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import repair
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen,
     chosen_store,
     store_spec,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import shortened
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import brief_info
 
 
 def argument_spec() -> dict[str, t.Any]:

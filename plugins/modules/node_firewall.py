@@ -120,8 +120,9 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import try_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall, notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import try_connection
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import node_firewall
 
 _SECONDS_TO_CONNECT = 3
 
@@ -155,9 +156,14 @@ def source(shell: module.Shell) -> module.Outcome:
 
 
 def body(shell: module.Shell) -> module.Outcome:
-    work = {"present": firewall.isolate, "confirmed": firewall.confirm, "absent": firewall.lift, "source": source}
+    work = {
+        "present": node_firewall.isolate,
+        "confirmed": node_firewall.confirm,
+        "absent": node_firewall.lift,
+        "source": source,
+    }
     outcome = work[shell.params["state"]](shell)
-    outcome.changed |= notes.update_notes(shell.params["notes"], shell.check_mode)
+    outcome.changed |= node_notes.update_notes(shell.params["notes"], shell.check_mode)
     return outcome
 
 

@@ -34,7 +34,7 @@ EXAMPLES = r"""
 RETURN = r""""""
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.notes import update_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.node_notes import update_notes
 
 
 def body(shell: Shell) -> Outcome:

@@ -324,10 +324,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import request_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import result_of_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import request_problems
 
 _ENDPOINT = {
     "name": {"type": "str"},

@@ -155,8 +155,8 @@ report:
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import probe_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import login_spec
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe import Probe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_access import Access
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rows import OPT_IN
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import OPT_IN
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import Access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 
 ARGUMENT_SPEC = dict(

@@ -50,7 +50,7 @@ msg:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import refusal
 
 ARGUMENT_SPEC = {
     "reasons": {"type": "list", "elements": "dict", "required": True},

@@ -68,12 +68,13 @@ import hashlib
 import os
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import disk, documents
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.files import write_atomic
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import disk
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.atomic_write import write_atomic
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import json_documents
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import KINDS, page
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.evidence import report_name
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_signatures import report_name
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -125,10 +126,10 @@ def body(shell: Shell) -> Outcome:
 
 def _read(path: str) -> dict[str, t.Any]:
     try:
-        return documents.load(disk.read_bytes(path), path)
+        return json_documents.load(disk.read_bytes(path), path)
     except FileNotFoundError:
         why = f"there is no file {path}"
-    except documents.Invalid as error:
+    except json_documents.Invalid as error:
         why = str(error)
     raise Refused(f"The report cannot be read: {why}.", "NOT_A_REPORT", "Correct the option src.")
 

@@ -234,15 +234,16 @@ fails:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import cron, disk
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import canonical
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import cron
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import canonical
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    gather,
-    readiness_metrics,
-    readiness_wording,
-    situation,
+    metrics,
+    readiness_input,
+    readiness_types,
+    wording,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import check_path
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
@@ -285,30 +286,30 @@ def body(shell: Shell) -> Outcome:
     params = shell.params
     check_path(params["metrics"])
     same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
-    seen = situation.Situation(
+    seen = readiness_types.Situation(
         **{name: params[name] for name in same},
         surroundings=params["surroundings"],
         now=params["controller_time"] or 0.0,
-        standby=[situation.StandBy(**host) for host in params["standby"]],
+        standby=[readiness_types.StandBy(**host) for host in params["standby"]],
         schedule=params["cron_schedule"] if _schedule(params["cron_schedule"]) else "",
         data_loss_target=params["target_data_loss"],
         recovery_time_target=params["target_recovery_time"],
     )
-    reports = gather.reports(params["store"], **chosen(params), require=params["require"], seen=seen)
+    reports = readiness_input.reports(params["store"], **chosen(params), require=params["require"], seen=seen)
     if params["metrics"] and not shell.check_mode:
-        disk.write_to_store(params["metrics"], readiness_metrics.render(reports).encode(), mode=0o644)
+        disk.write_to_store(params["metrics"], metrics.render(reports).encode(), mode=0o644)
     if params["output"] and not shell.check_mode:
         disk.write_to_store(params["output"], canonical(reports[0]) + b"\n", mode=0o644)
-    order = list(situation.VERDICTS.values())
+    order = list(readiness_types.VERDICTS.values())
     worst = reports[0]
     limit = params["fail_when"]
     return Outcome(
         False,
         report=worst,
         reports=reports,
-        lines=readiness_wording.lines(reports),
-        protection=readiness_wording.protection(worst),
-        line=readiness_wording.line(worst),
+        lines=wording.lines(reports),
+        protection=wording.protection(worst),
+        line=wording.line(worst),
         fails=limit != "never" and order.index(worst["verdict"]) >= order.index(limit),
     )
 

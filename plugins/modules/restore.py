@@ -254,22 +254,26 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client, health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader, node, peers
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
+    cluster_reader,
+    local_node,
+    peer_results,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
-    isolation,
-    keep_rules,
     restore,
     restore_rules,
     restore_secrets,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keeping import Keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import copy_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import Keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
 
 ARGUMENT_SPEC = {
     **module.kubeconfig_spec(7200.0),
     **module.confirmed_spec(),
     **module.accept_spec(),
     **module.appliance_spec(),
-    **isolation.isolation_spec(),
+    **isolation_check.isolation_spec(),
     **cluster_reader.api_spec(),
     "candidates": {
         "type": "list",
@@ -321,7 +325,7 @@ def body(shell: module.Shell) -> module.Outcome:
             reasons, params["accept"], f"Nothing was restored onto {me.name}.", "NO_CANDIDATE"
         )
     candidates = [restore_rules.candidate_of(option) for option in params["candidates"]]
-    fingerprint = node.local_fingerprint(params["kubeconfig"])
+    fingerprint = local_node.local_fingerprint(params["kubeconfig"])
     journal = restore.Journal(params["state_dir"])
     entry = journal.of(fingerprint)
     ids = [candidate.id for candidate in candidates]
@@ -332,8 +336,8 @@ def body(shell: module.Shell) -> module.Outcome:
     api = client.Api(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
     host = _host(shell, me, fingerprint, api)
     reasons += restore_rules.journal_reasons(entry, ids, [step["name"] for step in params["steps"]])
-    reasons += restore_rules.host_reasons(host, peers.read(params["testimony"]))
-    reasons += isolation.probe_isolation(params["isolation"], me.every_address)
+    reasons += restore_rules.host_reasons(host, peer_results.read(params["testimony"]))
+    reasons += isolation_check.probe_isolation(params["isolation"], me.every_address)
     reasons += restore.template_reasons(params, candidates)
     reasons += restore_secrets.reasons(params, entry, me.name)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")
@@ -347,7 +351,7 @@ def body(shell: module.Shell) -> module.Outcome:
         raise restore.none_chosen(host, passed_over, api)
     steps = restore.filled_steps(params, chosen)
     keeping = Keeping(shell)
-    may_have_keys = keep_rules.is_kept_before_restore(host.marker or {}, peers.required(params).process)
+    may_have_keys = copy_rules.is_kept_before_restore(host.marker or {}, peer_results.required(params).process)
     if params["keep_copy"] and may_have_keys and restore.would_start_a_step(steps, entry, shell.operations):
         accepted += keeping.before_restore(me.name, fingerprint or "")
     extra: dict[str, t.Any] = {
@@ -376,7 +380,7 @@ def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None,
         found = cluster_reader.reader_of(shell).nodes()
         nodes = tuple(me.name if member.answers_to([me.name, *me.addresses]) else member.name for member in found)
     role = shell.params["host_role"]
-    marker = node.read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
+    marker = local_node.read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
     version = cluster_reader.ask_version(api)[0]
     distrusted = version is None and api.ask_health("plain").failure in health.NOT_VERIFIED
     return restore_rules.Host(me.name, role, me.serial, version, fingerprint, nodes, marker, distrusted)

@@ -72,7 +72,7 @@ parts:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.terminal import as_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import as_text
 
 #: In the order in which they are printed
 PARTS = ("standing", "warning", "outcome", "answer", "plan", "msg", "details")

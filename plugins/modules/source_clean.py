@@ -92,9 +92,9 @@ import os
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import File, plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import (

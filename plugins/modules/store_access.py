@@ -78,10 +78,11 @@ import shlex
 import sys
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import files, texts
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed, Refused, TimedOut
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import atomic_write, text_encoding
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import left_behind, notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import leftover_secrets
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import confined_server
 
 #: The copy of ``confined_server`` in ``.ssh``, which its user can read whatever the modes of other directories are
@@ -109,13 +110,13 @@ def give_directory(path: str, user: pwd.struct_passwd) -> None:
 
 def note_key_file(path: str) -> None:
     """Note where the key is, so that the next run finds it if this one is killed."""
-    noted = read_lines(left_behind.STORE_KEY_NOTE)
+    noted = read_lines(leftover_secrets.STORE_KEY_NOTE)
     if os.fsencode(path) not in noted:
-        notes.write_note(left_behind.STORE_KEY_NOTE, join_lines([*noted, os.fsencode(path)]))
+        node_notes.write_note(leftover_secrets.STORE_KEY_NOTE, join_lines([*noted, os.fsencode(path)]))
 
 
 def read_lines(path: str) -> list[bytes]:
-    return (notes.read_file(path) or b"").splitlines()
+    return (node_notes.read_file(path) or b"").splitlines()
 
 
 def join_lines(lines: t.Iterable[bytes]) -> bytes:
@@ -134,7 +135,7 @@ def read_host_keys(named: str) -> str:
     for path in dict.fromkeys([named, *sorted(others)]):
         with contextlib.suppress(OSError):
             lines += read_lines(path)
-    return texts.decode(b"\n".join(lines))
+    return text_encoding.decode(b"\n".join(lines))
 
 
 def can_run_python(shell: Shell, user: str) -> bool:
@@ -204,7 +205,7 @@ def update_key(shell: Shell) -> bool:
     after = revise_lines(before, shell, server)
     is_server_needed = any(SERVER.encode() in line for line in after)
     source = inspect.getsource(confined_server).encode() if is_server_needed else None
-    is_server_right = notes.read_file(server) == source
+    is_server_right = node_notes.read_file(server) == source
     is_changed = after != before or not is_server_right
     if shell.check_mode:
         return is_changed
@@ -215,18 +216,18 @@ def update_key(shell: Shell) -> bool:
             note_key_file(path)
     # The server is there for as long as a line names it.
     if source and not is_server_right:
-        files.write_atomic(server, source, owner=user.pw_uid)
+        atomic_write.write_atomic(server, source, owner=user.pw_uid)
     if after != before:
-        files.write_atomic(os.path.realpath(path), join_lines(after), owner=user.pw_uid)
+        atomic_write.write_atomic(os.path.realpath(path), join_lines(after), owner=user.pw_uid)
     if not source and not is_server_right:
-        files.remove(server)
+        atomic_write.remove(server)
     return is_changed
 
 
 def body(shell: Shell) -> Outcome:
-    with notes.explaining_errors():
+    with node_notes.explaining_errors():
         changed = update_key(shell)
-    changed |= notes.update_notes(shell.params["notes"], shell.check_mode)
+    changed |= node_notes.update_notes(shell.params["notes"], shell.check_mode)
     return Outcome(changed, host_keys=read_host_keys(shell.params["host_key_file"]))
 
 

@@ -13,9 +13,13 @@ import awx_api
 import pytest
 from walker import KIT, objects
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import launching, summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.playbooks import THIS_RUN, command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import awx_launch
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    THIS_RUN,
+    command,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 
 MADE = objects("dr1", "store1", prefix="Acme KMS", variables={"dsm_service_name": "dsm.example.com"})
 TEMPLATES = {one["name"]: one for one in MADE["job_templates"]}
@@ -69,8 +73,8 @@ def launched(line: str) -> tuple[str, dict[str, Any]]:
 def test_the_tables_are_those_of_the_kit() -> None:
     names = {key: one.get("name") or key.replace("_", " ") for key, one in KIT["job_templates"].items()}
     last_steps = tuple(names.pop(key) for key, one in KIT["job_templates"].items() if "playbook" in one)
-    assert (names, last_steps) == (launching.TEMPLATES, launching.LAST_STEPS)
-    for workflow, given in zip(launching.WORKFLOWS, KIT["workflows"], strict=True):
+    assert (names, last_steps) == (awx_launch.TEMPLATES, awx_launch.LAST_STEPS)
+    for workflow, given in zip(awx_launch.WORKFLOWS, KIT["workflows"], strict=True):
         questions = {one["variable"]: one["required"] for one in given["survey"]["spec"]}
         assert workflow.name == given["name"]
         assert {**dict.fromkeys(workflow.required, True), **dict.fromkeys(workflow.optional, False)} == questions
@@ -82,7 +86,7 @@ def test_the_tables_are_those_of_the_kit() -> None:
 @pytest.mark.parametrize("options", [(), ("--check",)])
 def test_each_job_can_name_each_playbook(options: tuple[str, ...]) -> None:
     for run in [*map(job, TEMPLATES), *(step(*one) for one in STEPS)]:
-        for playbook in (*launching.TEMPLATES, THIS_RUN):
+        for playbook in (*awx_launch.TEMPLATES, THIS_RUN):
             _name, variables = launched(advice(run, command(playbook, *options, dsm_accept="A")))
             assert variables.keys().isdisjoint({"dsm_control_host", "dsm_service_name"})
 

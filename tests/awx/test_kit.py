@@ -14,7 +14,8 @@ import walker
 import yaml
 from walker import KIT, objects
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import awx, values
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import value_checks
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import awx
 
 ROOT = Path(__file__).resolve().parents[2]
 NOTHING: dict[str, list[Any]] = {endpoint: [] for endpoint in [*awx.ENDPOINTS, "notified"]}
@@ -209,7 +210,7 @@ def test_the_credential_for_buckets_becomes_a_valid_variable(fields: dict[str, s
         return jinja2.Template(node).render(fields)
 
     found = injected(KIT["credential_types"]["buckets"]["injectors"]["extra_vars"])["dsm_bucket_credentials"]
-    assert list(values.wrong("dsm_bucket_credentials", found)) == []
+    assert list(value_checks.wrong("dsm_bucket_credentials", found)) == []
     assert {value for keys in found.values() for value in keys.values()} == {"", *fields.values()} - {"a", "b"}
 
 

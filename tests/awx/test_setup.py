@@ -23,7 +23,7 @@ import modules_of_awx
 import pytest
 from walker import KIT
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import awx as kit
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import awx as kit
 
 ROOT = Path(__file__).resolve().parents[2]
 SECRETS = ("an API key that nobody may see", "a password that nobody may see", "a token that nobody may see")

@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import awx
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import awx
 
 ROOT = Path(__file__).resolve().parents[2]
 APPROVED, DENIED, TIMED_OUT = "approved", "denied", "timed out"

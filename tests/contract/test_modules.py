@@ -19,7 +19,7 @@ from module_run import constructed
 from worlds import WORLDS as OTHER_WORLDS
 from worlds import CanaryWritten, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _module_table
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import module_table
 
 WORLDS = [*OTHER_WORLDS, ClusterCopies]
 SECRET_NAME = re.compile(r"(^|_)(password|passphrase|secret|secrets|api_key|token|secret_settings)$")
@@ -98,13 +98,13 @@ def test_action_groups_name_modules_that_exist() -> None:
 
 def test_the_table_of_the_action_fits_the_options_of_a_module(name: str) -> None:
     if name in ("plan", "refuse", "show"):
-        assert name not in _module_table.MODULES
+        assert name not in module_table.MODULES
         return
-    handling = _module_table.MODULES[name]
+    handling = module_table.MODULES[name]
     options = constructed(name)["argument_spec"]
     assert ("testimony" in options) is handling.gets_observations
     assert "ca_pem" in options or not handling.gets_api_ca
-    assert "store" not in options or handling.kind is not _module_table.Kind.UNRELATED
+    assert "store" not in options or handling.kind is not module_table.Kind.UNRELATED
 
 
 def test_a_module_has_an_action_plugin(name: str) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import yaml
 from labctl import inventory, paths, topology
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance
 
 
 def rendered(profile: str = "small") -> dict:

@@ -32,12 +32,15 @@ from model.world import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import identities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_cluster import NO_RUN, ThisRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import node_identities
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import Times
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import NO_RUN, ThisRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import copy_of_record, pairs_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
+    copy_of_record,
+    pairs_of,
+)
 
 Result = dict[str, Any]
 SERVICE, BALANCER_ADDRESS = "dsm.example.com", "198.51.100.1"
@@ -61,7 +64,7 @@ class Tried(NamedTuple):
 class Observation(NamedTuple):
     """``reports``: results by module and host."""
 
-    hosts: tuple[identities.Host, ...]
+    hosts: tuple[node_identities.Host, ...]
     reports: dict[str, Result]
     site: Site
 
@@ -76,7 +79,7 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     """Ask all hosts of the inventory, their APIs, the service name and the store."""
     listed = sorted(world.inventory)
     hosts = tuple(
-        identities.Host(name, "", ADDRESS[world.inventory[name]], PLACE[world.inventory[name]]) for name in listed
+        node_identities.Host(name, "", ADDRESS[world.inventory[name]], PLACE[world.inventory[name]]) for name in listed
     )
     if world.derives_config:
         hosts = tuple(host._replace(service_address=VIRTUAL_ADDRESS) for host in hosts)

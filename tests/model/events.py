@@ -33,9 +33,11 @@ from model.world import (
     delivered,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job_rules import has_to_be_applied
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_config_rules import (
+    has_to_be_applied,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import config_search
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import config_selection
 
 #: More writes and backups make no new stories.
 MOST_WRITES, MOST_BACKUPS = 5, 8
@@ -111,7 +113,7 @@ def _configured(site: str) -> Event:
             }
             for one in hosts
         ]
-        first = world.hosts[config_search.first(files, [one.name for one in hosts])]
+        first = world.hosts[config_selection.first(files, [one.name for one in hosts])]
         cluster = world.clusters[used]._replace(configured_for=site)
         world = world.with_hosts(*(one._replace(destination=site) for one in hosts))
         if has_to_be_applied(changed=first.destination != site, pending=False, inherited=first.inherited):

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from model.world import BALANCER, WALLED, Host, Store, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     DATA_LOSS,
     OLDER_DATA,
@@ -17,7 +18,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Plan,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import INSPECT, RESET
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CREATE, RESTORE

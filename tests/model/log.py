@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import events, ledger
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import events, ledger_state
 
 
 class Log:
@@ -34,11 +34,11 @@ class Log:
         return Log((*self.chain, event), self)
 
     @cached_property
-    def state(self) -> ledger.Folded:
+    def state(self) -> ledger_state.Folded:
         """The state after all events. To go on from a copy of the state before is faster than to begin again."""
         if self._before is None:
-            return ledger.fold(self.chain)
-        before: ledger.Folded = pickle.loads(pickle.dumps(self._before.state))
+            return ledger_state.fold(self.chain)
+        before: ledger_state.Folded = pickle.loads(pickle.dumps(self._before.state))
         return before.apply(self.chain[-1:])
 
     @cached_property

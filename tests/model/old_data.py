@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from model.harm import Finding
 from model.world import Backup, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 
 OLD_DATA = "old data"

@@ -11,9 +11,12 @@ from model.harm import Finding
 from model.world import PLACE, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.surroundings import Inventory, Surroundings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    Inventory,
+    Surroundings,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import Protection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import GOOD, Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, Situation
 
 
 def unprotected(world: World) -> Iterator[Finding]:

@@ -22,9 +22,9 @@ from model.steps import ISOLATE_BY_HAND
 from model.story import COMMANDS, Command, Outcome, Told, forget, run, tell
 from model.world import REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.backups import best
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import best
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 

@@ -14,11 +14,15 @@ from typing import Any
 from model.answers import described, reaches
 from model.world import Backup, Store, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import plan as ship_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import describe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import shipped_data
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import FileEntry, Manifest, Sealed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
+    FileEntry,
+    Manifest,
+    Sealed,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import describe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import shipped_data
 
 Data = Mapping[str, Any]
 

@@ -32,15 +32,15 @@ from model.world import (
     delivered,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keep_rules import needs_a_copy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_cluster import ThisRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.copy_rules import needs_a_copy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.task_arguments import task_arguments
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import ThisRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import lacking
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, REHEARSAL
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.task_arguments import task_arguments
 
 Data = Mapping[str, Any]
 #: Steps after which a run forgets where the copies of the data are, and which writes of the canary have failed

@@ -20,8 +20,11 @@ from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
 from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_look import tries
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import tries
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import Given, Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import choice_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
     prepared_after,
 )
@@ -35,9 +38,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Step,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Remedy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import choice_of
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ACCEPT, REDIRECT
 

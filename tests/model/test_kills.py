@@ -16,8 +16,8 @@ from model.search import GROWN, OPEN, SAVED
 from model.story import Command, run, tell
 from model.world import BALANCER, PRODUCTION, REDIRECT_FAILS, STANDBY, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.advice import advise
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.overview import overview
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import overview
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import advise
 
 LOST = f"{SAVED}; power lost at A"
 AWAY = f"{LOST}; {OPEN}; {GROWN}"

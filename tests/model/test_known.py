@@ -32,22 +32,21 @@ from model.world import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
-    backups,
-    copies,
-    observed_backups,
-    observed_service,
-    planner,
-    site,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_facts import Sides
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import planner, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, replica_count
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import Sides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
     member_goals,
     move_goal,
     recovery_goals,
     standby_goals,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import (
+    observed_backups,
+    observed_service,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     Goal,
     Plan,
@@ -55,7 +54,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Rule,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
     goal_rules,
     join_rules,
@@ -75,8 +73,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.me
     REMOVE,
     REPAIR,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import backup_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import backup_time
 
 #: Patches that bring an old rule back.
 Old = list[Any]
@@ -183,7 +181,7 @@ def any_release(stored: Any, node: Node, cluster: str) -> Backup | None:
 
 
 def only_golden(site: Site, node: Node, *_choice: Any) -> Backup | None:
-    return next((one for one in backups.newest_first(site) if node.seal_target in one.sealed_for), None)
+    return next((one for one in backup_choice.newest_first(site) if node.seal_target in one.sealed_for), None)
 
 
 def every_copy_is_new(catalogue: Any) -> list[Any]:
@@ -195,7 +193,7 @@ def by_arrival(arrivals: Any) -> dict[int, int]:
 
 
 def any_golden_backup(goal: Goal, site: Site) -> str:
-    found = backups.golden(site.backups, site.nodes[goal.host], site.production().cluster)
+    found = backup_choice.golden(site.backups, site.nodes[goal.host], site.production().cluster)
     return "" if found else "there is none"
 
 
@@ -206,7 +204,7 @@ def rotated_for_ever(cluster: str, moment: Any, log: Any, rotated: Any) -> int:
 def everything_is_proved(goal: Goal, site: Site) -> Step | None:
     node = site.nodes[goal.host]
     return standby_goals.rehearse(
-        goal._replace(rehearsal_ended=not node.cluster and backups.best(site, node) is not None), site
+        goal._replace(rehearsal_ended=not node.cluster and backup_choice.best(site, node) is not None), site
     )
 
 
@@ -276,7 +274,7 @@ def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
     return None if goal.did(REPAIR, since=(JOIN, RAISE_COPIES)) else Step(REPAIR, cluster=cluster.name)
 
 
-def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
+def lacks_by_the_settings(self: replica_count.Copies, node: str) -> bool:
     """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
     return any(not one.named.get(self.datacenters[node]) for one in self.keyspaces)
 
@@ -530,7 +528,7 @@ KNOWN = (
     Known(
         "retention deletes the last backup that a DR node can open",
         f"prepare d1; production upgraded; {SAVED}; prune",
-        instead("worth_keeping", lambda site: backups.newest_first(site)[:1]),
+        instead("worth_keeping", lambda site: backup_choice.newest_first(site)[:1]),
         "done",
     ),
     Known(
@@ -563,13 +561,13 @@ KNOWN = (
     Known(
         "nodes have joined, and hold nothing",
         f"{LEFT_AS_IT_IS}; {AWAY}",
-        instead("lacks", never, copies.Copies),
+        instead("lacks", never, replica_count.Copies),
         "done",
     ),
     Known(
         "the keyspace names the new site, whose nodes have not fetched the data",
         f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1; copies named by hand; {AWAY}",
-        instead("lacks", lacks_by_the_settings, copies.Copies),
+        instead("lacks", lacks_by_the_settings, replica_count.Copies),
         "done",
     ),
     Known(
@@ -1065,6 +1063,6 @@ def test_a_recovery_whose_isolation_nobody_sees_may_have_been_written_to() -> No
 
 def test_stories_are_cut_after_a_step_that_they_name() -> None:
     """With a number, each new step would move the cut, and the story would fail with an unrelated code."""
-    files = [Path(__file__), *Path(__file__).parents[1].glob("unit/plan/*.py")]
+    files = [Path(__file__), *Path(__file__).parents[1].glob("unit/plan/**/*.py")]
     cuts = {cut for path in files for cut in re.findall(r"cut after (\w+)", path.read_text("utf-8"))}
     assert len(cuts) > 5 and cuts <= set(STEP_KINDS)

@@ -14,7 +14,7 @@ from guide_site import BACKUP, SIMULATION
 from playbook_site import NODES, Played, Site
 from site_appliance import CONFIG_PATH, SECRET, SETTINGS
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import guesses
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance_guesses
 
 #: Modules that change a cluster. With a host of production, or as the join, they change production.
 CHANGING = ("cluster_remove", "cluster_reset", "cluster_create", "backup_run")
@@ -56,7 +56,7 @@ def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) ->
     assert played.code == 0, played.output
     assert pasted(played) == {"dsm_config_path": CONFIG_PATH, "dsm_appliance": FOUND}
     assert "# recovery_address: UNKNOWN" in played.summary
-    assert [one.name for one in guesses.GUESSES if one.name not in played.summary] == []
+    assert [one.name for one in appliance_guesses.GUESSES if one.name not in played.summary] == []
     assert files_of(site) == before
     written = (site.top / "appliance-answers.json").read_text()
     assert set(json.loads(written)["hosts"]) == {"dc1-n1", "dr1", "store1"}

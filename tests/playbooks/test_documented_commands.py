@@ -25,7 +25,7 @@ from guide_site import (
 )
 from playbook_site import API_KEY, NODES, Site, opened
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]

@@ -8,7 +8,7 @@ import pytest
 from guide_site import GuideSite
 from playbook_site import NODES, Played, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
 
 CHANGES = ("cluster_join", "backup_run", "cluster_remove", "cluster_reset")
 

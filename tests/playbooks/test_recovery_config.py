@@ -9,7 +9,7 @@ import stat
 from playbook_site import NODES, SERVICE_ADDRESS, Site
 from site_appliance import SECRET
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.appliance import DERIVED_CONFIG
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.appliance import DERIVED_CONFIG
 
 CONFIG = "/etc/dsm/config.yaml"
 ADDRESS = "203.0.113.60"

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from playbook_site import STORE, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
 
 def left_empty(site: Site, value: Any) -> dict[str, Any]:

@@ -8,7 +8,7 @@ import pytest
 from guide_site import GuideSite
 from playbook_site import NODES, STORE, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}

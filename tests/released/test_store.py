@@ -10,10 +10,10 @@ import pytest
 from module_run import run
 from tarballs import unpack_tarball
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import info
 
 #: id, start of the SHA-256 over all files, and how the backup is paired with each node
 BACKUPS = [

@@ -14,9 +14,12 @@ from pathlib import Path
 import pytest
 from standin import api, appliance, cluster_cli, kube, node
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.appliance import ASSUMED
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import vendor_help
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.workloads import Workloads, without_secrets
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.appliance import ASSUMED
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import vendor_help
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.workloads import (
+    Workloads,
+    without_secrets,
+)
 
 NODE = node.NodeConfig("dc1-n1", "10.66.1.11", 24, "dc1", "5.6.2919-standin", "SN")
 NODETOOL = Path(__file__).resolve().parents[2] / "lab/standin/rootfs/opt/fortanix/standin/bin/nodetool"

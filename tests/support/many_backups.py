@@ -14,10 +14,15 @@ from typing import Any, Sequence
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import digest, utc_seconds, utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, ledger
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import manifest as manifests
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import shipped_data
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    digest,
+    utc_seconds,
+    utc_text,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store_identity
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import manifest as manifests
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import shipped_data
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 FINGERPRINT = hashlib.sha256(b"the production cluster").hexdigest()
@@ -86,12 +91,12 @@ class Filler:
         self.backups = self.path / "backups"
         self.backups.mkdir(parents=True)
         facts: dict[str, Any] = {"uid": "u", "members": (), "run_id": "r", "because": "first"}
-        identity = catalogue.StoreIdentity(self.cluster_id, ()).with_generation(
+        identity = store_identity.StoreIdentity(self.cluster_id, ()).with_generation(
             fingerprint, added_at="2026-01-01T00:00:00Z", **facts
         )
-        (self.path / "store.json").write_bytes(catalogue.dump_identity(identity))
+        (self.path / "store.json").write_bytes(store_identity.dump_identity(identity))
         self.start = time.time() - count * 3600.0
-        self.head: ledger.Event | None = None
+        self.head: ledger_state.Event | None = None
         self.lines: list[bytes] = []
         self.ids: list[str] = []
 
@@ -99,8 +104,10 @@ class Filler:
         """Add an event, which :meth:`close` writes. It follows the events that modules have appended to the file."""
         written = self.path / "ledger.jsonl"
         if not self.lines and written.exists():
-            self.head = ledger.read(written.read_bytes()).head
-        self.head = ledger.make(self.head, time=utc_text(when), run_id="fill", kind=kind, subject=subject, data=data)
+            self.head = ledger_state.read(written.read_bytes()).head
+        self.head = ledger_state.make(
+            self.head, time=utc_text(when), run_id="fill", kind=kind, subject=subject, data=data
+        )
         self.lines.append(self.head.line())
 
     def publish(
@@ -116,7 +123,7 @@ class Filler:
         sequence = len(self.ids) + 1
         when = facts.pop("when", self.start + sequence * 3600.0)
         recorded_files = facts.pop("recorded_files", ())
-        name = f"{sequence:08d}-{catalogue.stamp(int(when))}"
+        name = f"{sequence:08d}-{store_identity.stamp(int(when))}"
         files = files or (("backup.bin", bytes_of(name)),)
         data = self.backups / name / "data"
         entries = []

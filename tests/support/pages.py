@@ -10,9 +10,9 @@ from typing import Any
 import changelog
 import code_table
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import guesses, variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import Derived, SameAs
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup.appliance_report import as_yaml
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance_guesses, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import Derived, SameAs
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance.appliance_report import as_yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 #: In a page, what follows this line is generated.
@@ -70,11 +70,11 @@ def _documented(default: Any) -> str:
 
 def _guess_tables() -> list[str]:
     lines = ["", "| key | default | meaning |", "|---|---|---|"]
-    for key in guesses.KEYS.values():
+    for key in appliance_guesses.KEYS.values():
         default = as_yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
         lines.append(f"| `{key.name}` | `{default}` | {key.setting} |")
     lines += ["", "## Other guesses", "", "| name | the guess | setting |", "|---|---|---|"]
-    others = [guess for guess in guesses.GUESSES if not guess.kind]
+    others = [guess for guess in appliance_guesses.GUESSES if not guess.kind]
     return lines + [f"| `{guess.name}` | {guess.assumes} | {guess.setting or 'none'} |" for guess in others]
 
 

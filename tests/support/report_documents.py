@@ -9,7 +9,10 @@ import json
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds, utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    utc_seconds,
+    utc_text,
+)
 
 EXAMPLES = Path(__file__).resolve().parents[1] / "unit" / "report"
 LONG = "frankfurt-west-hsm-rack-17-dsm-node"

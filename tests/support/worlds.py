@@ -28,19 +28,17 @@ from module_run import run as run_module
 from report_documents import example
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint, node
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
-    create,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import ca_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, join, node_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import (
     firewall_guard,
-    isolation,
-    join,
-    left_behind,
-    notes,
-    survey_disk,
+    isolation_check,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.surroundings import Inventory
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import disk_survey, leftover_secrets
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import Inventory
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -104,20 +102,20 @@ class World:
     def _redirect(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """Replace paths, host name and connections of this machine by those of the world."""
         for name in NODE_FILES:
-            monkeypatch.setattr(node, name, str(self.state / os.path.basename(getattr(node, name))))
+            monkeypatch.setattr(local_node, name, str(self.state / os.path.basename(getattr(local_node, name))))
         for name in ("DIRECTORY", "RECORD", "BLOCKED", "UNIT_FILE", "SAVED_IN"):
             monkeypatch.setattr(firewall_guard, name, f"{self.state}{getattr(firewall_guard, name)}")
-        monkeypatch.setattr(notes, "DIRECTORY", str(self.state))
-        monkeypatch.setattr(left_behind, "STORE_KEY_NOTE", str(self.state / "store-key-files"))
-        monkeypatch.setattr(join, "CREATION_MARKER", node.CREATION_MARKER)
-        monkeypatch.setattr(node.read_marker, "__defaults__", (node.CREATION_MARKER,))
-        monkeypatch.setattr(node.write_marker, "__defaults__", (node.CREATION_MARKER,))
-        monkeypatch.setattr(node.read_restore, "__defaults__", (node.RESTORE_JOURNAL,))
-        monkeypatch.setattr(create, "RUNS", node.RUNS)
+        monkeypatch.setattr(node_notes, "DIRECTORY", str(self.state))
+        monkeypatch.setattr(leftover_secrets, "STORE_KEY_NOTE", str(self.state / "store-key-files"))
+        monkeypatch.setattr(join, "CREATION_MARKER", local_node.CREATION_MARKER)
+        monkeypatch.setattr(local_node.read_marker, "__defaults__", (local_node.CREATION_MARKER,))
+        monkeypatch.setattr(local_node.write_marker, "__defaults__", (local_node.CREATION_MARKER,))
+        monkeypatch.setattr(local_node.read_restore, "__defaults__", (local_node.RESTORE_JOURNAL,))
+        monkeypatch.setattr(create, "RUNS", local_node.RUNS)
         monkeypatch.setattr(_module.socket, "gethostname", lambda: self.here)
-        for user in (isolation, join):
+        for user in (isolation_check, join):
             monkeypatch.setattr(user, "try_connection", self._connection)
-        monkeypatch.setattr(isolation, "resolve", lambda name: [])
+        monkeypatch.setattr(isolation_check, "resolve", lambda name: [])
 
     def _connection(self, address: str, port: int, timeout: float = 3.0) -> Probe:
         """Let only loopback answer, and production if the host joins it."""
@@ -339,7 +337,7 @@ class ApplianceInfo(World):
     def _redirect(self, monkeypatch: pytest.MonkeyPatch) -> None:
         super()._redirect(monkeypatch)
         for name in ("CONFIG_ROOTS", "DATA_ROOTS", "LOGIN_SCRIPTS"):
-            monkeypatch.setattr(survey_disk, name, (str(self.root),))
+            monkeypatch.setattr(disk_survey, name, (str(self.root),))
 
     def make(self) -> None:
         (self.root / "config.yaml").write_text("cluster:\n  name: acme\n")

@@ -25,12 +25,12 @@ from many_backups import FINGERPRINT, Filler
 from memory_store import MemoryStore
 from standin import api, sealing
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import gather
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import Situation, StandBy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Sealed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_input
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import Situation, StandBy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Sealed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 
 EXPECTED = {"golden": {True}, "proved": {True}, "impossible": {False}, "presumed": {True, False}}
 RELEASES = [f"5.{minor}.2031" for minor in range(4, 40)]
@@ -139,11 +139,11 @@ class History:
     def back_up(self) -> None:
         """Take a scheduled or a requested backup. Only requested ones record whether a node was a member."""
         self.now += 60
-        folded = ledger.fold(ledger.read(b"".join(self.filler.lines)).events).as_dict()
+        folded = ledger_state.fold(ledger_state.read(b"".join(self.filler.lines)).events).as_dict()
         seen = {"fingerprint": FINGERPRINT, "version": self.production.release}
         seen["nodes"] = [{"name": one.name} for one in self._members()]
         asked = self.chance.random() < 0.5
-        sealed = [Sealed(**one) for one in plan.cluster(folded, seen)["sealed_for"]]
+        sealed = [Sealed(**one) for one in ship_plan.cluster(folded, seen)["sealed_for"]]
         sealed = [
             one if asked else Sealed(one.node, one.platform_id, one.version, one.joined_at, False) for one in sealed
         ]
@@ -177,7 +177,7 @@ class History:
             for one in self.standby
         ]  # fmt: skip
         seen = Situation(production={"version": self.production.release}, standby=nodes, rotated_at=self.rotated_at)
-        (report,) = gather.reports(str(root), "", "", [], seen)
+        (report,) = readiness_input.reports(str(root), "", "", [], seen)
         for backup in report["backups"]:
             for node, kind in backup["pairs"].items():
                 yield backup["id"], node, kind

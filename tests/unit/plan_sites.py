@@ -17,8 +17,8 @@ import typing as t
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal, Risk
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,

@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health, watch_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_metrics
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import metrics
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics as store_metrics
 
 RULES = Path(__file__).resolve().parents[2] / "examples" / "metrics" / "alerts.yml"
@@ -154,7 +154,7 @@ def test_every_metric_that_is_named_is_one_that_is_written(file: str) -> None:
     )
     written = {
         *re.findall(r"# TYPE (\w+)", of_the_watcher),
-        *(readiness_metrics.PREFIX + name for name in readiness_metrics.HELP),
+        *(metrics.PREFIX + name for name in metrics.HELP),
         *(store_metrics.PREFIX + name for name in store_metrics._HELP),
     }
     named = set(re.findall(r"kmsops_\w+", RULES.with_name(file).read_text("utf-8")))

@@ -233,7 +233,7 @@ LIST: dict[str, tuple[list[str], str]] = {
         "",
     ),
     "quota exceeded": ([f"{REFUSALS}::test_wrong_use_quota_exceeded"], ""),
-    "keep: 0": (["unit/store/test_prune.py::test_wrong_use_removes_nothing"], ""),
+    "keep: 0": (["unit/store/retention/test_prune.py::test_wrong_use_removes_nothing"], ""),
     "missing template": (
         [
             f"{MODULES}::test_wrong_use_missing_template",

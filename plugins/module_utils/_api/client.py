@@ -22,8 +22,9 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
 from typing import Any, Mapping, NamedTuple, Sequence
 
-from .._base import certificate, names, pem
+from .._base import names
 from .._base.errors import DsmError, reasons_of
+from .._base.parsers import certificate, pem
 from .._base.reasons import Reason
 from . import health
 

@@ -17,10 +17,10 @@ from .._base.errors import DsmError, Refused
 from .._base.reasons import Reason
 from . import probe_objects, probe_rules
 from .client import ApiError
-from .probe_access import CREDENTIALS, Access
 from .probe_objects import ProbeObjects, Record
-from .probe_rows import ACCOUNTS, KINDS, OBJECTS, ROWS, USER, Request, Row
+from .probe_operations import ACCOUNTS, KINDS, OBJECTS, ROWS, USER, Request, Row
 from .probe_rules import LOST, NOT_PROBED, READY, THERE, Attempt, Verdict
+from .probe_sessions import CREDENTIALS, Access
 
 
 class Result(NamedTuple):

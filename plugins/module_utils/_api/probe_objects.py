@@ -13,13 +13,13 @@ import os
 import secrets
 from typing import Any, Mapping, NamedTuple
 
-from .._base import files
 from .._base.errors import Unreadable
+from .._base.filesystem import atomic_write
 from .._base.reasons import Reason
 from . import probe_rules
 from .client import ApiError
-from .probe_access import Access
-from .probe_rows import ACCOUNTS, APP, KINDS, OBJECTS, PREFIX, USER, Request
+from .probe_operations import ACCOUNTS, APP, KINDS, OBJECTS, PREFIX, USER, Request
+from .probe_sessions import Access
 
 SCHEMA = 1
 
@@ -38,7 +38,7 @@ class Record:
 
     def __init__(self, path: str) -> None:
         self.path = os.path.abspath(os.path.expanduser(path))
-        self.data = files.read_json(self.path) or {}
+        self.data = atomic_write.read_json(self.path) or {}
         kinds = {"run": str, "objects": dict, "ready": dict}
         if self.data and (
             self.data.get("schema") != SCHEMA or not all(isinstance(self.data.get(key), kinds[key]) for key in kinds)
@@ -67,11 +67,11 @@ class Record:
     def write(self, **changes: Any) -> None:
         """Changes the record, and saves it."""
         self.data = {"schema": SCHEMA, "objects": {}, "ready": {}, **self.data, **changes}
-        files.write_json(self.path, self.data)
+        atomic_write.write_json(self.path, self.data)
 
     def forget(self) -> None:
         """Deletes the file."""
-        files.remove(self.path)
+        atomic_write.remove(self.path)
         self.data = {}
 
 

@@ -14,9 +14,9 @@ import re
 import textwrap
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
-from .._base import tables
+from .._base.output import tables
 from . import health
-from .probe_rows import NOWHERE, PREFIX, Row
+from .probe_operations import NOWHERE, PREFIX, Row
 
 AS_DOCUMENTED = "as_documented"
 STRICTER = "stricter"

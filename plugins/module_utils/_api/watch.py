@@ -20,8 +20,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
 
 from .._base.errors import DsmError
-from .._base.files import write_atomic
-from .._base.site_commands import SiteCommand, redact
+from .._base.filesystem.atomic_write import write_atomic
+from .._base.process.site_commands import SiteCommand, redact
 from . import health, watch_rules
 from .client import Api, Endpoint
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .offers import Offer, beside
+from .output.rerun_offers import Offer, beside
 from .reasons import FORMER_CODES, Reason, accepting, describe_override, offered, split
 
 

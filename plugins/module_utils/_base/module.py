@@ -18,11 +18,13 @@ from dataclasses import dataclass
 
 from ansible.module_utils.basic import AnsibleModule
 
-from . import appliance, line_ends, names
+from . import names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
+from .parsers import secret_trimming
+from .process.runner import Operations, Runner, Surroundings
+from .process.site_commands import HIDDEN
 from .reasons import Reason, Reasons, codes
-from .runner import Operations, Runner, Surroundings
-from .site_commands import HIDDEN
+from .settings import appliance
 
 DEFAULT_KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Same as ``requires_ansible`` in meta/runtime.yml, about which Ansible itself only warns.
@@ -234,7 +236,7 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
 
     def _log_invocation(self) -> None:
         """Also mask secrets that end with a line break. Ansible logs that as an escape, and then misses them."""
-        self.no_log_values.update(filter(None, [line_ends.trimmed(value) for value in self.no_log_values]))
+        self.no_log_values.update(filter(None, [secret_trimming.trimmed(value) for value in self.no_log_values]))
         with self._logging_arguments():
             super()._log_invocation()
 
@@ -302,7 +304,7 @@ def run_module(
     ansible_module_kwargs.setdefault("supports_check_mode", True)
     module = RefusingModule(argument_spec=argument_spec, **ansible_module_kwargs)
     params = dict(module.params)
-    module.no_log_values.update(line_ends.trim_secrets(params, argument_spec))
+    module.no_log_values.update(secret_trimming.trim_secrets(params, argument_spec))
     if "accept" in params:
         params["accept"] = codes(params["accept"])
     shell = Shell(params, module.check_mode, warn=module.warn)

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from . import names
-from .offers import Offer, adding, beside, offers_in
+from .output.rerun_offers import Offer, adding, beside, offers_in
 
 #: Characters of the fingerprint of a cluster that people have to type to accept a reason
 TYPED_LENGTH = 32

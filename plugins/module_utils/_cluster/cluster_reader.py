@@ -15,15 +15,17 @@ from datetime import datetime, timezone
 
 from .._api.client import Api, ApiError, Endpoint
 from .._base import names
-from .._base.appliance import ASSUMED, Appliance
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, Unreadable
 from .._base.module import DEFAULT_KUBECONFIG, Shell
+from .._base.process.runner import Completed, Operations, Runner
 from .._base.reasons import Reason, Reasons
-from .._base.runner import Completed, Operations, Runner
-from . import kubectl, nodetool, own_membership, pod_roles, replication
-from .db_schema import SchemaVersions
-from .model import DATABASE, Cluster, Member, Party, Pod, RingNode, compose
-from .node import cluster_files, files_of, local_fingerprint, login_valid_until, present_state
+from .._base.settings.appliance import ASSUMED, Appliance
+from . import own_membership
+from .cluster_model import DATABASE, Cluster, Member, Party, Pod, RingNode, compose
+from .database import replication
+from .database.db_schema import SchemaVersions
+from .local_node import cluster_files, files_of, local_fingerprint, login_valid_until, present_state
+from .parsers import kubectl, nodetool, pod_roles
 from .topology import thin_spots
 
 _EXEC_SECONDS = 30.0
@@ -33,7 +35,7 @@ Former = t.Collection[t.FrozenSet[str]]
 
 
 class ClusterUnavailable(DsmError):
-    """The control plane did not respond. ``kind`` is one of the kinds of :mod:`.kubectl`."""
+    """The control plane did not respond. ``kind`` is one of the kinds of :mod:`kubectl`."""
 
     default_code = "CLUSTER_UNAVAILABLE"
 

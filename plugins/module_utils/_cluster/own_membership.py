@@ -24,7 +24,7 @@ def own_membership(state_present: bool, answer: str, api_status: int | None) -> 
     plane refuses the connection or returns 401.
 
     :param answer: ``listed`` or ``not_listed`` by its own control plane, ``no_kubeconfig``, or a kind of failure of
-        :mod:`.kubectl`
+        :mod:`kubectl`
     :param api_status: HTTP status of the plain health check at its own address, or None
     """
     if answer == "listed":

@@ -4,7 +4,7 @@
 
 """Quorum arithmetic. Quorum of n is n // 2 + 1, over all nodes and within each data centre. Pure.
 
-Nodes are counted as copies of the data. That is correct if every node holds all data, which :mod:`.replication` checks.
+Nodes are counted as copies of the data. That is correct if every node holds all data, which :mod:`replication` checks.
 """
 
 from __future__ import annotations

@@ -11,10 +11,11 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base import names
-from .._base.playbooks import command, prepare
+from .._base.output.playbook_commands import command, prepare
 from .._base.reasons import Reason, Reasons
-from . import quorum, replication
-from .model import MEMBER_APPS, Cluster, Member
+from . import quorum
+from .cluster_model import MEMBER_APPS, Cluster, Member
+from .database import replication
 
 _LABEL = re.compile(r"^[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?\Z")
 

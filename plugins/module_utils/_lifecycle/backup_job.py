@@ -12,15 +12,16 @@ import typing as t
 from dataclasses import dataclass
 from datetime import timedelta
 
-from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, TimedOut, reasons_of, refuse_unless_accepted
 from .._base.module import Outcome, Shell
+from .._base.parsers.json_documents import utc_text
+from .._base.process.runner import fill_template
 from .._base.reasons import Reason
-from .._base.runner import fill_template
-from .._cluster import db_schema, schedule
+from .._cluster.cluster_model import Cluster
 from .._cluster.cluster_reader import reader_of, wait_until
-from .._cluster.db_schema import SchemaVersions
-from .._cluster.model import Cluster
+from .._cluster.config import backup_schedule
+from .._cluster.database import db_schema
+from .._cluster.database.db_schema import SchemaVersions
 
 OPERATION = "backup-now"
 #: Seconds before a scheduled backup at which the schema is checked. Changes before that do no harm.
@@ -128,7 +129,7 @@ class BackingUp:
         else:
             if not check:
                 self._clear(name, argv)
-            waited_for, accepted = schedule.wait_for_running(self._shell, self._reader)
+            waited_for, accepted = backup_schedule.wait_for_running(self._shell, self._reader)
             self._waited_for.update(waited_for)
             self._accepted += accepted
             versions = self._agreed(self._params["timeout"], "No backup was started.")
@@ -158,16 +159,16 @@ class BackingUp:
 
     def _at_firing(self) -> Started:
         """Wait for the scheduled backup, which cannot be repeated here if the schema changes meanwhile."""
-        firing = schedule.next_firing(self._params)
+        firing = backup_schedule.next_firing(self._params)
         started = utc_text(firing.timestamp())
         before = self._reader.read()
         if self._shell.check_mode:
             versions = self._agreed(0.0, "")
             return Started(started, before, versions, versions)
-        schedule.wait_until(firing - timedelta(seconds=_BEFORE_FIRING))
+        backup_schedule.wait_until(firing - timedelta(seconds=_BEFORE_FIRING))
         message = f"The scheduled backup of {started} cannot be used."
-        versions = self._agreed(schedule.seconds_until(firing), message)
-        schedule.wait_until(firing)
+        versions = self._agreed(backup_schedule.seconds_until(firing), message)
+        backup_schedule.wait_until(firing)
         return self._fitting(Started(started, before, versions, self._ask()), message)
 
     def _agreed(self, timeout: float, message: str) -> SchemaVersions | None:
@@ -189,7 +190,9 @@ class BackingUp:
         check = self._shell.check_mode
         try:
             versions: SchemaVersions | None
-            _elapsed, versions = wait_until(one_version, 0.0 if check else timeout, schedule.POLL_SECONDS, "one schema")
+            _elapsed, versions = wait_until(
+                one_version, 0.0 if check else timeout, backup_schedule.POLL_SECONDS, "one schema"
+            )
             return versions
         except TimedOut:
             reason = db_schema.split_reason(splits[-1])

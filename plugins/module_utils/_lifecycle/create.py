@@ -12,25 +12,27 @@ import re
 import time
 import typing as t
 
-from .._base import texts
-from .._base.appliance import named
-from .._base.documents import utc_text
 from .._base.errors import CommandFailed, Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
-from .._base.files import write_atomic
+from .._base.filesystem import text_encoding
+from .._base.filesystem.atomic_write import write_atomic
 from .._base.module import Outcome, Shell, prefix_of
-from .._base.playbooks import prepare
+from .._base.output.playbook_commands import prepare
+from .._base.parsers.json_documents import utc_text
 from .._base.reasons import Reason, Reasons
-from .._cluster import config_addresses, misfits, node, topology
+from .._base.settings.appliance import named
+from .._cluster import appliance_mismatch, local_node, topology
+from .._cluster.cluster_model import Member, Party
 from .._cluster.cluster_reader import reader_of, wait_until
-from .._cluster.config_file import ConfigFile
-from .._cluster.config_yaml import ConfigTextError, settings_besides
-from .._cluster.model import Member, Party
-from .._cluster.node import RUNS, cluster_files, files_of, local_fingerprint, read_marker, write_marker
+from .._cluster.config import config_addresses
+from .._cluster.config.config_file import ConfigFile
+from .._cluster.config.config_yaml import ConfigTextError, settings_besides
+from .._cluster.local_node import RUNS, cluster_files, files_of, local_fingerprint, read_marker, write_marker
 from .._cluster.own_membership import MEMBER, NONE
-from .._cluster.peers import required
-from . import backup_job_rules, derived_config, vendor, virtual_address
-from .guards import CreateCase, create_reasons, version_reasons
-from .isolation import probe_isolation, service_addresses
+from .._cluster.peer_results import required
+from . import backup_config_rules, derived_config, vendor_command
+from .firewall.isolation_check import probe_isolation, service_addresses
+from .guards import virtual_address
+from .guards.membership_guards import CreateCase, create_reasons, version_reasons
 
 OPERATION = "create"
 _RUN_ID = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\Z")
@@ -97,7 +99,7 @@ class Creating:
         try:
             self._start_and_wait()
         except (CommandFailed, TimedOut) as error:
-            if node.present_state([node.ISOLATED_MARKER]):
+            if local_node.present_state([local_node.ISOLATED_MARKER]):
                 error.remedy = f"{_IF_ISOLATED} {error.remedy or error.default_remedy}"
             raise
         self._command_seconds = time.monotonic() - started
@@ -128,7 +130,7 @@ class Creating:
         reasons += version_reasons(params["own_version"], None)
         reasons += self._config_reasons()
         reasons += probe_isolation(params["isolation"], self._host.every_address)
-        reasons += vendor.conflict_reasons(self._shell, OPERATION)
+        reasons += vendor_command.conflict_reasons(self._shell, OPERATION)
         if standing == NONE:
             reasons += self._argument_reasons()
         self._accepted = refuse_unless_accepted(
@@ -140,13 +142,13 @@ class Creating:
         given = {OPERATION: self._shell.appliance.create_args}
         if self._params["purpose"] == "drill":
             given["reset"] = self._shell.appliance.reset_args
-        return vendor.argument_reasons(self._shell, given)
+        return vendor_command.argument_reasons(self._shell, given)
 
     def _config_reasons(self) -> list[Reason]:
         params = self._params
         path = self._source
         try:
-            text = "\n".join(texts.lines(ConfigFile(path, "").read()))
+            text = "\n".join(text_encoding.lines(ConfigFile(path, "").read()))
             self._derived = derived_config.derive(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
             if error.code == "CONFIG_MISSING" and self._shell.appliance.derives_config:
@@ -160,7 +162,7 @@ class Creating:
                 f"{path}, line {error.line}: {error.problem}.",
                 "Correct it. Use spaces for indentation, and each key only once.",
             )
-        reasons = backup_job_rules.emptied(path, settings_besides(text, derived_config.BACKUP_BLOCKS))
+        reasons = backup_config_rules.emptied(path, settings_besides(text, derived_config.BACKUP_BLOCKS))
         reasons += derived_config.derived_reasons(self._derived, params["drop_directory"], params["forbidden_paths"])
         return reasons + self._address_reasons(self._derived.text)
 
@@ -208,14 +210,14 @@ class Creating:
 
     def _start_and_wait(self) -> None:
         address = self._params["self_address"]
-        arguments = vendor.filled(self._shell, self._shell.appliance.create_args, address)
-        ended = vendor.run(self._shell, vendor.create(address, self._path, arguments))
+        arguments = vendor_command.filled(self._shell, self._shell.appliance.create_args, address)
+        ended = vendor_command.run(self._shell, vendor_command.create(address, self._path, arguments))
         try:
             patience = self._params["timeout"] if ended.rc == 0 else _LAST_CHANCE
             wait_until(self._look, patience, _POLL, "the new cluster is complete")
         except TimedOut as error:
-            hint = self._hint if ended.rc == 0 and self._hint else vendor.settings_hint("create_args")
-            raise vendor.failed(
+            hint = self._hint if ended.rc == 0 and self._hint else vendor_command.settings_hint("create_args")
+            raise vendor_command.failed(
                 OPERATION,
                 ended,
                 "but the cluster is not complete",
@@ -224,12 +226,12 @@ class Creating:
                 "own_trial, then create the cluster again.",
                 last_state=error.details.get("last_state"),
             ) from None
-        vendor.warn_of_exit_code(self._shell, OPERATION, ended, "the cluster is complete")
+        vendor_command.warn_of_exit_code(self._shell, OPERATION, ended, "the cluster is complete")
 
     def _look(self) -> tuple[bool, t.Any]:
         cluster = self._reader.read(prefer_node=self._host.name)
         member = cluster.member(*self._me.names)
-        found = misfits.of_cluster(cluster, self._shell.appliance)
+        found = appliance_mismatch.of_cluster(cluster, self._shell.appliance)
         self._hint = " ".join(f"{reason.code}: {reason.message}; {reason.remedy}." for reason in found)
         if not found and member is not None and member.up(True):
             self._hint = f"If its back end needs data to start, set {named('backend_starts_empty')} to false."

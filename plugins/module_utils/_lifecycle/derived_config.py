@@ -16,7 +16,7 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base.reasons import Reason, Reasons
-from .._cluster.config_yaml import blocks, read_block, write_block
+from .._cluster.config.config_yaml import blocks, read_block, write_block
 
 BACKUP_BLOCKS = ("backup", "auditBackup")
 #: Documented keys of a backup block. If there is any other key, the destination of the backups is unknown.

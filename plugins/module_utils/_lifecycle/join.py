@@ -12,22 +12,23 @@ import time
 import typing as t
 
 from .._base import names
-from .._base.documents import utc_seconds
 from .._base.errors import Refused, TimedOut, refuse_unless_accepted
 from .._base.module import Outcome, Shell
-from .._base.offers import adding
+from .._base.output.rerun_offers import adding
+from .._base.parsers.json_documents import utc_seconds
+from .._base.process.runner import OperationResult
+from .._base.process.site_commands import argv_reasons
 from .._base.reasons import Reason, Reasons
-from .._base.runner import OperationResult
-from .._base.site_commands import argv_reasons
-from .._cluster import topology, versions
+from .._cluster import topology
+from .._cluster.cluster_model import GUEST_LABEL, Cluster, Member, Party
 from .._cluster.cluster_reader import ClusterUnavailable, reader_of, wait_until
-from .._cluster.config_file import note_join
-from .._cluster.kubeadm import TOKEN_ANYWHERE
-from .._cluster.model import GUEST_LABEL, Cluster, Member, Party
-from .._cluster.node import CREATION_MARKER, remove_markers, try_connection, write_marker
+from .._cluster.config.config_file import note_join
+from .._cluster.local_node import CREATION_MARKER, remove_markers, try_connection, write_marker
 from .._cluster.own_membership import LEFTOVER, MEMBER, NONE
-from . import guards as core
-from . import vendor
+from .._cluster.parsers import versions
+from .._cluster.parsers.kubeadm import TOKEN_ANYWHERE
+from . import vendor_command
+from .guards import membership_guards as core
 
 OPERATION = "join"
 _POLL = 1.0
@@ -173,7 +174,7 @@ class Joining:
                 f"{self._peer} does not respond on any of the ports {', '.join(map(str, params['peer_ports']))}.",
                 "Check that it is a member, that it is up, and that this host can reach these ports.",
             )
-        return reasons + vendor.conflict_reasons(self._shell, OPERATION)
+        return reasons + vendor_command.conflict_reasons(self._shell, OPERATION)
 
     def _argument_reasons(self) -> list[Reason]:
         """Return reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
@@ -181,7 +182,7 @@ class Joining:
         given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
         if self._params["guest"]:
             given.update(remove=list(settings.remove_args), reset=list(settings.reset_args))
-        return vendor.argument_reasons(self._shell, given)
+        return vendor_command.argument_reasons(self._shell, given)
 
     def _prepare_marker(self) -> None:
         """Copy the marker of the unaccepted cluster that this host joins, or remove old ones if it joins production."""
@@ -194,9 +195,9 @@ class Joining:
 
     def _start_or_attach(self) -> None:
         token = self._params["token"] or ""
-        settings = vendor.filled(self._shell, self._shell.appliance.join_args)
-        argv = vendor.join(self._peer, token, [*settings, *self._params["extra_args"]])
-        vendor.run(self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False)
+        settings = vendor_command.filled(self._shell, self._shell.appliance.join_args)
+        argv = vendor_command.join(self._peer, token, [*settings, *self._params["extra_args"]])
+        vendor_command.run(self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False)
 
     def _report_early_failure(self) -> None:
         """Raise an error if the command has failed already. The node would never appear."""
@@ -238,7 +239,7 @@ class Joining:
         if standing == MEMBER and member is not None and self._has_joined(member):
             ended = self._shell.operations.acknowledge(OPERATION)
             if ended is not None and not ended.reported:
-                vendor.warn_of_exit_code(self._shell, OPERATION, ended, "this host is a full member")
+                vendor_command.warn_of_exit_code(self._shell, OPERATION, ended, "this host is a full member")
             self._label(member)
             return True, self._outcome("member", member, cluster)
         if status is not None and status.rc != 0 and standing != MEMBER:
@@ -263,7 +264,7 @@ class Joining:
         )
         by_playbook = adding("The playbook prepare_dr_node does all that if you add", dsm_also_dead=member.name)
         offers = [by_playbook] if self._params["guest"] else []
-        error = vendor.failed(
+        error = vendor_command.failed(
             OPERATION,
             status,
             f"and {member.name} is in the cluster, but did not become a full member within {HALF_DONE_AFTER:g} s",
@@ -278,7 +279,7 @@ class Joining:
         self._shell.operations.acknowledge(OPERATION)
         if self._wants_approval(ended):
             return self._outcome("awaiting_approval", words=ended.output_tail)
-        raise vendor.failed(
+        raise vendor_command.failed(
             OPERATION,
             ended,
             "and this host is not a member",
@@ -286,7 +287,7 @@ class Joining:
             "Read the output above. Check whether the token has expired (kubeadm token list on a member), whether "
             "the node has the release of the cluster, and whether attestation is reachable. Then run the same playbook "
             "again, which cleans the node up and gets a new token. "
-            f"{vendor.settings_hint('join_args')} dsm_join_extra_args adds arguments, too.",
+            f"{vendor_command.settings_hint('join_args')} dsm_join_extra_args adds arguments, too.",
         )
 
     def _wants_approval(self, status: OperationResult) -> bool:

@@ -14,16 +14,16 @@ from typing import Any, Mapping, NamedTuple, Sequence
 
 from .._api import health
 from .._api.client import Api
-from .._base import appliance
-from .._base.disk import pieces
-from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_of
-from .._base.files import read_json, write_json
-from .._base.offers import Offer, adding
+from .._base.filesystem.atomic_write import read_json, write_json
+from .._base.filesystem.disk import pieces
+from .._base.output.rerun_offers import Offer, adding
+from .._base.parsers.json_documents import utc_text
+from .._base.process.runner import Operations, fill_template
 from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split
-from .._base.runner import Operations, fill_template
-from .._cluster import kept_copies
-from .._store.manifest import FileEntry, tree_digest
+from .._base.settings import appliance
+from .._cluster.database import kept_copies
+from .._store.backups.manifest import FileEntry, tree_digest
 from . import restore_rules, restore_secrets
 from .restore_rules import ARTICLE, Candidate
 

@@ -10,16 +10,17 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, Mapping, Sequence
 
-from .._base import names, texts
+from .._base import names
+from .._base.filesystem import text_encoding
+from .._base.process.site_commands import PLACEHOLDER
 from .._base.reasons import Reason, Reasons
-from .._base.site_commands import PLACEHOLDER
 from .._cluster.log_records import (
     BackupRecord,
     SealRecord,
 )
-from .._cluster.peers import Observations
-from .._store.compatibility import classify, copy_of_record, made_by_other_release
-from .._store.opening import Against, Evidence, opens
+from .._cluster.peer_results import Observations
+from .._store.backups.decryptability import Against, Evidence, opens
+from .._store.backups.node_compatibility import classify, copy_of_record, made_by_other_release
 
 #: Inventory roles of hosts that may hold a restored cluster.
 ROLES = ("dr", "rollback")
@@ -50,7 +51,7 @@ _MISTAKEN = (
 
 def not_secrets(data: bytes) -> str:
     """Return what is wrong with a file that surely has no secrets, else "". Only the restore steps know its format."""
-    text = texts.decode(data)
+    text = text_encoding.decode(data)
     if _SECRET.search(text):
         return ""
     return next((problem for pattern, problem in _MISTAKEN if re.search(pattern, text, re.MULTILINE)), "")

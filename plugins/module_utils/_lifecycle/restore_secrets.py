@@ -16,11 +16,11 @@ import re
 import shlex
 import typing as t
 
-from .._base import texts
-from .._base.files import remove, write_atomic
+from .._base.filesystem import text_encoding
+from .._base.filesystem.atomic_write import remove, write_atomic
+from .._base.process.runner import Operations
 from .._base.reasons import Reason, Reasons
-from .._base.runner import Operations
-from .._cluster import node
+from .._cluster import local_node
 from .._store.bundle_rules import LARGEST, is_encrypted
 from . import restore_rules
 
@@ -37,7 +37,7 @@ _VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
 
 def path(params: Params) -> str:
     """Return what ``{secrets}`` stands for."""
-    return node.LENT_SECRETS if params.get("secrets_content") else str(params["secrets_path"])
+    return local_node.LENT_SECRETS if params.get("secrets_content") else str(params["secrets_path"])
 
 
 def reasons(params: Params, entry: Params | None, host: str) -> list[Reason]:
@@ -70,13 +70,13 @@ def provided(params: Params, operations: Operations) -> t.Iterator[list[str]]:
     """
     are_used = _are_used_by(params["steps"])
     if are_used and params["secrets_content"]:
-        os.makedirs(os.path.dirname(node.LENT_SECRETS), mode=0o700, exist_ok=True)
-        write_atomic(node.LENT_SECRETS, params["secrets_content"].encode(), mode=0o600)
+        os.makedirs(os.path.dirname(local_node.LENT_SECRETS), mode=0o700, exist_ok=True)
+        write_atomic(local_node.LENT_SECRETS, params["secrets_content"].encode(), mode=0o600)
     try:
         yield _values(path(params)) if are_used else []
     finally:
         if not operations.running("restore"):
-            remove(node.LENT_SECRETS)
+            remove(local_node.LENT_SECRETS)
 
 
 def _are_used_by(steps: t.Iterable[Params]) -> bool:
@@ -97,7 +97,7 @@ def _content_reasons(data: bytes, where: str, remedy: str) -> list[Reason]:
 
 def _values(file: str) -> list[str]:
     try:
-        return _VALUE.findall(texts.decode(_read(file)))
+        return _VALUE.findall(text_encoding.decode(_read(file)))
     except OSError:
         # The steps that needed the file are done.
         return []

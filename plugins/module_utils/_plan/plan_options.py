@@ -9,12 +9,12 @@ from __future__ import annotations
 import typing as t
 
 from . import planner
+from .facts.backup_requests import choice_of
+from .observe.host_reports import Result
 from .plan_types import Goal, Plan, Step
 from .planner_input import PlannerInput
-from .reports import Result
-from .requests import choice_of
 from .site import Site
-from .steps.step_table import STEP_KINDS
+from .steps.registry import STEP_KINDS
 from .steps.store_steps import BACK_UP
 
 

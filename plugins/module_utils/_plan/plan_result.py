@@ -9,30 +9,33 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
-from .._base.variables import default_of
-from . import kept_report, last_copies, move_wording, next_look, node_lists, plan_options, plan_wording
-from .identities import Host
-from .next_round import After, Chores, Position, next_round, recovery_serves
-from .observed import observed
-from .observed_backups import Times
-from .observed_cluster import ThisRun
-from .overview import overview
-from .plan_notes import about_accepting
-from .plan_summary import for_the_summary
+from .._base.settings.variables import default_of
+from . import plan_options
+from .execution import next_observation, node_lists
+from .execution.next_round import After, Chores, Position, next_round, recovery_serves
+from .execution.run_facts import Given, Run
+from .execution.task_arguments import task_arguments
+from .facts import last_copies
+from .facts.backup_requests import asked_for
+from .facts.command_hosts import silent_runners
+from .facts.host_states import state
+from .facts.readiness_facts import Inventory, Surroundings
+from .facts.site_facts import current_recovery, running_clusters
+from .facts.site_overview import overview
+from .messages import kept_copies_report, move_wording, plan_wording
+from .messages.legacy_steps import as_released, released_name
+from .messages.plan_notes import about_accepting
+from .messages.plan_summary import for_the_summary
+from .observe.host_reports import Result
+from .observe.node_identities import Host
+from .observe.observed_backups import Times
+from .observe.observed_cluster import ThisRun
+from .observe.observed_site import observed
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import expected_after, plan
 from .planner_input import HostInput, PlannerInput
-from .released_steps import as_released, released_name
-from .reports import Result
-from .requests import asked_for
-from .run_facts import Given, Run
-from .runners import silent_runners
 from .site import Site
-from .site_facts import current_recovery, running_clusters
-from .states import state
 from .steps.recovery_steps import RESTORE
-from .surroundings import Inventory, Surroundings
-from .task_arguments import task_arguments
 
 Data = t.Dict[str, t.Any]
 
@@ -61,7 +64,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     if goal.is_failover and planned.steps:
         planned = planned._replace(notes=(*planned.notes, *seen["recovery_backup_notes"]))
     run = Run(goal, site, hosts, seen["reports"], _given(params, check_mode))
-    planned = next_look.with_impossible_tries(run, planned)
+    planned = next_observation.with_impossible_tries(run, planned)
     shown = params["after"].get("shown") or []
     surroundings = Surroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
     around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
@@ -71,7 +74,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     chores = Chores(around["watcher_is_behind"], bool(news), clients_have_come=is_served and not was_served)
     attended = {"shown": [*shown, *planned.notes], "watched": around["watched"], "served": is_served}
     after = After(
-        tries={**params["after"], "tried": sorted(run.given.tried.union(next_look.tries(run, planned)))},
+        tries={**params["after"], "tried": sorted(run.given.tried.union(next_observation.tries(run, planned)))},
         chores={**params["after"], **attended},
         step={**plan_options.progress(goal, planned, site), **attended},
     )
@@ -103,7 +106,7 @@ def _as_seen(run: Run, planned: Plan) -> Data:
     return {
         "running": running_clusters(run.site),
         "clients_were_seen": not run.site.service_is_assumed,
-        "service_was_silent": next_look.service_was_silent(run, planned),
+        "service_was_silent": next_observation.service_was_silent(run, planned),
         "firewalls": node_lists.firewalls_to_renew(run, planned),
         "redirection": node_lists.of_trial(run),
     }
@@ -118,14 +121,14 @@ def _to_remove(run: Run, planned: Plan, today: str) -> Data:
         for host in sorted(hosts.intersection(reports))
         for path in reports[host].get("store_keys") or ()
     ]
-    return {"expired": kept_report.expired(reports, hosts, today, run.site), "store_keys": store_keys}
+    return {"expired": kept_copies_report.expired(reports, hosts, today, run.site), "store_keys": store_keys}
 
 
 def _for_people(run: Run, planned: Plan) -> Data:
     answer = move_wording.answer(run.goal, run.site, planned)
     summary = for_the_summary(run, planned, answer)
     # A plan that waits for tries is not the one that the run follows.
-    is_followed = run.goal.kind not in ("status", "ship") and not next_look.tries(run, planned)
+    is_followed = run.goal.kind not in ("status", "ship") and not next_observation.tries(run, planned)
     warnings = [planned.warning]
     if run.given.restore_needs_secrets:
         warnings.append(last_copies.warn_of_secrets(run.goal, planned, run.site))
@@ -151,9 +154,9 @@ def _for_tasks(run: Run, planned: Plan) -> Data:
     restore = next((step for step in planned.steps if step.kind is RESTORE), None)
     return {
         "next": _next(run, planned) if can_go_on else {},
-        "ask": next_look.asked_next(run, planned.steps) if can_go_on else {},
-        "tries": next_look.tries(run, planned),
-        "joins": _arguments(run, next_look.untried_join(run, planned)),
+        "ask": next_observation.asked_next(run, planned.steps) if can_go_on else {},
+        "tries": next_observation.tries(run, planned),
+        "joins": _arguments(run, next_observation.untried_join(run, planned)),
         "restores": _arguments(run, restore),
         "host": run.host(),
         "production": run.production(),

@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base.reasons import TYPED_LENGTH
-from .remedies import Remedy
+from .messages.remedies import Remedy
 from .site import NONE, UNKNOWN_CLUSTER, Backup, Purpose, Site
 
 GoalKind = t.Literal[

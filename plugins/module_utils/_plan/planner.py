@@ -12,10 +12,10 @@ from __future__ import annotations
 
 import typing as t
 
-from . import plan_notes
-from .goal_facts import sides
-from .goals.goal_table import next_step
-from .newer_data import predict_refusal
+from .facts.goal_facts import sides
+from .facts.newer_data import predict_refusal
+from .goals.registry import next_step
+from .messages import plan_notes
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules.goal_rules import against_the_goal
 from .rules.host_rules import is_the_right_host

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import typing as t
 
-from .reports import Reports, Result
+from .observe.host_reports import Reports, Result
 
 #: The name of a variable, and a reason against its value
 VariableProblem = t.Tuple[str, Result]
 
 
 class HostInput(t.TypedDict):
-    """The fields of :class:`identities.Host`, with reasons as plain data."""
+    """The fields of :class:`node_identities.Host`, with reasons as plain data."""
 
     name: str
     node: str
@@ -43,7 +43,7 @@ class InventoryGroups(t.TypedDict):
 
 
 class InventoryInput(InventoryGroups):
-    """The fields of :class:`surroundings.Inventory`."""
+    """The fields of :class:`readiness_facts.Inventory`."""
 
     destination_problems: list[Result]
     recovery_directories: list[str]

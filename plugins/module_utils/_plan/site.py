@@ -15,12 +15,12 @@ import math
 import typing as t
 
 from .._base.reasons import Reason
-from .._base.variables import default_of
-from .._cluster import versions
-from .._store import pins
-from .._store.backup_time import Taken
-from .copies import Copies
-from .node_configs import NodeConfigs
+from .._base.settings.variables import default_of
+from .._cluster.parsers import versions
+from .._store.backups.backup_time import Taken
+from .._store.retention import pins
+from .facts.node_configs import NodeConfigs
+from .facts.replica_count import Copies
 
 NONE: frozenset[str] = frozenset()
 

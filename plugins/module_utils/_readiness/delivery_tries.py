@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.playbooks import command
+from .._base.output.playbook_commands import command
 from .._report.formatting import when
-from .situation import AT_RISK, FAILED, OBSERVED, UNTRIED, WORKED, Fact, Result, Situation
+from .readiness_types import AT_RISK, FAILED, OBSERVED, UNTRIED, WORKED, Fact, Result, Situation
 
 DELIVERY, PULL = "delivery", "pull"
 #: The playbooks that try

@@ -10,18 +10,31 @@ import re
 import shlex
 import typing as t
 
-from .._base.cron import CronError
-from .._base.cron import parse as parse_schedule
-from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import command, is_placeholder, prepare, rehearse
-from .._cluster import versions
-from .._plan import states
-from .._plan.backups import PassedOver, best, passed_over, surely_opens
-from .._plan.requests import utc
+from .._base.output.playbook_commands import command, is_placeholder, prepare, rehearse
+from .._base.parsers.cron import CronError
+from .._base.parsers.cron import parse as parse_schedule
+from .._base.parsers.json_documents import utc_seconds, utc_text
+from .._cluster.parsers import versions
+from .._plan.facts import host_states
+from .._plan.facts.backup_choice import PassedOver, best, passed_over, surely_opens
+from .._plan.facts.backup_requests import utc
 from .._plan.site import Backup, Node, Site
 from .._report.formatting import when
-from .._store.backup_time import Taken
-from .situation import AT_RISK, ATTESTED, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, Fact, Result, Situation, StandBy
+from .._store.backups.backup_time import Taken
+from .readiness_types import (
+    AT_RISK,
+    ATTESTED,
+    BAD,
+    GOOD,
+    OBSERVED,
+    ORDER,
+    PROVED,
+    UNKNOWN,
+    Fact,
+    Result,
+    Situation,
+    StandBy,
+)
 
 #: Seconds for which the result of a drill or the statement of a person counts.
 PROOF_LASTS = 90 * 86400
@@ -99,10 +112,10 @@ def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
 
 #: Kinds of nodes that ``fail_over`` can use although they need attention -> playbook that helps.
 _OCCUPIED = {
-    states.PREPARING: "prepare_dr_node",
-    states.DRILL: "rehearse",
-    states.RECOVERY: "cluster_status",
-    states.REMOVED: "prepare_dr_node",
+    host_states.PREPARING: "prepare_dr_node",
+    host_states.DRILL: "rehearse",
+    host_states.RECOVERY: "cluster_status",
+    host_states.REMOVED: "prepare_dr_node",
 }
 
 

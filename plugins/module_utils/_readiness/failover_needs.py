@@ -12,12 +12,12 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from .._base.documents import utc_text
-from .._cluster import versions
+from .._base.parsers.json_documents import utc_text
+from .._cluster.parsers import versions
 from .._report.formatting import when
 from .._report.heading import is_rehearsal
 from . import delivery_tries, redirection
-from .situation import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, Result, Situation, StandBy
+from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, Result, Situation, StandBy
 
 #: No run can try it without the disaster.
 UNTRIABLE = "untriable"

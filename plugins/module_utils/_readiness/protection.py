@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.playbooks import command, rehearse
+from .._base.output.playbook_commands import command, rehearse
 from .._cluster.event_log import EventLog
-from .._plan.copies import ENOUGH
-from .situation import AT_RISK, GOOD, OBSERVED, Fact, Situation
+from .._plan.facts.replica_count import ENOUGH
+from .readiness_types import AT_RISK, GOOD, OBSERVED, Fact, Situation
 
 _DELIVER_AT_HOME = (
     "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. Put "

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.documents import utc_text
-from .._base.playbooks import rehearse
+from .._base.output.playbook_commands import rehearse
+from .._base.parsers.json_documents import utc_text
 from .._report.formatting import duration, when
-from .situation import AT_RISK, GOOD, PROVED, UNKNOWN, Fact, Result
+from .readiness_types import AT_RISK, GOOD, PROVED, UNKNOWN, Fact, Result
 
 #: The least and the most time of a recovery (s), and what they are based on
 Estimate = t.Tuple[t.Optional[int], t.Optional[int], str]
@@ -25,7 +25,7 @@ _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed s
 def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
     """Return the record of a rehearsal with that try. Its result is about the keys, and stays as it is.
 
-    :param findings: as :class:`_base.site_tasks.Findings` with the ``checksums`` of the steps, or empty
+    :param findings: as :class:`site_task_files.Findings` with the ``checksums`` of the steps, or empty
     """
     problem = " ".join(problem.split()).rstrip(".")
     untried = [_not_tried(claim) for claim in findings.get("untried") or ()]

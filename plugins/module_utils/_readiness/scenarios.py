@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from .._base.reasons import Reason, Reasons
-from .drill import SCENARIOS
+from .drill_record import SCENARIOS
 
 
 def understood(given: t.Any) -> str:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.documents import utc_seconds, utc_text
+from .._base.parsers.json_documents import utc_seconds, utc_text
 from .._report.formatting import duration
 
 Drill = t.Mapping[str, t.Any]

@@ -9,16 +9,16 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from .._base import tables
-from .._base.playbooks import command
+from .._base.output import tables
+from .._base.output.playbook_commands import command
 from .._cluster.event_log import EventLog
-from .._plan.backups import certainty
-from .._plan.identities import Identities
-from .._plan.observed_store import for_recovery
+from .._plan.facts.backup_choice import certainty
+from .._plan.observe.node_identities import Identities
+from .._plan.observe.observed_store import for_recovery
 from .._plan.site import Backup, Node, SealTarget
-from .._store.backup_status import Entry, equals, not_checked_sentence
-from .._store.ledger import Folded
-from .._store.retention import Item, Plan
+from .._store.backups.backup_status import Entry, equals, not_checked_sentence
+from .._store.ledger.ledger_state import Folded
+from .._store.retention.retention_policy import Item, Plan
 from .formatting import UNKNOWN, count, size
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")

@@ -9,13 +9,13 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._base import playbooks
-from .._base.command_lines import COMMAND
+from .._base.output import playbook_commands
+from .._base.output.command_lines import COMMAND
 from .charts import icon
 from .formatting import Record, duration, moment, record, records, seconds_of, text, texts
 from .heading import is_drill, is_rehearsal, purpose, verdict
+from .html_parts import listing, marked, rest, section, table
 from .markup import Child, Html, breakable, join, tag
-from .parts import listing, marked, rest, section, table
 
 SOURCES = {"observed": "observed by this run", "proved": "proved by a restore", "attested": "attested by a person"}
 MOST = 100
@@ -53,8 +53,12 @@ def _repairs(drill: Record) -> list[Html]:
     causes = [text(step.get("message")) for step in records(drill.get("steps")) if step.get("result") == "failed"]
     causes = [*causes, *texts(drill.get("differences"))] or texts(drill.get("not_proved"))[:1]
     reasons = [sentence for cause in causes for sentence in re.split(r"(?<=\.) (?=[A-Z_]+: )", cause)]
-    node = text(drill.get("node"), playbooks.HOST)
-    again = playbooks.rehearse(node) if is_rehearsal(drill) else playbooks.command("fail_over", dsm_confirm=node)
+    node = text(drill.get("node"), playbook_commands.HOST)
+    again = (
+        playbook_commands.rehearse(node)
+        if is_rehearsal(drill)
+        else playbook_commands.command("fail_over", dsm_confirm=node)
+    )
     return [
         *(marked("bad", _remedy(reason)) for reason in reasons),
         marked("at_risk", _remedy(f"Then run it again, with the same options: {again}")),

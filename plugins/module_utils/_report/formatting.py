@@ -10,8 +10,8 @@ import math
 import typing as t
 from datetime import datetime, timezone
 
-from .._base.documents import utc_seconds
-from .._base.spans import span
+from .._base.output.time_spans import span
+from .._base.parsers.json_documents import utc_seconds
 from .markup import Html, tag
 
 UNKNOWN = "unknown"

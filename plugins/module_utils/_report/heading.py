@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from .charts import against_target, icon
 from .formatting import Record, between, duration, moment, number, record, records, text
+from .html_parts import section
 from .markup import Html, join, tag
-from .parts import section
 
 STATES = {
     "ready": ("good", "ready"),

@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
-from . import course, findings, heading, nodes
+from . import findings, heading, node_sections, time_sections
 from .formatting import Record, count, moment, number, record, size, text
+from .html_parts import facts, section
 from .markup import Html, join, tag
-from .parts import facts, section
 from .style import STYLE
 
 KINDS = ("readiness", "drill")
@@ -40,16 +40,16 @@ def page(document: t.Mapping[str, t.Any]) -> str:
         heading.heading(document),
         heading.targets(document),
         findings.to_do(document),
-        course.time_to_serve(document),
-        course.time_spent(document),
-        course.coming(document),
+        time_sections.time_to_serve(document),
+        time_sections.time_spent(document),
+        time_sections.coming(document),
         findings.history(document),
-        nodes.openers(document),
-        nodes.places(document),
+        node_sections.openers(document),
+        node_sections.places(document),
         findings.needs(document),
         findings.proofs(document),
         findings.checks(document),
-        nodes.all_backups(document),
+        node_sections.all_backups(document),
         _origin(document),
         _sign_off(document),
     )

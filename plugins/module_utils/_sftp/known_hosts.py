@@ -15,9 +15,9 @@ import subprocess
 import typing as t
 
 from .._base.errors import Refused
-from .._base.host_keys import CHANGED
 from .._base.names import host_pattern, spelling
-from .._base.playbooks import command
+from .._base.output.playbook_commands import command
+from .._base.parsers.host_keys import CHANGED
 
 _COMPARE = (
     "On that host's console run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' (or _rsa_, _ecdsa_) and compare."

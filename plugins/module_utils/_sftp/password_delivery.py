@@ -14,8 +14,8 @@ import shlex
 import threading
 import typing as t
 
-from .._base import texts
 from .._base.errors import DsmError
+from .._base.filesystem import text_encoding
 from . import ssh
 from .known_hosts import Pinned
 from .sftp import ConnectionLost, Sftp, printed
@@ -126,7 +126,7 @@ def _check_host_key(connection: ssh.Connection) -> None:
 def _read_keys(path: str) -> str:
     try:
         with open(path, "rb") as file:
-            return texts.decode(file.read())
+            return text_encoding.decode(file.read())
     except OSError:
         return ""
 

@@ -21,11 +21,11 @@ from dataclasses import dataclass, field
 
 from ansible.module_utils.basic import missing_required_lib
 
-from .._base import texts
 from .._base.errors import Refused
+from .._base.filesystem import text_encoding
 from .._base.names import host_pattern
-from .keys import load_key, with_certificate
 from .known_hosts import Pinned, named
+from .private_keys import load_key, with_certificate
 from .sftp import ConnectionLost, ProtocolError, Sftp, printed
 
 MINIMUM_PYTHON = (3, 9)
@@ -289,7 +289,7 @@ def _pinned(library: t.Any, target: SshTarget) -> Pinned:
         raise Refused(what, "HOST_KEY_UNREADABLE", remedy)
     try:
         with open(target.known_hosts, "rb") as file:
-            return Pinned(library, target.known_hosts, texts.decode(file.read()), target.host, target.port)
+            return Pinned(library, target.known_hosts, text_encoding.decode(file.read()), target.host, target.port)
     except OSError as error:
         what = f"known_hosts {target.known_hosts} cannot be read: {error.filename}: {error.strerror}."
         raise Refused(what, "HOST_KEY_UNREADABLE", "Create it with the key of the host, or set host_key.") from None

@@ -12,16 +12,16 @@ import math
 import os
 import typing as t
 
-from .._base.documents import SHA256, utc_seconds
 from .._base.errors import Refused
+from .._base.parsers.json_documents import SHA256, utc_seconds
 from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, LocalEndpoint, LocalSession, SftpEndpoint
 from .._sftp.ssh import SshTarget, require_python
-from .._store.manifest import path_problem
-from . import bucket_settings
-from .bucket import BucketEndpoint
+from .._store.backups.manifest import path_problem
+from .buckets import bucket_settings
+from .buckets.bucket import BucketEndpoint
 from .glob import Glob, split
-from .owners import FORMER
+from .screening.backup_owners import FORMER
 from .sources import Source
 
 Options = t.Mapping[str, t.Any]

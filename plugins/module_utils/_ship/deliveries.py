@@ -11,21 +11,22 @@ import functools
 import posixpath
 import time
 
-from .._base.documents import utc_seconds
 from .._base.errors import DsmError
-from .._base.playbooks import CHECK_BACKUP_JOB
+from .._base.output.playbook_commands import CHECK_BACKUP_JOB
+from .._base.parsers.json_documents import utc_seconds
 from .._base.reasons import split
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
-from .._store.archive_check import OVER_LIMIT
-from .._store.backup_time import MAX_SKEW, Taken, of_files
-from .._store.events import ORIGIN
-from .._store.space import with_headroom
-from . import clocks, copied, loose_parts, owners
+from .._store.archives.archive_check import OVER_LIMIT
+from .._store.backups.backup_time import MAX_SKEW, Taken, of_files
+from .._store.ledger.events import ORIGIN
+from .._store.retention.free_space import with_headroom
+from . import source_clocks
 from .arguments import refuse_bad_path
-from .history import History
+from .delivery_history import History
 from .intake import Intake
-from .other_clusters import recall_cluster
+from .screening import backup_owners, copied_deliveries, split_deliveries
+from .screening.other_clusters import recall_cluster
 from .sources import UNSEEN, Delivery, Source
 
 #: Additional age (s) that a file needs to count as complete if the clock of its host is unknown.
@@ -79,10 +80,12 @@ class Arrivals:
         known = state, [event.data for event in log if event.kind == "shipped"]
         accept = self.options["accept"]
         named_anywhere = frozenset(kind for source in sources for kind in source.named_for)
-        self.places: dict[Source, owners.Place] = {}
+        self.places: dict[Source, backup_owners.Place] = {}
         for source in sources:
-            naming = owners.Naming(source.named_for, named_anywhere)
-            self.places[source] = owners.Place(*known, self.mine, (source.endpoint.host, source.path), accept, naming)
+            naming = backup_owners.Naming(source.named_for, named_anywhere)
+            self.places[source] = backup_owners.Place(
+                *known, self.mine, (source.endpoint.host, source.path), accept, naming
+            )
         restores = [event for event in reversed(log) if event.kind == "restored"]
         #: when each recovery was first restored
         self.created = {
@@ -112,7 +115,7 @@ class Arrivals:
         quiet = self._await_quiet(selected)
         for source, found in self.listed.items():
             as_last_seen = {delivery.name: delivery for delivery in (*found, *quiet) if delivery.source is source}
-            loose_parts.refuse(as_last_seen.values(), {*self.history.stored, *self.history.gone})
+            split_deliveries.refuse(as_last_seen.values(), {*self.history.stored, *self.history.gone})
         sound = [delivery for delivery in _merged(quiet) if self._is_sound(delivery)]
         sound.sort(key=self._order)
         if self.options["snapshot_started"]:
@@ -136,13 +139,15 @@ class Arrivals:
         with self.run.warning_unless(self.is_required(delivery)):
             return self.run.passes(delivery.reasons)
 
-    def clock(self, source: Source) -> clocks.Clock:
+    def clock(self, source: Source) -> source_clocks.Clock:
         host = source.endpoint.host
         last = self._last_from.get(host)
         earlier = self.history.clocks.get(host, last.source["clock_skew"] if last else None)
-        return clocks.Clock(source.clock_skew, earlier, utc_seconds(last.published_at) if last else None, time.time())
+        return source_clocks.Clock(
+            source.clock_skew, earlier, utc_seconds(last.published_at) if last else None, time.time()
+        )
 
-    def clock_skew(self, delivery: Delivery) -> clocks.Skew | None:
+    def clock_skew(self, delivery: Delivery) -> source_clocks.Skew | None:
         """Return how far the clock of its source was ahead when a delivery was written, None if that is unknown."""
         beside = self.listed.get(delivery.source, ())
         later = (other.newest for other in beside if other.newest > delivery.newest)
@@ -153,7 +158,7 @@ class Arrivals:
         if date := self.copies.get((delivery.source, delivery.name)):
             return Taken.at(date)
         files = [(item.path, item.attributes.mtime) for item in delivery.core]
-        skew = self.clock_skew(delivery) or clocks.Skew(0, 0)
+        skew = self.clock_skew(delivery) or source_clocks.Skew(0, 0)
         earliest, latest = of_files(files, skew.at_least) or Taken.at(time.time())
         if skew.is_wrong:
             return Taken(self.clock(delivery.source).last_shipment or earliest, latest)
@@ -161,13 +166,16 @@ class Arrivals:
 
     def _order(self, delivery: Delivery) -> tuple[float, list[tuple[str, int]]]:
         """Return a key that sorts deliveries from old to new."""
-        return self.written(delivery).latest, copied.by_numbers(delivery.name)
+        return self.written(delivery).latest, copied_deliveries.by_numbers(delivery.name)
 
     def _find_copies(self, source: Source) -> None:
         """Note which new deliveries of a source have the time of a copy, and warn of them."""
         timed = [one for one in self.listed[source] if one.newest and not one.reasons and not self.is_later(one)]
-        seen = [copied.Seen(self.written(one).latest, one.name, one.key not in self.history.complete) for one in timed]
-        for copy in copied.copies(seen):
+        seen = [
+            copied_deliveries.Seen(self.written(one).latest, one.name, one.key not in self.history.complete)
+            for one in timed
+        ]
+        for copy in copied_deliveries.copies(seen):
             self.copies.update({(source, name): date for name, date in copy.dates.items()})
             self.run.notes.append(copy.warning)
 
@@ -182,7 +190,7 @@ class Arrivals:
         if self.run.reasons or any(self.listed.get(source) for source in own):
             return
         if foreign and not own:
-            self.run.reasons.append(owners.refuse_foreign_places([source.label for source in foreign]))
+            self.run.reasons.append(backup_owners.refuse_foreign_places([source.label for source in foreign]))
             return
         excluded = [path for source in own for path in source.excluded]
         hint = f" ({len(excluded)} skipped by exclude, the first is {excluded[0]})" if excluded else ""
@@ -419,7 +427,7 @@ class Arrivals:
             requested.source.clock_skew = requested.newest - now
 
     def _has_owner(self, delivery: Delivery) -> bool:
-        """Return whether a new delivery can be filed under a cluster. See also :mod:`.doubts`."""
+        """Return whether a new delivery can be filed under a cluster. See also :mod:`foreign_backups`."""
         place = self.places[delivery.source]
         if self.options["identify_argv"]:
             return True

@@ -16,10 +16,10 @@ import stat
 import typing as t
 
 from .._base.errors import Refused
-from .._base.playbooks import defused, reads_like_a_command
+from .._base.output.playbook_commands import defused, reads_like_a_command
 from .._sftp.endpoint import Item, Session
 from .._sftp.sftp import Attributes
-from .._store.sidecar_files import excluded, is_sidecar
+from .._store.archives.sidecar_files import excluded, is_sidecar
 
 #: Characters that make a part of a path a pattern.
 WILD = frozenset("*?[")

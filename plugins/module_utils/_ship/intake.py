@@ -16,17 +16,18 @@ import typing as t
 from dataclasses import replace
 from pathlib import Path
 
-from .._base import disk
-from .._base.documents import Invalid, load
 from .._base.errors import DsmError, Refused, reasons_of
+from .._base.filesystem import disk
+from .._base.parsers.json_documents import Invalid, load
 from .._base.reasons import Reason, Reasons, split
 from .._report.formatting import count
 from .._sftp.endpoint import Item, Link
 from .._sftp.meter import Meter
 from .._sftp.transfer import Transfer
-from .._store import events, ledger, leftovers
+from .._store.ledger import events, ledger_state
 from .._store.options import follow
-from .._store.space import Room, fitting, with_headroom
+from .._store.retention import leftovers
+from .._store.retention.free_space import Room, fitting, with_headroom
 from .._store.store import ClusterStore
 from .arguments import Options
 
@@ -149,7 +150,9 @@ class Intake:
         for key, name, host, size in to_record:
             need = Room(with_headroom(size.bytes, headroom), size.files)
             data = {"name": name, "host": host, **need._asdict(), "newer": newer}
-            is_recorded = events.repeated(log, "", "no_room", key, data) if count else ledger.wanted_room(log) == need
+            is_recorded = (
+                events.repeated(log, "", "no_room", key, data) if count else ledger_state.wanted_room(log) == need
+            )
             if not is_recorded:
                 with self.attempt():
                     self.record(("no_room", key, data))

@@ -9,16 +9,16 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from .._base.documents import Invalid, Problem
 from .._base.errors import DsmError, Refused, Unreadable
+from .._base.parsers.json_documents import Invalid, Problem
 from .._sftp.endpoint import Item, Link
 from .._sftp.sftp import Attributes, Sftp
 from .._sftp.throttle import UNLIMITED, Throttle
-from .._store import sidecar_files
-from .._store.catalogue import StoreIdentity, parse_identity
-from .._store.formats import as_reasons
-from .._store.manifest import CLUSTER_ID, Manifest, parse, path_problem
-from .sums import BESIDE
+from .._store.archives import sidecar_files
+from .._store.backups.manifest import CLUSTER_ID, Manifest, parse, path_problem
+from .._store.document_formats import as_reasons
+from .._store.store_identity import StoreIdentity, parse_identity
+from .source_checksums import BESIDE
 
 _Answer = t.TypeVar("_Answer")
 

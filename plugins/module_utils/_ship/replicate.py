@@ -17,23 +17,26 @@ import time
 import typing as t
 from pathlib import Path
 
-from .._base.disk import aside_of, landed_bytes, make_directory, remove_tree, write_to_store
-from .._base.documents import Invalid, utc_text
 from .._base.errors import Refused, Unreadable, refuse_unless_accepted
+from .._base.filesystem.disk import aside_of, landed_bytes, make_directory, remove_tree, write_to_store
+from .._base.parsers.json_documents import Invalid, utc_text
 from .._base.reasons import Reason
 from .._cluster.log_records import (
     BackupRecord,
 )
-from .._readiness import drills
+from .._readiness import drill_files
 from .._sftp.endpoint import Link
 from .._sftp.ssh import TRANSIENT
-from .._store import archive_check, bundles, events, ledger, pins, replica_rules, sites
-from .._store.backup_status import Entry
-from .._store.manifest import BACKUP_ID, Manifest
-from .._store.space import Room
+from .._store import bundles, replica_rules, site_lag
+from .._store.archives import archive_check
+from .._store.backups.backup_status import Entry
+from .._store.backups.manifest import BACKUP_ID, Manifest
+from .._store.backups.verify import read_back
+from .._store.ledger import events, ledger_state
+from .._store.retention import pins
+from .._store.retention.free_space import Room
 from .._store.store import ClusterStore, identities, names_in
-from .._store.verify import read_back
-from . import arguments, remote_store, sums
+from . import arguments, remote_store, source_checksums
 from .glob import WILD
 from .intake import Intake, Unfit
 from .remote_store import Remote
@@ -105,7 +108,7 @@ class Replication(Intake):
         self.chain, self.doubts = replica_rules.follow(store.other_ledger(), self.log)
         reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")
-        records = ledger.fold(self.chain.events).backups
+        records = ledger_state.fold(self.chain.events).backups
         #: the backups of the other store, each with what its event log says
         self.there = {name: records.get(name, {}) for name in (other / "backups").names() if BACKUP_ID.match(name)}
         #: the backups that are missing or damaged here, each with the action that it needs
@@ -144,7 +147,7 @@ class Replication(Intake):
                 self._take_late_sidecars(entries.values())
             self._close()
         returns = self.finish(
-            "Replication", "REPLICATION_INCOMPLETE", kept=self.kept, sites=sites.sites(self.store), **taken
+            "Replication", "REPLICATION_INCOMPLETE", kept=self.kept, sites=site_lag.sites(self.store), **taken
         )
         done = {
             lack: sorted(backup["id"] for backup in self.backups if backup["action"] == action)
@@ -297,7 +300,7 @@ class Replication(Intake):
             del self.there[name]
             return
         # Checksum files come first, because the manifest ends the work on a backup.
-        sums.keep(Path(self.store.backups_path, name), dict(remote_store.sidecars_of(backup)))
+        source_checksums.keep(Path(self.store.backups_path, name), dict(remote_store.sidecars_of(backup)))
         if repair:
             self.store.exchange(manifest)
         else:
@@ -319,9 +322,9 @@ class Replication(Intake):
         ]
         for entry in equal[-_WATCHED:]:
             backup = Path(self.store.backups_path, entry.id)
-            have = names_in(str(backup), sums.BESIDE)
+            have = names_in(str(backup), source_checksums.BESIDE)
             with self.attempt():
-                sums.keep(backup, dict(remote_store.sidecars_of(self.other / "backups" / entry.id, have)))
+                source_checksums.keep(backup, dict(remote_store.sidecars_of(self.other / "backups" / entry.id, have)))
 
     def _take_events(self) -> int:
         """Record new events, then copy the other event log. Returns their number.
@@ -348,7 +351,7 @@ class Replication(Intake):
         if self.write and not self.only_repair:
             with self.attempt():
                 for name in (self.other / "drills").names():
-                    drills.adopt(self.store, name, self.other.read(f"drills/{name}") or b"")
+                    drill_files.adopt(self.store, name, self.other.read(f"drills/{name}") or b"")
         for part in sorted(bundles.PARTS):
             there = self.other / part
             for name in sorted(bundles.wanted(self.store, part, there.names(), only_repair=self.only_repair)):
@@ -368,11 +371,11 @@ class Replication(Intake):
             with self.attempt():
                 remove_tree(os.path.join(self.store.repairs_path, name))
         copies = [
-            sites.Copy(name, record.get("recorded_at"), record.get("verdict", ""))
+            site_lag.Copy(name, record.get("recorded_at"), record.get("verdict", ""))
             for name, record in self.there.items()
         ]
         missing = [copy for copy in copies if copy.verdict != "failed" and copy.id in self.lacking]
-        sites.remember(self.store, sites.site(self.site, utc_text(time.time()), sorted(copies), missing))
+        site_lag.remember(self.store, site_lag.site(self.site, utc_text(time.time()), sorted(copies), missing))
 
     def _leave(self, name: str, code: str, why: str) -> None:
         """Report a backup for which nothing can be done. A failed copy there is the other site's problem."""

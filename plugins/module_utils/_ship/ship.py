@@ -5,7 +5,7 @@
 """How a backup gets from the delivery host into the store.
 
 1. :func:`ship` locks the store.
-2. :meth:`Shipment.go` lists the sources and waits until their backups are complete (:mod:`.deliveries`), and takes
+2. :meth:`Shipment.go` lists the sources and waits until their backups are complete (:mod:`deliveries`), and takes
    the newest ones that fit.
 3. :meth:`Shipment.bring` transfers each into ``incoming/``, checks it, publishes it in ``backups/`` and records it.
 
@@ -24,28 +24,31 @@ import typing as t
 from dataclasses import replace
 from pathlib import Path
 
-from .._base.disk import landed_bytes, remove_tree
-from .._base.documents import Problem, utc_seconds, utc_text
 from .._base.errors import Refused
-from .._base.playbooks import command
+from .._base.filesystem.disk import landed_bytes, remove_tree
+from .._base.output.playbook_commands import command
+from .._base.parsers.json_documents import Problem, utc_seconds, utc_text
 from .._base.reasons import Reason, codes
-from .._cluster import versions
+from .._cluster.parsers import versions
 from .._sftp.endpoint import changed
-from .._store import archive_check, backup_time, events, sidecar_files, suspects
-from .._store.backup_time import MAX_SKEW
-from .._store.catalogue import next_id
-from .._store.compatibility import describe
-from .._store.formats import as_reasons
-from .._store.freshness import schedule_of, scheduled_start
-from .._store.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
-from .._store.space import Room, fitting, with_headroom
+from .._store.archives import archive_check, sidecar_files
+from .._store.backups import backup_time, suspects
+from .._store.backups.backup_time import MAX_SKEW
+from .._store.backups.freshness import schedule_of, scheduled_start
+from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
+from .._store.backups.node_compatibility import describe
+from .._store.document_formats import as_reasons
+from .._store.ledger import events
+from .._store.retention.free_space import Room, fitting, with_headroom
 from .._store.store import ClusterStore, identities
-from . import arguments, clocks, loose_parts, other_clusters, owners, skipped, staged_names, sums
+from .._store.store_identity import next_id
+from . import arguments, source_checksums, source_clocks, staged_names
 from .deliveries import Arrivals, shown
-from .doubts import Doubts
-from .history import History, Waiting
+from .delivery_history import History, Waiting
 from .intake import Intake, Unfit, read_note
-from .screening import Screening
+from .screening import backup_owners, other_clusters, skipped_sources, split_deliveries
+from .screening.foreign_backups import Doubts
+from .screening.suspect_deliveries import Screening
 from .sources import OVER_LIMIT_REMEDY, Delivery, Source
 
 #: Asks the operator's command which cluster the backup at a path belongs to.
@@ -71,7 +74,7 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
             links.callback(source.link.close)
         run = Shipment(options, store, write, sources, identify)
         run.go()
-        skipped.report(run, run.history, run.arrivals)
+        skipped_sources.report(run, run.history, run.arrivals)
         if write and store.identity.cluster_id not in clusters and store.unmake():
             with contextlib.suppress(OSError):
                 os.rmdir(store.path)
@@ -111,7 +114,7 @@ def list_sources(options: arguments.Options) -> dict[str, t.Any]:
             found = source.deliveries()
             for newest in [delivery for delivery in found if delivery.size][-1:]:
                 source.link.retry(newest.head)
-            loose_parts.refuse(found)
+            split_deliveries.refuse(found)
         listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
         defects += _defects(found)
     returns = {"at_sources": listed, "notes": [f"{one.code}: {one.message}" for one in defects if not one.hard]}
@@ -264,7 +267,9 @@ class Shipment(Intake):
         with self.landed(incoming, _note(delivery), delivery.source.link, delivery.items) as sha256:
             self._check_unchanged(delivery)
             inside = [item for item in delivery.items if sidecar_files.is_sums(item.path, item.attributes.size)]
-            contradictions, beside = sums.check(delivery, [*delivery.beside, *inside], incoming / "data", sha256)
+            contradictions, beside = source_checksums.check(
+                delivery, [*delivery.beside, *inside], incoming / "data", sha256
+            )
             if contradictions:
                 raise Unfit(f"{delivery.name} does not match its checksum.", reasons=contradictions)
             structure = self._check_structure(delivery, incoming / "data", list(sha256))
@@ -283,7 +288,7 @@ class Shipment(Intake):
         self._check_order(delivery, manifest)
         self.history.add(manifest)
         self.record(("shipped", backup_id, events.shipped_data(manifest)))
-        sums.keep(Path(self.store.backups_path, backup_id), beside)
+        source_checksums.keep(Path(self.store.backups_path, backup_id), beside)
 
     def _add_generation(self, fingerprint: str) -> None:
         """Add a cluster of the event log to ``store.json``, before its first backup is stored."""
@@ -307,7 +312,7 @@ class Shipment(Intake):
         if rival and manifest.fingerprint == self.arrivals.mine and not doubts and not is_identified:
             self.notes.append(
                 f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster by its time alone. Cluster "
-                f"{rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
+                f"{rival[:16]} has delivered there, too, and must stay switched off. {backup_owners.REMEDY}"
             )
         return replace(manifest, suspect=(*manifest.suspect, *doubts)) if doubts else manifest
 
@@ -391,7 +396,7 @@ class Shipment(Intake):
             if source.clock_skew is None or not source.endpoint.host:
                 continue
             self.history.clocks[source.endpoint.host] = source.clock_skew
-            warning = clocks.warning(source.endpoint.label, source.clock_skew)
+            warning = source_clocks.warning(source.endpoint.label, source.clock_skew)
             if warning and warning not in self.notes:
                 self.notes.append(warning)
 
@@ -540,7 +545,9 @@ class Shipment(Intake):
     def _check_order(self, delivery: Delivery, manifest: Manifest) -> None:
         """Say if a new backup is older than the one that came from its source before it."""
         at = delivery.source.endpoint.host, delivery.source.path
-        last = next((other for other in reversed(self.history.manifests) if owners.is_from(other.source, *at)), None)
+        last = next(
+            (other for other in reversed(self.history.manifests) if backup_owners.is_from(other.source, *at)), None
+        )
         if not last or delivery.key in self.history.complete or delivery is self.arrivals.requested:
             return
         taken = backup_time.of_manifest(manifest)
@@ -558,14 +565,16 @@ class Shipment(Intake):
         sha256 = {file.path: file.sha256 for file in manifest.files}
         late = [item for item in delivery.items if item.path not in sha256]
         late = [
-            item for item in (*delivery.beside, *late) if not (backup / sums.BESIDE / Path(item.path).name).exists()
+            item
+            for item in (*delivery.beside, *late)
+            if not (backup / source_checksums.BESIDE / Path(item.path).name).exists()
         ]
         if late and self.write and manifest.source["key"] == delivery.key:
-            wrong, beside = sums.check(delivery, late, backup / "data", sha256)
+            wrong, beside = source_checksums.check(delivery, late, backup / "data", sha256)
             self.passes(
                 [replace(reason, message=f"{manifest.id} is stored. {reason.message}", hard=False) for reason in wrong]
             )
-            sums.keep(backup, {} if wrong else beside)
+            source_checksums.keep(backup, {} if wrong else beside)
 
     # -- what is recorded about a backup ----------------------------------------------------------------------------
     def _manifest(self, delivery: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:

@@ -10,10 +10,10 @@ import posixpath
 import re
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
-from .._base.documents import SHA256, Problem
-from .._store import backup_time
-from .._store.manifest import path_problem
-from . import bucket_settings
+from .._base.parsers.json_documents import SHA256, Problem
+from .._store.backups import backup_time
+from .._store.backups.manifest import path_problem
+from .buckets import bucket_settings
 
 #: The part of a source path behind the directory that deliveries arrive in.
 _BELOW = re.compile(r"/[^/]*([*?\[].*)?$")

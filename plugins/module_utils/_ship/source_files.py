@@ -13,7 +13,7 @@ import stat
 import typing as t
 from pathlib import Path
 
-from .._base.documents import Problem
+from .._base.parsers.json_documents import Problem
 from .source_cleanup import File
 
 

@@ -17,16 +17,17 @@ import time
 import typing as t
 from dataclasses import dataclass, field
 
-from .._base.documents import digest
 from .._base.errors import DsmError, Refused
-from .._base.playbooks import defused, reads_like_a_command
+from .._base.output.playbook_commands import defused, reads_like_a_command
+from .._base.parsers.json_documents import digest
 from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
 from .._sftp.sftp import Attributes, Piece
-from .._store import sidecar_files, sstable, suspects
-from .._store.manifest import path_problem
-from . import one_backup
+from .._store.archives import sidecar_files, sstable
+from .._store.backups import suspects
+from .._store.backups.manifest import path_problem
 from .glob import WILD, Glob, Match
+from .screening import merged_backups
 
 #: Limits for levels of directories and for entries of a backup: no delivery may keep the store busy forever.
 DEEPEST, MOST_ENTRIES = 64, 1_000_000
@@ -78,7 +79,7 @@ class Source:
     clock_skew: int | None = None
     exclude: tuple[str, ...] = sidecar_files.EXCLUDE
     shared_with_audit_log: bool = False
-    #: see :class:`owners.Naming`. If it is empty, deliveries of other clusters stay at the source.
+    #: see :class:`backup_owners.Naming`. If it is empty, deliveries of other clusters stay at the source.
     named_for: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
@@ -215,8 +216,8 @@ class Delivery:
             return []
         pattern = posixpath.dirname(self.source.path) if self.source.layout == "per_node" else self.source.path
         is_named_by_wildcard = self.source.layout != "together" and not WILD.isdisjoint(pattern)
-        files = [one_backup.File(item.path, item.attributes.size, item.attributes.mtime) for item in self.core]
-        return one_backup.reasons(self.name, files, is_named_by_wildcard)
+        files = [merged_backups.File(item.path, item.attributes.size, item.attributes.mtime) for item in self.core]
+        return merged_backups.reasons(self.name, files, is_named_by_wildcard)
 
     @property
     def is_archived(self) -> bool:

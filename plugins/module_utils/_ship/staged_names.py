@@ -13,8 +13,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._base import texts
-from .._store.manifest import Manifest
+from .._base.filesystem import text_encoding
+from .._store.backups.manifest import Manifest
 
 #: What a shell would run, expand or take for the end of a quote, and what a program would take for an option
 _MAY_BE_CODE = re.compile(r"""[$`;&|<>()'"\\*?\[\]{}!#]|^[-~]|(?<= )[-~]""")
@@ -46,7 +46,7 @@ def of_tree(paths: t.Iterable[str]) -> dict[str, str]:
 
 
 def _harmless(name: str) -> str:
-    visible = "".join("_" if texts.is_unseen(character) else character for character in name)
+    visible = "".join("_" if text_encoding.is_unseen(character) else character for character in name)
     return _MAY_BE_CODE.sub("_", visible)
 
 

@@ -18,12 +18,12 @@ import time
 import typing as t
 from dataclasses import asdict, dataclass
 
-from .._base.disk import make_directory, read_bytes, write_to_store
-from .._base.documents import Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
-from . import bundle_rules, catalogue
-from .formats import COUNT, HASH, TIME, Document
-from .manifest import ID
+from .._base.filesystem.disk import make_directory, read_bytes, write_to_store
+from .._base.parsers.json_documents import Invalid, Problem, utc_text
+from . import bundle_rules, store_identity
+from .backups.manifest import ID
+from .document_formats import COUNT, HASH, TIME, Document
 from .store import ClusterStore, names_in
 
 PARTS = ("config", "secrets")
@@ -128,7 +128,7 @@ def put(
     if before is not None and before.sha256 == sha256 and _state(store, before) == "ok":
         return before, before
     now = time.time()
-    name = catalogue.next_id(names_in(store.path, part), int(now))
+    name = store_identity.next_id(names_in(store.path, part), int(now))
     cluster_id = store.identity.cluster_id
     bundle = Bundle(cluster_id, part, name, fingerprint, utc_text(now), run_id, len(data), sha256)
     if write:

@@ -14,10 +14,10 @@ import socket
 import time
 import typing as t
 
-from .._base.disk import UNSUPPORTED, read_bytes, unsupported
-from .._base.documents import load, utc_seconds
 from .._base.errors import Refused
-from .._base.supervisor import boot_id, start_time
+from .._base.filesystem.disk import UNSUPPORTED, read_bytes, unsupported
+from .._base.parsers.json_documents import load, utc_seconds
+from .._base.process.supervisor import boot_id, start_time
 
 #: Attempts, 50 ms apart, before a lock counts as busy: a run in check mode or a pin holds it for a moment.
 _ATTEMPTS = 5

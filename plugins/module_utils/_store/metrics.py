@@ -9,15 +9,16 @@ from __future__ import annotations
 import os
 import time
 
-from .._base.disk import read_bytes, write_to_store
-from .._base.documents import Invalid, canonical, load, utc_seconds
 from .._base.errors import DsmError, Refused
-from . import backup_time, freshness, leftovers
+from .._base.filesystem.disk import read_bytes, write_to_store
+from .._base.parsers.json_documents import Invalid, canonical, load, utc_seconds
+from .backups import backup_time, freshness
 from .bundles import PARTS
 from .metrics_text import gauges
-from .prune import Needed, decide
-from .retention import Policy
-from .space import Room, with_headroom
+from .retention import leftovers
+from .retention.free_space import Room, with_headroom
+from .retention.prune import Needed, decide
+from .retention.retention_policy import Policy
 from .store import ClusterStore
 
 PREFIX = "kmsops_dsm_store_"

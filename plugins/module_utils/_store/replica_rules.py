@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from typing import Any, Iterable, Mapping, Sequence
 
-from .._base.documents import Problem, digest
 from .._base.errors import Refused
-from .catalogue import StoreIdentity, store_problems
-from .events import COPIED_FROM, ORIGIN, READ_FROM, REPAIRED, Chain, Event, is_recovery, read, understood
+from .._base.parsers.json_documents import Problem, digest
+from .ledger.events import COPIED_FROM, ORIGIN, READ_FROM, REPAIRED, Chain, Event, is_recovery, read, understood
+from .store_identity import StoreIdentity, store_problems
 
 #: Kinds of events about copies, which are not replicated.
 OF_COPIES = frozenset(("shipped", "verified", "pruned", "no_room"))

@@ -19,19 +19,21 @@ import stat
 import time
 import typing as t
 
-from .._base.disk import make_directory, read_bytes, remove_tree, sync_tree, write_to_store
-from .._base.documents import SHA256, Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
-from .._base.files import sync_directory
-from .._base.playbooks import prepare
+from .._base.filesystem.atomic_write import sync_directory
+from .._base.filesystem.disk import make_directory, read_bytes, remove_tree, sync_tree, write_to_store
+from .._base.output.playbook_commands import prepare
+from .._base.parsers.json_documents import SHA256, Invalid, Problem, utc_text
 from .._base.reasons import Reason
-from . import catalogue, events, pins
-from . import manifest as manifests
-from .backup_status import Entry, judged
-from .formats import as_reasons
-from .ledger_file import LedgerFile
+from . import store_identity
+from .backups import manifest as manifests
+from .backups.backup_status import Entry, judged
+from .backups.manifest import BACKUP_ID, CLUSTER_ID, Manifest
+from .document_formats import as_reasons
+from .ledger import events
+from .ledger.ledger_file import LedgerFile
 from .locks import flocked, refuse_older_release, where_supported
-from .manifest import BACKUP_ID, CLUSTER_ID, Manifest
+from .retention import pins
 
 #: Names of a manifest: while its backup is published, and while it is being deleted.
 MANIFEST, REMOVED = "manifest.json", "removed.json"
@@ -48,7 +50,7 @@ def names_in(*path: str) -> list[str]:
         return []
 
 
-def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
+def identities(root: str) -> dict[str, store_identity.StoreIdentity]:
     """Return the clusters in a store, by cluster id. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
     try:
         names = sorted(os.listdir(root))
@@ -58,7 +60,7 @@ def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
     for name in filter(CLUSTER_ID.match, names):
         path = os.path.join(root, name, "store.json")
         try:
-            found[name] = catalogue.parse_identity(read_bytes(path), name)
+            found[name] = store_identity.parse_identity(read_bytes(path), name)
         except FileNotFoundError:
             continue
         except Invalid as error:
@@ -70,7 +72,7 @@ def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
 class ClusterStore:
     """One cluster's part of a store."""
 
-    def __init__(self, root: str, identity: catalogue.StoreIdentity) -> None:
+    def __init__(self, root: str, identity: store_identity.StoreIdentity) -> None:
         self.root = root
         self.identity = identity
         self.path = os.path.join(root, identity.cluster_id)
@@ -130,7 +132,7 @@ class ClusterStore:
         if not SHA256.match(fingerprint):
             message = f"{fingerprint!r} is not a fingerprint: 64 lower-case hex digits."
             raise Refused(message, "BAD_FINGERPRINT", "Set cluster.fingerprint to the value from module cluster_info.")
-        store = cls.find(root, fingerprint=fingerprint) or cls(root, catalogue.StoreIdentity(fingerprint[:16], ()))
+        store = cls.find(root, fingerprint=fingerprint) or cls(root, store_identity.StoreIdentity(fingerprint[:16], ()))
         if store.identity.generation_of(fingerprint):
             return store
         origin = {"run_id": run_id, "added_at": utc_text(time.time()), "because": "first"}
@@ -138,7 +140,7 @@ class ClusterStore:
             data = event.data
             because = f"restored {data['backup']}" if "backup" in data else f"declared by {data.get('by')}"
             origin = {"run_id": event.run_id, "added_at": event.time, "because": because}
-        elif problems := catalogue.store_problems(identities(root), fingerprint, may_create=new_cluster):
+        elif problems := store_identity.store_problems(identities(root), fingerprint, may_create=new_cluster):
             remedy = (
                 "Check store and the member that was queried. After a recovery, the event log must have its event "
                 "'restored' (drill: false) first. To keep a second cluster in this store, set new_cluster: true once."
@@ -156,7 +158,7 @@ class ClusterStore:
 
     def save_identity(self) -> None:
         make_directory(self.path)
-        write_to_store(os.path.join(self.path, "store.json"), catalogue.dump_identity(self.identity))
+        write_to_store(os.path.join(self.path, "store.json"), store_identity.dump_identity(self.identity))
 
     def unmake(self) -> bool:
         """Delete ``store.json`` if the cluster has no other files. Returns whether it did. Requires the lock."""

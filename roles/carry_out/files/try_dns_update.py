@@ -7,7 +7,7 @@
 It changes the TTL of the name's addresses by a second, and puts it back. Each update has the addresses as its
 prerequisite, so it cannot undo what somebody else has written meanwhile. The module ``nsupdate`` cannot send that.
 
-The request is JSON on standard input, because it has the key. ``_lifecycle/dns_records.py`` reads the answer.
+The request is JSON on standard input, because it has the key. ``_redirect/dns_records.py`` reads the answer.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# One round, such as [steps/join, ask_hosts, plan]. It ends with a new plan, or fails. _plan/next_round.py names the files.
+# One round, such as [steps/join, ask_hosts, plan]. It ends with a new plan, or fails. _plan/execution/next_round.py names the files.
 - name: "{{ carry_out_plan.round.title }}"
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
   loop: "{{ carry_out_plan.round.files }}"

@@ -3,12 +3,12 @@
 ---
 - name: Create the directories of the quorum watcher
   ansible.builtin.file:
-    path: "{{ quorum_watch_directory }}/{{ __quorum_watch_part }}"
+    path: "{{ quorum_watch_directory }}/kmsops_watch/{{ __quorum_watch_part }}"
     state: directory
     owner: root
     group: root
     mode: "0755"
-  loop: [kmsops_watch/_api, kmsops_watch/_base]
+  loop: "{{ __quorum_watch_files | map('dirname') | unique }}"
   loop_control:
     loop_var: __quorum_watch_part
 

@@ -13,16 +13,16 @@ __quorum_watch_files:
   - _api/health.py
   - _api/watch.py
   - _api/watch_rules.py
-  - _base/certificate.py
   - _base/errors.py
-  - _base/files.py
+  - _base/filesystem/atomic_write.py
+  - _base/filesystem/text_encoding.py
   - _base/names.py
-  - _base/offers.py
-  - _base/pem.py
-  - _base/playbooks.py
+  - _base/output/playbook_commands.py
+  - _base/output/rerun_offers.py
+  - _base/parsers/certificate.py
+  - _base/parsers/pem.py
+  - _base/process/site_commands.py
   - _base/reasons.py
-  - _base/site_commands.py
-  - _base/texts.py
 __quorum_watch_references: "{{ [quorum_watch_references] | select | flatten(levels=1) }}"
 __quorum_watch_reasons: >-
   {{ __quorum_watch_references | kmsops.fortanix_dsm.dsm_watch_reasons(

@@ -15,7 +15,7 @@ from typing import Any, Iterator, Mapping, Sequence
 from kit_contents import Kit
 from kit_files import SiteFile, files_below, read
 
-#: What ``plugins/plugin_utils/_task_files.py`` reads. Ansible does not take a hidden file for an inventory.
+#: What ``plugins/plugin_utils/_redirect/task_files.py`` reads. Ansible does not take a hidden file for an inventory.
 COPIES = "site/.task-files.json"
 #: The directory with an archive of each collection. ``recover.sh`` unpacks them for one run.
 COLLECTIONS = "site/.collections"

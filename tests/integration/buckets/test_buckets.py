@@ -22,7 +22,7 @@ from bucket_servers import READER, S3, Azure, azure_server, free_ports, request
 from playbook_site import DROP, STORE, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import meter, transfer
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets import bucket
 
 MEBI = 1 << 20
 

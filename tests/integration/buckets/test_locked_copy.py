@@ -25,7 +25,7 @@ from botocore.exceptions import ClientError
 from bucket_servers import OWNER, READER, S3, WRITER
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store as store_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_file import LedgerFile
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_file import LedgerFile
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import await_that
 
 PAGE = Path(__file__).resolve().parents[3] / "docs" / "locked-copy.md"

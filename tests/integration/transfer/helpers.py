@@ -33,7 +33,7 @@ from ansible.module_utils.testing import patch_module_args
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import ssh
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Sftp
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import (
     backup_info,

@@ -15,12 +15,12 @@ from typing import Any
 import ansible_runner
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import known_keys
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import team_host_keys
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Sshd, keygen
 
 ROOT = Path(__file__).resolve().parents[3]
-KEYS = f"our inventory/{known_keys.FILE}"
-CHECKING = known_keys.job_variables(KEYS, "-o ControlMaster=no")
+KEYS = f"our inventory/{team_host_keys.FILE}"
+CHECKING = team_host_keys.job_variables(KEYS, "-o ControlMaster=no")
 PLAYBOOK = """
 - ansible.builtin.import_playbook: kmsops.fortanix_dsm.check_inventory
 - hosts: store1

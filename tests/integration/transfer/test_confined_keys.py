@@ -16,8 +16,8 @@ import module_run
 import paramiko
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import left_behind
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import leftover_secrets
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import store_access
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Site, Sshd, spoil, tree
 
@@ -62,7 +62,7 @@ def host(own_server: Callable[..., Sshd], tmp_path: Path, monkeypatch: pytest.Mo
     home = tmp_path / "home"
     user = pwd.struct_passwd(("", "", os.getuid(), os.getgid(), "", str(home), ""))
     monkeypatch.setattr(store_access, "find_user", lambda _name: user)
-    monkeypatch.setattr(left_behind, "STORE_KEY_NOTE", str(tmp_path / "state" / "store-key-files"))
+    monkeypatch.setattr(leftover_secrets, "STORE_KEY_NOTE", str(tmp_path / "state" / "store-key-files"))
     return Host(own_server(f"SetEnv HOME={home}"), home)
 
 

@@ -16,13 +16,13 @@ from typing import Any, Callable
 import module_run
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import destination_trial
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import password_delivery
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.password_delivery import TRIAL_FILE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import SshTarget
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import delivery_trial
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.glob import Glob
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sidecar_files import EXCLUDE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives.sidecar_files import EXCLUDE
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer import helpers
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Sshd, free_port, keygen
 
@@ -73,7 +73,7 @@ class Destination:
         starter.chmod(0o700)
         self._monkeypatch.setattr(helpers, "SSHD", str(starter))
         self.sshd = self._start(*config)
-        self._monkeypatch.setattr(destination_trial, "SSH_PORT", self.sshd.port)
+        self._monkeypatch.setattr(delivery_trial, "SSH_PORT", self.sshd.port)
 
     def play(self, check: bool = False, sources: tuple[Any, ...] = (), **changes: str) -> dict[str, Any]:
         scp = {"server_ip": "127.0.0.1", "username": "dsmbackup", "password": PASSWORD, "path": "/mnt/recovery"}
@@ -201,7 +201,7 @@ def test_what_is_not_tried_sends_no_password(there: Destination, monkeypatch: py
     assert "bucket" in there.play(server_ip="")["untried"][0]
     assert "cannot be reached" in there.play(server_ip="no..name")["untried"][0]
     assert there.passwords_sent == 0
-    monkeypatch.setattr(destination_trial, "SSH_PORT", free_port())
+    monkeypatch.setattr(delivery_trial, "SSH_PORT", free_port())
     assert "check the host" in there.failure()
 
 

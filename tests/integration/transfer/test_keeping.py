@@ -11,7 +11,7 @@ import pytest
 from many_backups import disk
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     Site,
@@ -158,10 +158,10 @@ def test_f13_that_a_large_one_has_no_room_is_said_again_when_a_small_one_of_anot
     other = site.blob("../other/small", 1).parent.resolve()
     assert site.run(sources=[{"path": f"{other}/*"}]).changed
     events = ClusterStore.require(str(site.store)).ledger
-    assert ledger.wanted_room(events.chain().events) == (0, 0)
+    assert ledger_state.wanted_room(events.chain().events) == (0, 0)
     for _again in range(2):
         assert site.refused()
-        assert ledger.wanted_room(events.chain().events) > (32_000, 1)
+        assert ledger_state.wanted_room(events.chain().events) > (32_000, 1)
     assert sum(event.kind == "no_room" for event in events.chain().events) == 2
 
 

@@ -20,7 +20,7 @@ from typing import Any, Callable
 import pytest
 from many_backups import failing
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Sftp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (

@@ -9,7 +9,7 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Site, Sshd
 
 #: The snapshot started three hours ago, and its file was written 20 minutes later.

@@ -18,11 +18,12 @@ from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, disk, failing, fi
 from store_runs import Killed
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drills
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import replicate
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, events, ledger, sites
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import site_lag, store_identity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import Bundle, adopt, bundles, put
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import events, ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     Result,
@@ -98,8 +99,8 @@ class Stores:
     def store(self, here: str = "second") -> ClusterStore:
         return ClusterStore.require(str(self.second if here == "second" else self.first))
 
-    def folded(self, here: str = "second") -> ledger.Folded:
-        return ledger.fold(self.store(here).ledger.trusted().events)
+    def folded(self, here: str = "second") -> ledger_state.Folded:
+        return ledger_state.fold(self.store(here).ledger.trusted().events)
 
     def verdicts(self, here: str = "second") -> dict[str, str]:
         backups = self.do("backup_info", here).backups
@@ -519,7 +520,7 @@ def test_a_new_generation_comes_with_the_first_store(stores: Stores) -> None:
     identity = stores.store("first").identity.with_generation(
         fingerprint, uid="u2", members=("dr1",), run_id="r", added_at="2026-11-22T00:00:00Z", because=f"restored {old}"
     )
-    (stores.first / CLUSTER / "store.json").write_bytes(catalogue.dump_identity(identity))
+    (stores.first / CLUSTER / "store.json").write_bytes(store_identity.dump_identity(identity))
     (new,) = stores.fill("ok", fingerprint=fingerprint, generation=2)
     stores.run()
     first, second = stores.store().identity.generations
@@ -528,10 +529,10 @@ def test_a_new_generation_comes_with_the_first_store(stores: Stores) -> None:
     assert stores.verdicts() == {old: "ok", new: "ok"}
     # After two different recoveries, the stores belong to different clusters.
     mine = stores.store().identity
-    forked = catalogue.StoreIdentity(mine.cluster_id, mine.generations[:1]).with_generation(
+    forked = store_identity.StoreIdentity(mine.cluster_id, mine.generations[:1]).with_generation(
         hashlib.sha256(b"fork").hexdigest(), uid="", members=(), run_id="", added_at="2026-11-22T00:00:00Z", because=""
     )
-    (stores.first / CLUSTER / "store.json").write_bytes(catalogue.dump_identity(forked))
+    (stores.first / CLUSTER / "store.json").write_bytes(store_identity.dump_identity(forked))
     assert stores.refused().code == "ANOTHER_CLUSTER"
 
 
@@ -556,16 +557,16 @@ def test_records_of_drills_come_and_none_is_replaced_by_an_older_state(stores: S
     stores.fill("ok")
     first = stores.store("first")
     running = {"format": 1, "kind": "drill", "id": "drill-1", "began": "", "ended": None, "steps": [{"name": "copy"}]}
-    drills.write(first, running)
+    drill_files.write(first, running)
     (stores.first / CLUSTER / "drills" / "drill-2.json").write_bytes(b"{}")
     stores.run()
-    assert drills.read_all(stores.store()) == [running]
+    assert drill_files.read_all(stores.store()) == [running]
     passed = {**running, "ended": "2026-12-15T10:00:00Z"}
-    drills.write(first, passed)
+    drill_files.write(first, passed)
     assert not stores.run().changed
-    drills.write(first, running)
+    drill_files.write(first, running)
     stores.run()
-    assert drills.read_all(stores.store()) == [passed]
+    assert drill_files.read_all(stores.store()) == [passed]
 
 
 def test_what_does_not_fit_waits_and_the_newest_comes_first(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -584,7 +585,7 @@ def test_f18_freshness_of_both_sites_is_told_and_one_behind_is_no_success(stores
     assert (other["newest_verified"], other["verified"], other["copies"], other["missing"]) == (ids[0], 1, 2, 0)
     assert not stores.do("backup_verify", max_lag=60.0).failed
     then = "2026-01-01T00:00:00Z"
-    sites.remember(stores.store(), sites.site("elsewhere", then, [], [sites.Copy("x", then, "ok")]))
+    site_lag.remember(stores.store(), site_lag.site("elsewhere", then, [], [site_lag.Copy("x", then, "ok")]))
     with pytest.raises(DsmError, match=r"UNSEEN.*BEHIND"):
         stores.do("backup_verify", max_lag=60)
     path = stores.second / CLUSTER / "other.json"

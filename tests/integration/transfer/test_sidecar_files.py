@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import sidecar_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives import sidecar_files
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     Result,
     Site,

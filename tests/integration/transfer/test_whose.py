@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     FINGERPRINT,
     MEMBERS,

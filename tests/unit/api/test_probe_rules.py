@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rows import KINDS, OBJECTS, ROWS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import KINDS, OBJECTS, ROWS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rules import (
     Attempt,
     Missing,

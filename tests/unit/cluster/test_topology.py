@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model, topology
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, topology
 
 
 def member(
@@ -16,16 +16,18 @@ def member(
 ):
     address = f"10.0.0.{name[1:]}"
     entry = (
-        model.RingNode(ring_datacenter or datacenter or "datacenter1", ring, address, f"id-{name}", "r")
+        cluster_model.RingNode(ring_datacenter or datacenter or "datacenter1", ring, address, f"id-{name}", "r")
         if ring
         else None
     )
-    own = tuple(model.Pod(f"{app}-{name}", app, name, "Running", True, address) for app in pods)
-    return model.Member(name, (address,), ready, datacenter, "2026-11-22T00:00:00Z", entry, own, kubelet=kubelet)
+    own = tuple(cluster_model.Pod(f"{app}-{name}", app, name, "Running", True, address) for app in pods)
+    return cluster_model.Member(
+        name, (address,), ready, datacenter, "2026-11-22T00:00:00Z", entry, own, kubelet=kubelet
+    )
 
 
 def cluster(*members, ring_known=True):
-    return model.Cluster(tuple(members), ring_known)
+    return cluster_model.Cluster(tuple(members), ring_known)
 
 
 def codes(*members, ring_known=True):
@@ -82,7 +84,7 @@ def test_a_ring_that_is_not_known_is_one_finding_and_not_three():
 
 
 def test_a_ghost_in_the_ring_is_found():
-    ghost = model.Member("10.0.0.9", ("10.0.0.9",), None, "dc3", "", member("n9").ring, in_kubernetes=False)
+    ghost = cluster_model.Member("10.0.0.9", ("10.0.0.9",), None, "dc3", "", member("n9").ring, in_kubernetes=False)
     assert "RING_WITHOUT_NODE" in codes(*spread("dc1", "dc2", "dc3"), ghost)
 
 
@@ -107,7 +109,7 @@ def test_relabelling_is_a_reason_while_nobody_knows_whether_there_is_data():
 
 
 def test_a_node_that_only_the_ring_knows_cannot_be_labelled():
-    ghost = model.Member("10.0.0.9", ("10.0.0.9",), None, "dc3", "", member("n9").ring, in_kubernetes=False)
+    ghost = cluster_model.Member("10.0.0.9", ("10.0.0.9",), None, "dc3", "", member("n9").ring, in_kubernetes=False)
     plan = topology.plan_labels(cluster(member("n0", "dc1"), ghost), {"n0": "dc1", "10.0.0.9": "dc2"})
     assert [reason.code for reason in plan.reasons] == ["NODE_NAME_UNKNOWN"]
 

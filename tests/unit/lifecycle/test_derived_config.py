@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_yaml import ConfigTextError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_yaml import ConfigTextError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.derived_config import (
     derive,
     derived_reasons,

@@ -13,11 +13,11 @@ import yaml
 from module_run import Answer
 from worlds import BackupConfig
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
 
 PASSWORD = BackupConfig.password
 OTHER = "correct-horse-battery"
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_job_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_config_rules
 
 SCP = BackupConfig.scp
 BACKUP = BackupConfig.backup
@@ -96,7 +96,7 @@ def test_only_known_keys_are_shown_and_no_secret_in_them(node: Node, lines: str)
     assert answer.result["after"]["backup"]["cron_schedule"] == "0 0 ? * *"
     assert "canary-41" not in answer.text
     block = yaml.safe_load(node.path.read_text())["backup"]
-    assert any("canary-41" in value for value in backup_job_rules.hidden_values(block))
+    assert any("canary-41" in value for value in backup_config_rules.hidden_values(block))
 
 
 def test_output_of_the_command_is_redacted(node: Node) -> None:
@@ -247,7 +247,7 @@ def test_a_symbolic_link_is_followed(node: Node) -> None:
 
 @pytest.mark.parametrize("moment", ["before the file", "before the command", "in the command"])
 def test_a_kill_anywhere_is_made_good_by_the_next_run(node: Node, moment: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import config_file
+    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import config_file
 
     class Killed(BaseException):
         pass

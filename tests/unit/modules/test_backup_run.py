@@ -16,8 +16,9 @@ from module_run import FakeOperations
 from worlds import BackupRun
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import OperationResult
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader, schedule
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import backup_schedule
 
 NODES = BackupRun.nodes
 DESCRIBE = ("kubectl", "exec", "-n", "default", "cassandra-0", "--", "nodetool", "describecluster")
@@ -101,7 +102,7 @@ def test_a_scheduled_backup_that_still_runs_is_waited_for(member: BackupRun, mon
         slept.append(seconds)
         member.answers[JOBS] = jobs_json({"sdkms-backup": False, "report": True})
 
-    monkeypatch.setattr(schedule.time, "sleep", sleep)
+    monkeypatch.setattr(backup_schedule.time, "sleep", sleep)
     done = member.call().result
     assert len(slept) == 1 and done["waited_for"] == ["sdkms-backup"] and done["snapshot_started"]
     assert member.call().result["waited_for"] == []
@@ -146,8 +147,8 @@ def test_waits_for_the_schedule_of_the_configuration(
         def now(cls, tz: Any = None) -> datetime:
             return now + timedelta(seconds=sum(slept))
 
-    monkeypatch.setattr(schedule, "datetime", Clock)
-    monkeypatch.setattr(schedule.time, "sleep", slept.append)
+    monkeypatch.setattr(backup_schedule, "datetime", Clock)
+    monkeypatch.setattr(backup_schedule.time, "sleep", slept.append)
     config = tmp_path / "config.yaml"
     config.write_text('backup:\n  cron_schedule: "10 * * * *"\n')
     planned = member.call(check=True, mode="cron", argv=None, config=str(config)).result
@@ -204,8 +205,8 @@ class Clock:
 
         time = SimpleNamespace(monotonic=self.passed, sleep=self.slept.append)
         monkeypatch.setattr(cluster_reader, "time", time)
-        monkeypatch.setattr(schedule, "time", time)
-        monkeypatch.setattr(schedule, "datetime", Now)
+        monkeypatch.setattr(backup_schedule, "time", time)
+        monkeypatch.setattr(backup_schedule, "datetime", Now)
 
     def passed(self) -> float:
         return sum(self.slept)

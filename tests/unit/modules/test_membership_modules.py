@@ -29,7 +29,7 @@ from worlds import (
     JoinToken,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
 
@@ -985,7 +985,9 @@ def test_the_service_address_on_loopback_leads_here_too(make):
 
 def test_an_endpoint_that_refuses_may_be_accepted(make, monkeypatch):
     world = make(ClusterCreate)
-    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import isolation as _isolation
+    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import (
+        isolation_check as _isolation,
+    )
 
     monkeypatch.setattr(_isolation, "try_connection", lambda address, port, _seconds: Probe(address, port, "refused"))
     assert codes(world.call()) == ["ISOLATION_UNPROVED"]

@@ -15,9 +15,9 @@ from dsm_process import Process
 from module_run import Answer, run
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_access import pinned
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_objects import Record
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rows import OPT_IN, ROWS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import OPT_IN, ROWS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import pinned
 
 INVITED = "guest@example.test"
 

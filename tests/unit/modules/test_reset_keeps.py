@@ -18,10 +18,10 @@ from fake_node import pods_json, witness
 from module_run import FakeRunner
 from worlds import MEMBERS, ClusterReset
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import kept_copies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import database_copy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import kept_copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import database_copy
 
 DAY = 86400
 NOW = 1_800_000_000

@@ -17,7 +17,7 @@ from fake_node import witness
 from module_run import Answer
 from worlds import PRODUCTION, SEALED, Restore
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import restore_rules
 
 STEPS = Restore.steps

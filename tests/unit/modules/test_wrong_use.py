@@ -34,7 +34,7 @@ from worlds import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
 
 DASH = "\u2013-force"
 ARTICLES_TOKEN = "fc853c.6fd193ba34870ddfGO"
@@ -569,9 +569,9 @@ def test_wrong_use_supported_ansible_core_is_not_refused(make: Make, version: st
 def test_wrong_use_not_root(make: Make, monkeypatch: pytest.MonkeyPatch) -> None:
     """Without become, the state of a DSM host cannot be read, so the host must not count as clean."""
     world = make(ClusterJoin)
-    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
+    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
 
-    monkeypatch.setattr(node.os, "walk", lambda path, onerror: [onerror(PermissionError(13, "denied", path))])
+    monkeypatch.setattr(local_node.os, "walk", lambda path, onerror: [onerror(PermissionError(13, "denied", path))])
     answer = world.call()
     result = answer.result
     assert (result["error_code"], result["changed"], result["actions"]) == ("NOT_PERMITTED", False, [])

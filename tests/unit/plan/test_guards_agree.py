@@ -10,14 +10,14 @@ from typing import Any, NamedTuple
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_results import (
     HostReport,
     Observations,
     PlannedStep,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import ENOUGH, Copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import ENOUGH, Copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
@@ -67,15 +67,15 @@ class Production(NamedTuple):
         nodes.update({node.name: node for node in others})
         return Site(nodes, {PRODUCTION: cluster}, Store(accepted=(Accepted(1, PRODUCTION, self.members),)))
 
-    def as_a_member_reads_it(self) -> model.Cluster:
+    def as_a_member_reads_it(self) -> cluster_model.Cluster:
         members = []
         for name in sorted(self.members):
-            ring = model.RingNode("", "UN" if name in self.up else "DN", name, f"id-{name}", "")
-            members.append(model.Member(name, (), name in self.up, None, "", ring))
-        return model.Cluster(tuple(members), ring_known=True, fingerprint=PRODUCTION)
+            ring = cluster_model.RingNode("", "UN" if name in self.up else "DN", name, f"id-{name}", "")
+            members.append(cluster_model.Member(name, (), name in self.up, None, "", ring))
+        return cluster_model.Cluster(tuple(members), ring_known=True, fingerprint=PRODUCTION)
 
     def observations(self, planned: Step | None = None) -> Observations:
-        listed = tuple(model.Party(name, ()) for name in sorted(self.members))
+        listed = tuple(cluster_model.Party(name, ()) for name in sorted(self.members))
         responding = [party for party in listed if party.name in self.up]
         reports = [HostReport(party.name, party, "member", PRODUCTION, listed, (), None) for party in responding]
         log = {"production_fingerprint": PRODUCTION, "members": [{"name": party.name} for party in listed]}
@@ -101,8 +101,13 @@ def against_removal(production: Production, also_dead: frozenset[str]) -> tuple[
     """Return the codes of the planner and those of the module."""
     step = Step(REMOVE, node=MEMBER, cluster=PRODUCTION)
     cluster = production.as_a_member_reads_it()
-    reasons = guards.removal_reasons(
-        cluster, cluster.members[0], model.Party("n1", ()), sorted(also_dead), ENOUGH, production.observations(step)
+    reasons = membership_guards.removal_reasons(
+        cluster,
+        cluster.members[0],
+        cluster_model.Party("n1", ()),
+        sorted(also_dead),
+        ENOUGH,
+        production.observations(step),
     )
     goal = Goal("replace", OUTSIDER, broken_node=MEMBER, dead_nodes=also_dead)
     return planner_refuses(goal, step, production.site()), {reason.code for reason in reasons}
@@ -130,10 +135,10 @@ def test_the_module_alone_refuses_a_removal_while_another_member_is_down(product
     assert by_module - by_planner == ({"OTHER_NODE_DOWN"} if another_is_down else set())
 
 
-def reset_case(host: str, membership: str, observations: Observations) -> guards.ResetCase:
+def reset_case(host: str, membership: str, observations: Observations) -> membership_guards.ResetCase:
     """Return what the module finds on a host with the data of production."""
-    return guards.ResetCase(
-        subject=model.Party(host, ()),
+    return membership_guards.ResetCase(
+        subject=cluster_model.Party(host, ()),
         host_role="dr",
         membership=membership,
         membership_why="",
@@ -155,18 +160,18 @@ def test_both_allow_the_wipe_of_a_node_that_has_left(production: Production) -> 
     case = reset_case(OUTSIDER, "leftover", production.observations(step))
 
     assert planner_refuses(Goal("prepare", OUTSIDER), step, site) == set()
-    assert guards.reset_reasons("planned", case) == []
+    assert membership_guards.reset_reasons("planned", case) == []
     # Without a plan, the module wants a majority of the members to confirm the removal.
     is_confirmed = more_than_half(len(production.up), len(production.members))
-    assert (guards.reset_reasons("removed", case) == []) is is_confirmed
-    assert guards.reset_reasons("planned", dataclasses.replace(case, fingerprint="o" * 64))
+    assert (membership_guards.reset_reasons("removed", case) == []) is is_confirmed
+    assert membership_guards.reset_reasons("planned", dataclasses.replace(case, fingerprint="o" * 64))
 
 
 @MANY
 @given(productions(), st.sampled_from(["planned", "removed", "own_trial", "retired"]))
 def test_both_refuse_the_wipe_of_a_member(production: Production, because: str) -> None:
     site = production.site(Node(MEMBER, MEMBER, cluster=PRODUCTION))
-    reasons = guards.reset_reasons(because, reset_case(MEMBER, "member", production.observations()))
+    reasons = membership_guards.reset_reasons(because, reset_case(MEMBER, "member", production.observations()))
 
     assert planner_refuses(Goal("prepare", MEMBER), Step(RESET, MEMBER, cluster=PRODUCTION), site)
     assert any(reason.hard for reason in reasons)
@@ -182,6 +187,6 @@ def test_both_refuse_the_join_of_the_same_releases(
 
     by_planner = planner_refuses(goal, Step(kind, OUTSIDER, cluster=PRODUCTION), site)
 
-    assert {reason.code for reason in guards.version_reasons(own, of_cluster)} == by_planner & {"VERSION"}
+    assert {reason.code for reason in membership_guards.version_reasons(own, of_cluster)} == by_planner & {"VERSION"}
     # A host that joins cannot count the members, so only the planner knows this.
     assert ("NO_HEALTHY_MEMBER" in by_planner) is not production.reports_quorum

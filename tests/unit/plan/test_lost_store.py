@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from plan_sites import RECORDED, accepted_recovery, backup, cases, empty_recovery, names, production, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import next_step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import next_step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, Store

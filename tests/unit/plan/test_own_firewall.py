@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 from plan_sites import backup, empty_recovery, production, recovery, site, with_host
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import node_lists
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.client_facts import why_reachable
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import node_lists
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import Given, Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import why_reachable
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 

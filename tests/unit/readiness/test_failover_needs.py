@@ -12,11 +12,11 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
     delivery_tries,
     failover_needs,
-    judgement,
-    readiness_wording,
+    readiness_verdict,
+    wording,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import DELIVERY, PULL, Try
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import StandBy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import StandBy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_judgement import (
     DRILL,
@@ -35,7 +35,7 @@ AROUND = {"recovery_destination": HERE, "recovery_pulls": []}
 
 
 def judge(**changes: Any) -> dict[str, Any]:
-    return judgement.judge(replace(READY, **changes))
+    return readiness_verdict.judge(replace(READY, **changes))
 
 
 def need(report: dict[str, Any], words: str) -> dict[str, Any]:
@@ -83,9 +83,7 @@ def test_only_another_outcome_is_news() -> None:
 def test_a_record_of_an_earlier_release_counts_as_untried() -> None:
     report = judge()
     assert report["verdict"] == "ready" and need(report, "The delivery")["result"] == "untried"
-    assert "Untried: the redirection of clients, the delivery to dsm_recovery_backup." in readiness_wording.lines(
-        [report]
-    )
+    assert "Untried: the redirection of clients, the delivery to dsm_recovery_backup." in wording.lines([report])
     assert "no run can try it" in page.page(report).partition("What a failover needs")[2]
 
 
@@ -111,7 +109,7 @@ def test_an_unknown_release_of_a_spare_is_said_and_is_no_risk() -> None:
     report = judge(standby=(host(), SPARES[0], host("spare2", "empty", "spare", version="")))
     assert report["verdict"] == "ready" and need(report, "release of spare1")["result"] == "worked"
     assert "dsm_version_argv" in need(report, "release of spare2")["note"]
-    assert "the release of spare nodes" in "".join(readiness_wording.lines([report]))
+    assert "the release of spare nodes" in "".join(wording.lines([report]))
 
 
 def test_a_spare_that_cannot_join_is_named() -> None:

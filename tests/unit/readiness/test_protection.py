@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import Protection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import GOOD, Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, Situation
 
 BEFORE, MOVED, AFTER = (f"2026-12-2{day}T10:00:00Z" for day in "123")
 NODES = ["a1", "a2", "a3"]

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_tasks
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import judgement, redirection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, redirection
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import Situation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 
 NOW = 1_800_000_000
@@ -25,7 +25,7 @@ FINDINGS = {"warnings": ["HAProxy also has the nodes in kmip."], "untried": ["th
 
 
 def judged(*drills: dict[str, Any]) -> dict[str, Any]:
-    return judgement.judge(Situation(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600))
+    return readiness_verdict.judge(Situation(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600))
 
 
 def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
@@ -69,7 +69,7 @@ def test_a_try_counts_for_as_long_as_the_steps_are_the_same() -> None:
 
 def test_the_checksum_of_steps_has_their_settings_but_no_secret() -> None:
     def digest(tasks: str, **settings: Any) -> str:
-        return site_tasks.digest_steps([{"tasks": tasks, "settings": settings}])
+        return site_task_files.digest_steps([{"tasks": tasks, "settings": settings}])
 
     assert digest("nsupdate", server="a", key_secret="1") == digest("nsupdate", key_secret="2", server="a")
     assert digest("nsupdate", server="a") != digest("nsupdate", server="b")

@@ -9,11 +9,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill, time_to_serve
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_record, time_to_serve
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.time_to_serve import RunTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._stopwatch import Stopwatch, seconds_of_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.stopwatch import (
+    Stopwatch,
+    seconds_of_commands,
+)
 
 Record = dict[str, Any]
 BEGAN = utc_seconds("2026-12-15T10:00:00Z")
@@ -23,10 +26,10 @@ FIRST_RUN = RunTime(id="first", seconds=100, vendor=60, site=2)
 def restored() -> Record:
     """Return a recovery whose keys work after 100 s, as earlier releases wrote it."""
     facts = {"cluster": {"id": "c1"}, "operator": "", "job": "", "versions": {}, "nodes": [], "objects": None}
-    record = drill.begin("recovery-1", "failover", BEGAN, None, node="dr1", targets=(None, None), **facts)
+    record = drill_record.begin("recovery-1", "failover", BEGAN, None, node="dr1", targets=(None, None), **facts)
     for name, after in (("copy", 0), ("restore", 10), ("start", 70), ("prove", 90)):
-        record = drill.step(record, name, BEGAN + after)
-    return drill.end(record, BEGAN + 100, proved=["canary"], not_proved=["that clients reach the recovery"])
+        record = drill_record.step(record, name, BEGAN + after)
+    return drill_record.end(record, BEGAN + 100, proved=["canary"], not_proved=["that clients reach the recovery"])
 
 
 def served_by(record: Record, run: RunTime, after: float) -> Record:

@@ -13,9 +13,10 @@ from many_backups import CLUSTER, Filler, fill, golden
 from module_run import run
 from store_runs import module, pin, prune
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import screen, summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Message, Part, Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import line_wrapping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import Message, Part, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import HEADING, NEWEST_ROWS, Row
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
 DR_NODES = {"dr1": "", "dr2": ""}
@@ -84,7 +85,7 @@ def test_the_summary_of_a_run_keeps_the_columns(tmp_path: Path) -> None:
     filler = Filler(tmp_path, 20)
     fill(filler, *["ok"] * 20, sealed=(golden(),))
     table = listed(filler, dr_nodes={"a-long-host-name": "dr1"}).summary
-    assert min(map(len, table[1:])) > screen.COLUMNS and any("more)" in line for line in table)
+    assert min(map(len, table[1:])) > line_wrapping.COLUMNS and any("more)" in line for line in table)
     shown = {Message(Part.ANSWER, "list.yml"): {"store": table}}
     assert summary.lines(Run("list_backups", shown=shown), []) == table
 

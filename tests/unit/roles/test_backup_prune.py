@@ -13,7 +13,7 @@ import yaml
 from many_backups import Filler
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import timer_problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")

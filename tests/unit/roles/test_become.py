@@ -12,7 +12,7 @@ import pytest
 import yaml
 from playbook_site import ROOT
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._become import uses_become
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.become import uses_become
 
 Task = dict[str, Any]
 CHILDREN = ("tasks", "handlers", "pre_tasks", "post_tasks", "block", "rescue", "always")

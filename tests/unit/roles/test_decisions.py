@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pathlib
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import sentences
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import sentences
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 

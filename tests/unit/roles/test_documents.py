@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import standing_for
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role_options import standing_for
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 
@@ -85,7 +85,7 @@ def test_what_a_role_takes_it_uses(role: Path) -> None:
     files = [path for part in ("tasks", "vars", "templates") for path in sorted((role / part).rglob("*.*"))]
     text = "\n".join(path.read_text(encoding="utf-8") for path in files)
     if role.name == "preflight":  # It passes all its options to this file, which reads them without their prefix.
-        rules = (role.parents[1] / "plugins/module_utils/_plan/preflight.py").read_text(encoding="utf-8")
+        rules = (role.parents[1] / "plugins/plugin_utils/_inventory/checks/preflight.py").read_text(encoding="utf-8")
         text += rules.replace('given["', " preflight_")
     unused = {name for name in options(role) if not re.search(rf"\b{name}\b", text)} - set(read_elsewhere(role))
     assert [name for name in unused if "Has no effect" not in options(role)[name]["description"]] == []

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from module_docs import COLLECTION, ROOT, action_groups, documents
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_table import MODULES, Kind
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_table import MODULES, Kind
 
 FILES = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/private/*.yml")]
 INNER = ("tasks", "pre_tasks", "post_tasks", "block", "rescue", "always")

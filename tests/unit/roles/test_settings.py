@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import (
     CALLING_ROLE,
     OPTIONS,
     SELECTION,

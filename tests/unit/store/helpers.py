@@ -8,8 +8,8 @@ import json
 from pathlib import Path
 from typing import Any, Callable
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import digest
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import Event, Record, make
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import digest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import Event, Record, make
 
 NOW = "2026-11-22T00:53:00Z"
 

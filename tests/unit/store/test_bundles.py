@@ -18,7 +18,7 @@ from store_runs import prune, verify
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundle_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put, states
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import info
 
 ROOT = Path(__file__).resolve().parents[3]
 BOTH = ["config", "secrets"]

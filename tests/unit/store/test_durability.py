@@ -19,8 +19,8 @@ from many_backups import Filler, store_of
 from store_runs import prune, unpublish
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_file import LedgerFile
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_file import LedgerFile
 
 FILES = (("backup.bin", b"0123456789"), ("n1/t/Data.db", b"rows"))
 

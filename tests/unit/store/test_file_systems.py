@@ -17,7 +17,7 @@ import pytest
 from many_backups import Filler, fill, store_of
 from store_runs import module, prune, verify
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store_setup
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import store_setup
 
 LOOK = Path(__file__).resolve().parents[3] / "roles/backup_store/files/look.py"
 

@@ -13,9 +13,9 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.catalogue import StoreIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import choose, follow, taken_over
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sites import Copy, Site, lag_problems, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.site_lag import Copy, Site, lag_problems, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import StoreIdentity
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain, lines
 
 NOW = 1_795_305_600.0  # 2026-11-22T00:00:00Z

@@ -9,15 +9,15 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.names import alike
-from ..goal_facts import sides
+from ..facts.goal_facts import sides
+from ..facts.site_facts import current_recovery, is_starting_recovery, serves_clients
 from ..plan_types import Goal, Step
 from ..site import UNACCEPTED, Cluster, Site
-from ..site_facts import current_recovery, is_starting_recovery, serves_clients
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, KEEP_MEMBER, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
 from ..steps.recovery_steps import AWAIT_START
 from ..steps.service_steps import ANNOUNCE, REDIRECT
-from .goal_parts import lacks_isolation, to_lift_isolation, to_record_members
+from .common import lacks_isolation, to_lift_isolation, to_record_members
 
 
 def expand(goal: Goal, site: Site) -> Step | None:

@@ -6,14 +6,14 @@
 
 from __future__ import annotations
 
-from ..goal_facts import may_leave, sides
+from ..facts.goal_facts import may_leave, sides
 from ..plan_types import Goal, Step
 from ..site import NONE, Backup, Cluster, Site
 from ..steps.host_steps import RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, LOWER_COPIES, REMOVE
 from ..steps.service_steps import CHECK_SERVICE, REDIRECT
 from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, RECORD_MOVE, SHIP, VERIFY
-from .goal_parts import finishes_redirection, to_have_config, to_record_members
+from .common import finishes_redirection, to_have_config, to_record_members
 from .member_goals import to_grow, to_lower_copies, to_release_copy, to_repair, to_wipe_removed
 
 

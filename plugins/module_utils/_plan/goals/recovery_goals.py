@@ -6,13 +6,10 @@
 
 from __future__ import annotations
 
-from ..backups import has_another_backup
-from ..client_facts import Use, use_by_clients
-from ..goal_facts import is_given_up
-from ..plan_types import Goal, Step
-from ..rules.setup_rules import goes_without_backups
-from ..site import RECOVERING, RECOVERY, Cluster, Site, Stage
-from ..site_facts import (
+from ..facts.backup_choice import has_another_backup
+from ..facts.client_facts import Use, use_by_clients
+from ..facts.goal_facts import is_given_up
+from ..facts.site_facts import (
     any_cluster_serves_clients,
     is_starting_recovery,
     replaced_by,
@@ -20,11 +17,14 @@ from ..site_facts import (
     store_knows_members,
     store_takes_backups,
 )
+from ..plan_types import Goal, Step
+from ..rules.setup_rules import goes_without_backups
+from ..site import RECOVERING, RECOVERY, Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM
 from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS, VERIFY
-from .goal_parts import (
+from .common import (
     finishes_redirection,
     to_create,
     to_have_a_recovery_config,
@@ -32,7 +32,7 @@ from .goal_parts import (
     to_lift_isolation,
     to_record_members,
 )
-from .restoring import backup_for, to_have_a_backup, to_have_started, to_restore
+from .restore_sequence import backup_for, to_have_a_backup, to_have_started, to_restore
 
 
 def fail_over(goal: Goal, site: Site) -> Step | None:

@@ -6,17 +6,17 @@
 
 from __future__ import annotations
 
-from ..._cluster import versions
-from ..backups import golden, opens_golden_only
+from ..._cluster.parsers import versions
+from ..facts.backup_choice import golden, opens_golden_only
+from ..facts.site_facts import store_knows_members
 from ..plan_types import Goal, Step
 from ..site import REHEARSAL, Backup, Cluster, Node, Site, Stage
-from ..site_facts import store_knows_members
 from ..steps.host_steps import INSPECT, LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
 from ..steps.recovery_steps import CREATE
 from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, VERIFY
-from .goal_parts import to_create, to_have_a_current_recovery_config, to_have_config
-from .restoring import to_have_a_backup, to_restore
+from .common import to_create, to_have_a_current_recovery_config, to_have_config
+from .restore_sequence import to_have_a_backup, to_restore
 from .store_goals import ship
 
 

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-from ..backups import newest_first, worth_keeping
-from ..goal_facts import is_saved
+from ..facts.backup_choice import newest_first, worth_keeping
+from ..facts.goal_facts import is_saved
+from ..facts.site_facts import is_former_production, store_knows_members
 from ..plan_types import Goal, Step
 from ..site import Site
-from ..site_facts import is_former_production, store_knows_members
 from ..steps.store_steps import PRUNE, RECORD_MEMBERS, SHIP, TAKE_LAST_BACKUP, VERIFY
 
 

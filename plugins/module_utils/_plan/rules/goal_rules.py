@@ -9,16 +9,16 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.names import alike
-from ..._base.offers import adding
-from ..._base.playbooks import command
-from ..backups import best, has_another_backup
-from ..copies import ENOUGH
-from ..goal_facts import is_given_up, may_leave, sides
-from ..newer_data import refuse_loss
+from ..._base.output.playbook_commands import command
+from ..._base.output.rerun_offers import adding
+from ..facts.backup_choice import best, has_another_backup
+from ..facts.goal_facts import is_given_up, may_leave, sides
+from ..facts.newer_data import refuse_loss
+from ..facts.replica_count import ENOUGH
+from ..facts.site_facts import current_recovery, is_abandoned, replaced_by, serves_clients, was_taken_back
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DELAY, Goal, Refusal, joined
-from ..remedies import Action, Remedy, in_words
 from ..site import RECOVERING, Cluster, Site, Stage
-from ..site_facts import current_recovery, is_abandoned, replaced_by, serves_clients, was_taken_back
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import RESTORE
 

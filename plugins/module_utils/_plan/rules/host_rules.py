@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.playbooks import command
+from ..._base.output.playbook_commands import command
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DELAY, Goal, Refusal, Step
-from ..remedies import Action, Remedy, in_words
 from ..site import Site
 from .shared_refusals import found_by_module, untrusted_certificate
 

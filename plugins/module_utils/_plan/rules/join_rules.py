@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._cluster import topology, versions
+from ..._cluster import topology
+from ..._cluster.parsers import versions
 from ..._cluster.quorum import is_majority
-from ..._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
-from ..goal_facts import sides
+from ..._lifecycle.guards.membership_guards import NO_REMOVAL_WITHOUT_QUORUM
+from ..facts.goal_facts import sides
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DELAY, Goal, Refusal, Step, joined
-from ..remedies import Action, Remedy, in_words
 from ..site import NONE, REHEARSAL, Cluster, Node, Site
 from .shared_refusals import bring_back, found_by_module, untrusted_certificate
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from ..._cluster.quorum import is_majority, survives_removal
-from ..copies import ENOUGH
+from ..facts.replica_count import ENOUGH
+from ..messages.remedies import Action, Remedy
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, joined
-from ..remedies import Action, Remedy
 from ..site import Site
 
 

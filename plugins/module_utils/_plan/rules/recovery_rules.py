@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.offers import adding
-from ..._cluster import versions
-from ..backups import best, may_try, why_not_on
-from ..client_facts import why_in_use
+from ..._base.output.rerun_offers import adding
+from ..._cluster.parsers import versions
+from ..facts.backup_choice import best, may_try, why_not_on
+from ..facts.client_facts import why_in_use
+from ..facts.site_facts import serves_clients
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Step, joined
-from ..remedies import Action, Remedy, in_words
 from ..site import NO_MAJORITY, Node, Site, Stage
-from ..site_facts import serves_clients
 from .shared_refusals import found_by_module, keep_restored_by_hand, untrusted_certificate
 from .store_rules import store_responds
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.playbooks import command
-from ..backups import is_newer
-from ..client_facts import Use, use_by_clients
-from ..newer_data import refuse_loss
+from ..._base.output.playbook_commands import command
+from ..facts.backup_choice import is_newer
+from ..facts.client_facts import Use, use_by_clients
+from ..facts.newer_data import refuse_loss
+from ..facts.site_facts import any_cluster_serves_clients, serves_clients
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, joined
-from ..remedies import Action, Remedy, in_words
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Cluster, Site, Stage
-from ..site_facts import any_cluster_serves_clients, serves_clients
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import use_another_store
 

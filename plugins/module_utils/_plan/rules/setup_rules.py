@@ -12,13 +12,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base import unreadable
-from ..._base.documents import utc_text
-from ..._base.offers import adding
+from ..._base.output.rerun_offers import adding
+from ..._base.parsers.json_documents import utc_text
 from ..._base.reasons import Reason
-from .. import recovery_config
+from ..._base.settings import unreadable_variables
+from ..facts import recovery_config
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
-from ..remedies import Action, Remedy, in_words
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
 from .shared_refusals import found_by_module
 
@@ -76,7 +76,7 @@ def without_runner(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
 def _in_closed_vault(name: str, site: Site) -> Refusal | None:
     """Return the refusal for a variable that only lacks the password of its vault. It cannot be accepted."""
     reason = dict(site.unreadable).get(name)
-    if not reason or not unreadable.asks_for_the_vault(reason.remedy):
+    if not reason or not unreadable_variables.asks_for_the_vault(reason.remedy):
         return None
     return Refusal(reason.code, name, reason.message, in_words(reason.remedy))
 
@@ -127,7 +127,7 @@ def against_backups(host: str, site: Site) -> list[Refusal]:
         if name in site.unset
     ]
     for reason in site.recovery_backup_problems:
-        if unreadable.asks_for_the_vault(reason.remedy):
+        if unreadable_variables.asks_for_the_vault(reason.remedy):
             found.append(Refusal(reason.code, _BACKUP, reason.message, in_words(reason.remedy)))
         elif reason.hard:
             found.append(Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", in_words(reason.remedy), DELAY))

@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.reasons import TYPED_LENGTH, Reason
+from ..facts.site_facts import all_members, can_serve_again
+from ..messages.remedies import Action, Remedy, in_words, of_a_module
 from ..plan_types import DELAY, Refusal, Risk, joined
-from ..remedies import Action, Remedy, in_words, of_a_module
 from ..site import Cluster, Site
-from ..site_facts import all_members, can_serve_again
 
 
 def found_by_module(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Refusal]:

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..goal_facts import has_tried_last_backup
+from ..facts.goal_facts import has_tried_last_backup
+from ..messages.remedies import Action, Remedy
 from ..plan_types import OLDER_DATA, Goal, Refusal, Step
-from ..remedies import Action, Remedy
 from ..site import Site
 from .join_rules import cluster_has_quorum
 from .shared_refusals import allow_last_backup, bring_back_former, found_by_module, use_another_store

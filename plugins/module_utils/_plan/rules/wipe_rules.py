@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.offers import adding
-from ..._base.playbooks import YOUR_NAME
+from ..._base.output.playbook_commands import YOUR_NAME
+from ..._base.output.rerun_offers import adding
 from ..._cluster.quorum import is_majority
-from ..backups import can_be_restored_again, has_another_backup, opens_nothing
-from ..client_facts import Use, use_by_clients
-from ..goal_facts import (
+from ..facts.backup_choice import can_be_restored_again, has_another_backup, opens_nothing
+from ..facts.client_facts import Use, use_by_clients
+from ..facts.goal_facts import (
     can_take_last_backup,
     holds_last_writes,
     host_to_name,
@@ -21,10 +21,10 @@ from ..goal_facts import (
     is_said_not_to_open,
     why_it_needs_a_token,
 )
+from ..facts.site_facts import has_last_backup, reached_by_clients, writing_out_of_reach
+from ..messages.remedies import Action, Remedy, in_words
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, joined
-from ..remedies import Action, Remedy, in_words
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Cluster, Node, Site, Stage
-from ..site_facts import has_last_backup, reached_by_clients, writing_out_of_reach
 from .shared_refusals import allow_last_backup, bring_back, bring_back_former, keep_restored_by_hand
 
 

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-from ..._lifecycle import config_outline
+from ..._lifecycle.survey import config_outline
 from ..plan_types import Observe, Refusal, Step, StepKind
 from ..rules import host_rules, service_rules, setup_rules, wipe_rules
 from ..site import CONFIG, Site
-from .step_parts import CHECK_DISK, expecting, leaves_no_trace, with_node
+from .common import CHECK_DISK, expecting, leaves_no_trace, with_node
 
 
 def _isolated(step: Step, site: Site) -> Site:

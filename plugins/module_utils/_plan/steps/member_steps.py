@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..plan_types import Observe, Step, StepKind
 from ..rules import host_rules, join_rules, leave_rules, service_rules, setup_rules
 from ..site import Site
-from .step_parts import CHECK_STORE, expecting, leaves_no_trace, with_cluster, with_node
+from .common import CHECK_STORE, expecting, leaves_no_trace, with_cluster, with_node
 
 _CHECK_MEMBERS = "compare kubectl get nodes with nodetool status on a member"
 _CHECK_COPIES = "check that dsm_replication_steps change every keyspace"

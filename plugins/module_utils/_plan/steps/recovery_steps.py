@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
+from ..messages.remedies import Action, Remedy
 from ..plan_types import Observe, Refusal, Step, StepKind
-from ..remedies import Action, Remedy
 from ..rules import host_rules, recovery_rules, setup_rules, store_rules
 from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
-from .step_parts import CHECK_DISK, expecting, with_backups, with_cluster, with_node
+from .common import CHECK_DISK, expecting, with_backups, with_cluster, with_node
 
 
 def _created(step: Step, site: Site) -> Site:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..plan_types import Observe, Refusal, Step, StepKind, joined
 from ..rules import service_rules, setup_rules
 from ..site import Accepted, Site
-from .step_parts import CHECK_DELIVERY, expecting, leaves_no_trace, with_accepted, with_cluster
+from .common import CHECK_DELIVERY, expecting, leaves_no_trace, with_accepted, with_cluster
 
 
 def _accepted(step: Step, site: Site) -> Site:

@@ -6,12 +6,12 @@
 
 from __future__ import annotations
 
-from ..._base.playbooks import command
-from ..backups import as_stored
+from ..._base.output.playbook_commands import command
+from ..facts.backup_choice import as_stored
 from ..plan_types import Observe, Step, StepKind
 from ..rules import join_rules, setup_rules, store_rules
 from ..site import Accepted, Backup, Move, Site
-from .step_parts import CHECK_DELIVERY, CHECK_STORE, expecting, with_accepted, with_backups, with_cluster
+from .common import CHECK_DELIVERY, CHECK_STORE, expecting, with_accepted, with_backups, with_cluster
 
 
 def _recorded(step: Step, site: Site) -> Site:

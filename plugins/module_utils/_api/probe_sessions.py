@@ -1,0 +1,211 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Manages the sessions of a probe, one for each credential at the same address, and checks the global quorum."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+from typing import Any, Iterator, Mapping
+
+from .._base.errors import DsmError, Refused, reasons_of
+from .._base.reasons import Reason
+from . import health, probe_rules
+from .client import Api, ApiError, Endpoint, Response
+from .probe_operations import APP, SYSTEM, SYSTEM_ACCOUNT, USER, Request
+from .probe_rules import LOST, THERE, Attempt
+
+_PAGE = 500
+CREDENTIALS = {APP: "api_key", USER: "user and password", SYSTEM: "system_user and system_password"}
+
+
+def pinned(endpoint: Endpoint) -> Endpoint:
+    """Return the endpoint with one address, because a name may lead to another data centre with each connection."""
+    try:
+        found = socket.getaddrinfo(endpoint.address.strip(), endpoint.port, type=socket.SOCK_STREAM)
+    except OSError:
+        return endpoint
+    for _family, _type, _protocol, _name, place in found:
+        resolved = Endpoint(str(place[0]), endpoint.port, endpoint.host or endpoint.address)
+        if len(found) == 1:
+            return resolved
+        try:
+            socket.create_connection((resolved.address, resolved.port), 3.0).close()
+            return resolved
+        except OSError:
+            continue
+    return endpoint
+
+
+class Access:
+    """The open sessions of a probe, for the options of module ``read_only_probe``."""
+
+    def __init__(self, params: Mapping[str, Any]) -> None:
+        self._params = params
+        self._endpoint = pinned(Endpoint(**params["endpoint"]))
+        self._open = self._connect()
+        self.label = self._open.endpoint.label
+        credentials = {
+            APP: {"api_key": params["api_key"]},
+            USER: {"user": params["user"], "password": params["password"]},
+            SYSTEM: {"user": params["system_user"], "password": params["system_password"]},
+        }
+        #: The roles that have a credential. Rows that need another role are not probed.
+        self.credentials = {
+            who: credential
+            for who, credential in credentials.items()
+            if credential.get("api_key") or credential.get("user")
+        }
+        self.sessions: dict[str, Api] = {}
+        #: Values for placeholders: the address to invite, ids of the selected accounts, fields of earlier responses.
+        self.facts: dict[str, str] = {"invite_email": params["invite_email"] or ""}
+        #: Results of the logins, which are rows of the probe, too: row id -> attempt.
+        self.logins: dict[str, Attempt] = {}
+
+    def _connect(self) -> Api:
+        return Api(self._endpoint, self._params["ca_path"], self._params["timeout"], self._params["ca_pem"])
+
+    def quorum(self) -> str:
+        """Return the state of the global quorum: there, lost or unknown."""
+        return probe_rules.quorum(self._open.ask_health("quorum"))
+
+    def serves(self) -> bool:
+        """Whether the plain health check succeeds."""
+        return self._open.ask_health("plain").status == 204
+
+    def require(self, quorum: str, message: str) -> None:
+        """Raises :class:`Refused` unless the service responds, and the global quorum is in this state."""
+        answer = self._open.ask_health("quorum")
+        found = probe_rules.quorum(answer)
+        if found == LOST:
+            answer = self._open.ask_health("plain")
+        if answer.status != 204:
+            raise Refused(message, reasons=self._health_reasons(answer))
+        if found == quorum:
+            return
+        if found == THERE:
+            problem = f"{self.label} has its global quorum, so it is not in read-only mode"
+            remedy = "Probe it when the global quorum is lost. Until then, use prepare."
+            raise Refused(message, reasons=[Reason("NOT_READ_ONLY", problem, remedy)])
+        problem = f"{self.label} has lost its global quorum, so nothing can be written"
+        raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Run this again when the quorum is back.")])
+
+    def _health_reasons(self, found: health.Answer) -> list[Reason]:
+        """Return why a health check shows neither that writes work nor that only reads work."""
+        if found.status is None:
+            return list(found.reasons)
+        if found.status >= 500:
+            problem = f"{self.label} does not serve requests: its health check returns {found.status}"
+            return [Reason("SERVICE_DOWN", problem, "Check the state of the nodes first with playbook cluster_status.")]
+        problem = f"the health check of {self.label} answers {found.status}, which is neither 204 nor an error of DSM"
+        remedy = "Connect to a node directly: something else may respond at this address."
+        return [Reason("HEALTH_UNKNOWN", problem, remedy)]
+
+    def log_in(self, probing: bool = False) -> None:
+        """Opens a session for each credential. Raises :class:`DsmError` with the problems of all credentials.
+
+        While ``probing``, a login that the service cannot process is a result, not an error.
+        """
+        reasons: list[Reason] = []
+        for who in self.credentials:
+            try:
+                self._log_in(who, probing)
+            except DsmError as error:
+                reasons.extend(
+                    Reason(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.remedy)
+                    for reason in reasons_of(error)
+                )
+        if reasons:
+            self.log_out()
+            remedy = "Correct what is named above, or omit that credential. Its rows are then not probed."
+            raise DsmError("Nothing was probed.", reasons[0].code, remedy, reasons)
+
+    def _log_in(self, who: str, probing: bool) -> None:
+        api = self._connect()
+        row = {APP: "A1.1", USER: "A1.2", SYSTEM: "S"}[who]
+        for last in (False, True):
+            try:
+                api.log_in(**self.credentials[who])
+                self.logins[row] = Attempt(200, proved=True)
+                row = "A1.3" if who == USER else row
+                if who != APP:
+                    self._select(who, api)
+                    self.logins[row] = Attempt(200, proved=True)
+                self.sessions[who] = api
+                return
+            except ApiError as error:
+                answered = error.status is not None and error.status < 500 and row != "A1.3"
+                if not probing or answered or error.kind not in ("status", "timeout"):
+                    raise
+                if last:
+                    self.logins[row] = Attempt(error.status, "" if error.status else error.kind)
+            finally:
+                if who not in self.sessions:
+                    api.log_out()
+
+    def _select(self, who: str, api: Api) -> None:
+        if who == SYSTEM:
+            accounts = {
+                entry["name"]: str(entry["acct_id"]) for entry in api.call("GET", "/sys/v1/accounts?limit=1000") or []
+            }
+            if SYSTEM_ACCOUNT not in accounts:
+                raise DsmError(
+                    f"this user has no access to the account {SYSTEM_ACCOUNT!r}",
+                    "NO_SYSTEM_ADMINISTRATOR",
+                    "Specify a system administrator, or omit system_user.",
+                )
+            self.facts["system_account"] = accounts[SYSTEM_ACCOUNT]
+            api.call("POST", "/sys/v1/session/select_account", {"acct_id": accounts[SYSTEM_ACCOUNT]})
+            return
+        account = self._params["account_id"]
+        if not account:
+            mine = sorted(api.call("GET", "/sys/v1/users/accounts") or {})
+            if len(mine) != 1:
+                message = f"the user has {len(mine)} accounts, and account_id does not say which one to use"
+                raise DsmError(message, "ACCOUNT_NEEDED", f"Set account_id: {', '.join(mine[:5]) or 'the id of one'}.")
+            account = mine[0]
+        api.select_account(account)
+        self.facts["account"] = account
+
+    def log_out(self) -> None:
+        """Ends all sessions."""
+        for api in self.sessions.values():
+            api.log_out()
+        self.sessions.clear()
+
+    def renew(self, who: str) -> None:
+        """Logs in again after a session ended."""
+        self.sessions.pop(who).log_out()
+        with contextlib.suppress(DsmError):
+            self._log_in(who, True)
+
+    def send(self, who: str, request: Request, facts: Mapping[str, str]) -> Response:
+        """Sends a request once. Raises :class:`ApiError` without an HTTP response, ``Missing`` for an unknown fact."""
+        path = probe_rules.fill(request.path, facts)
+        return self.sessions[who].request(request.method, path, probe_rules.fill(request.body, facts))
+
+    def reads(self, who: str) -> bool:
+        """Whether a read request works."""
+        path = "/sys/v1/accounts?limit=1" if who == SYSTEM else "/sys/v1/groups?limit=1"
+        try:
+            return self.sessions[who].request("GET", path).status == 200
+        except ApiError:
+            return False
+
+    def every(self, who: str, path: str) -> Iterator[dict[str, Any]]:
+        """Yields all objects of a list, page by page."""
+        seen = 0
+        last = None
+        separator = "&" if "?" in path else "?"
+        while True:
+            page = self.sessions[who].call("GET", f"{path}{separator}limit={_PAGE}&offset={seen}") or []
+            if not isinstance(page, list) or not all(isinstance(entry, dict) for entry in page):
+                raise ApiError(f"GET {path} on {self.label} is not a list", "body", 200)
+            if page == last:  # this list has no pages
+                return
+            yield from page
+            seen = seen + len(page)
+            last = page
+            if len(page) < _PAGE:
+                return

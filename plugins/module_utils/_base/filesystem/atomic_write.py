@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Writes files atomically, by default with access for their owner only."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import tempfile
+from typing import Any
+
+from ..errors import Unreadable
+
+
+def write_atomic(path: str, data: bytes, mode: int = 0o600, owner: int | None = None) -> None:
+    """Replace a file atomically and durably. The new file gets ``owner``, or that of the old one."""
+    directory = os.path.dirname(path) or "."
+    descriptor, temporary = tempfile.mkstemp(prefix="." + os.path.basename(path) + ".", dir=directory)
+    try:
+        with os.fdopen(descriptor, "wb") as handle:
+            handle.write(data)
+            handle.flush()
+            os.fchmod(handle.fileno(), mode)
+            with contextlib.suppress(FileNotFoundError, PermissionError):
+                old = os.stat(path)
+                os.fchown(handle.fileno(), old.st_uid, old.st_gid)
+            if owner is not None:
+                os.fchown(handle.fileno(), owner, -1)
+            os.fsync(handle.fileno())
+        os.replace(temporary, path)
+    except BaseException:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(temporary)
+        raise
+    sync_directory(directory)
+
+
+def sync_directory(directory: str) -> None:
+    """Make renames and deletions in ``directory`` durable."""
+    descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def read_json(path: str) -> dict[str, Any] | None:
+    """Read a record, or return ``None`` if it does not exist. Raises :class:`Unreadable` for a damaged one."""
+    try:
+        with open(path, encoding="utf-8") as handle:
+            value = json.load(handle)
+    except FileNotFoundError:
+        return None
+    except (OSError, ValueError) as error:
+        raise Unreadable(
+            f"The record {path} cannot be read: {error}",
+            "RECORD_UNREADABLE",
+            "Check the file. It records what an earlier run left unfinished.",
+        ) from error
+    if not isinstance(value, dict):
+        raise Unreadable(f"The record {path} is not an object.", "RECORD_UNREADABLE", "Check the file.")
+    return value
+
+
+def write_json(path: str, value: dict[str, Any]) -> None:
+    """Write a record with mode 0600, and create its directory with mode 0700."""
+    os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
+    write_atomic(path, (json.dumps(value, indent=1, sort_keys=True) + "\n").encode())
+
+
+def remove(path: str) -> None:
+    """Remove a file durably, if it exists."""
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(path)
+        sync_directory(os.path.dirname(path))

@@ -1,0 +1,229 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Writes files and directories so that a crash leaves the old or the new state, and explains a full disk."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import hashlib
+import os
+import shlex
+import shutil
+import typing as t
+
+from ..errors import DsmError, Refused, Unreadable
+from .atomic_write import sync_directory, write_atomic
+
+#: errno values for a full disk or quota, and for files that are too large
+FULL = frozenset((errno.ENOSPC, errno.EDQUOT, errno.EFBIG))
+#: errno values for missing permissions and for read-only or failing disks
+UNWRITABLE = frozenset((errno.EROFS, errno.EACCES, errno.EPERM, errno.EIO))
+#: errno values of file systems that lack an operation, such as locks
+UNSUPPORTED = frozenset((errno.ENOLCK, errno.ENOSYS, errno.EOPNOTSUPP, errno.EINVAL, errno.EXDEV))
+#: Most bytes of a file that is read as a whole. No document of a store comes near this.
+LARGEST = 512 << 20
+#: Bytes per read
+PIECE = 4 << 20
+#: Bytes that the kernel is told to read ahead
+AHEAD = 32 << 20
+
+
+def store_full(path: str, error: BaseException) -> Refused:
+    """Return the error for a store without space or quota (code STORE_FULL)."""
+    return Refused(
+        f"The store is full: {path} cannot be written ({error}).",
+        "STORE_FULL",
+        "Free space (delete expired backups with playbook prune_backups, or enlarge the file system), then run this "
+        "again. Backups that were stored before are untouched.",
+    )
+
+
+def store_unwritable(path: str, error: OSError) -> Refused:
+    """Return the error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
+    directory = shlex.quote(os.path.dirname(path))
+    return Refused(
+        f"{path} cannot be written: {error.strerror or error}.",
+        "STORE_UNWRITABLE",
+        f"Check whether its file system is mounted read-only (findmnt -T {directory}; the kernel does "
+        "that when a disk fails, see 'dmesg'), who owns it ('ls -ld') and whether it is immutable ('lsattr -d'). Fix "
+        "this, then run this again. Backups that were stored before are untouched.",
+    )
+
+
+def unsupported(path: str, operation: str, error: OSError) -> Refused:
+    """Return the error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
+    return Refused(
+        f"The file system of {path} ({_file_system(path)}) cannot {operation}: {error.strerror or error}.",
+        "STORE_FILE_SYSTEM",
+        "Put the store on a local file system, or on NFS with locking. SMB and mounted buckets do not work.",
+    )
+
+
+def _file_system(path: str) -> str:
+    """Return the type of the file system of a path."""
+    real = os.path.join(os.path.realpath(path), "")
+    found = ("", "of an unknown type")
+    with contextlib.suppress(OSError), open("/proc/self/mounts", encoding="utf-8", errors="replace") as mounts:
+        for _device, place, kind, *_options in map(str.split, mounts):
+            top = os.path.join(place.replace("\\040", " "), "")
+            if real.startswith(top) and len(top) >= len(found[0]):
+                found = top, kind
+    return found[1]
+
+
+def not_written(path: str, error: OSError) -> Exception:
+    """Return the error that explains why a file was not written, or the original one if it has another cause."""
+    if error.errno in FULL:
+        return store_full(path, error)
+    if error.errno in UNSUPPORTED:
+        return unsupported(path, "set the mode of a file, rename it, or flush its directory", error)
+    return store_unwritable(path, error) if error.errno in UNWRITABLE else error
+
+
+def unwritable(directory: str) -> str:
+    """Return why nothing can be written in a directory, or an empty text. A few kilobytes are no space."""
+    if not os.access(directory, os.W_OK):
+        return "it is read-only"
+    return "its disk is full" if (free_bytes(directory) or 0) < 1 << 20 else ""
+
+
+def free_bytes(directory: str) -> int | None:
+    """Return the free space for a directory, which may not exist yet. None if it cannot be read."""
+    while not os.path.isdir(directory) and directory != os.path.dirname(directory):
+        directory = os.path.dirname(directory)
+    try:
+        return shutil.disk_usage(directory).free
+    except OSError:
+        return None
+
+
+def read_bytes(path: str) -> bytes:
+    """Read a whole file. Raises FileNotFoundError if it does not exist, and :class:`Unreadable` for other errors."""
+    try:
+        descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
+        try:
+            size = os.fstat(descriptor).st_size
+            if size > LARGEST:
+                raise OSError(errno.EFBIG, f"it has {size} bytes, far more than such a file can have")
+            pieces = [os.read(descriptor, size + 1)]
+            while len(pieces[-1]) > 0 and sum(map(len, pieces)) != size:
+                pieces.append(os.read(descriptor, 1 << 20))
+            return b"".join(pieces)
+        finally:
+            os.close(descriptor)
+    except FileNotFoundError:
+        raise
+    except OSError as error:
+        raise Unreadable(f"{path} cannot be read: {error.strerror}.", "UNREADABLE", "Check the disk.") from None
+
+
+def pieces(path: str) -> t.Iterator[memoryview]:
+    """Read a file piece by piece. The next piece is read while the caller works on the current one, which is valid
+    until the next one is requested. Raises OSError."""
+    with open(path, "rb", buffering=0) as file:
+        if os.fstat(file.fileno()).st_size <= PIECE:
+            whole = file.readall()
+            if whole:
+                yield memoryview(whole)
+            return
+        # Imported here, because most users of this module do not read large files.
+        import concurrent.futures
+
+        at = announced = 0
+
+        def fill(buffer: bytearray) -> int:
+            nonlocal at, announced
+            # Announce many pieces at once, because a disk that gets one request at a time is often idle.
+            while announced < at + AHEAD:
+                os.posix_fadvise(file.fileno(), announced, PIECE, os.POSIX_FADV_WILLNEED)
+                announced += PIECE
+            count = file.readinto(buffer)
+            at += count
+            return count
+
+        with concurrent.futures.ThreadPoolExecutor(1) as reader:
+            buffers = [bytearray(PIECE), bytearray(PIECE)]
+            coming = reader.submit(fill, buffers[0])
+            while True:
+                count = coming.result()
+                if not count:
+                    return
+                here = memoryview(buffers[0])[:count]
+                buffers.reverse()
+                coming = reader.submit(fill, buffers[0])
+                yield here
+
+
+def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
+    """Replace a file of the store atomically. Raises :class:`Refused` (STORE_FULL, STORE_UNWRITABLE) or OSError."""
+    try:
+        write_atomic(path, data, mode)
+    except OSError as error:
+        raise not_written(path, error) from None
+
+
+def aside_of(path: str, data: bytes, why: str) -> str:
+    """Return the path for a copy of ``data`` next to its file. The same data always gets the same path."""
+    return f"{path}.{why}-{hashlib.sha256(data).hexdigest()[:12]}"
+
+
+def make_directory(path: str) -> None:
+    """Create a directory (0700) durably, unless it exists. Raises :class:`Refused` (NOT_A_DIRECTORY, STORE_FULL,
+    STORE_UNWRITABLE) or OSError."""
+    try:
+        os.mkdir(path, 0o700)
+        sync_directory(os.path.dirname(path))
+    except FileExistsError:
+        if os.path.isdir(path):
+            return
+        raise Refused(
+            f"{path} is not a directory, so nothing can be stored there.",
+            "NOT_A_DIRECTORY",
+            "This collection does not create such a file: find out what did, move it away, then run this again.",
+        ) from None
+    except OSError as error:
+        raise not_written(path, error) from None
+
+
+def sync_tree(path: str) -> None:
+    """Make all names below a directory durable. The contents of the files must have been flushed before."""
+    for directory, _directories, _files in os.walk(path):
+        sync_directory(directory)
+
+
+def remove_tree(path: str) -> None:
+    """Remove a directory with everything in it, if it exists."""
+    try:
+        shutil.rmtree(path)
+    except FileNotFoundError:
+        return
+    except OSError as error:
+        raise DsmError(
+            f"{path} could not be removed: {error.strerror}.",
+            "CLEANUP_FAILED",
+            "Delete it manually while no backups are being transferred. It is not a stored backup.",
+            errno=errno.errorcode.get(error.errno or 0, ""),
+        ) from None
+
+
+def landed_bytes(path: str) -> int:
+    """Return the bytes that were written to files below a directory. Unfinished files have holes."""
+    total = 0
+    for directory, _directories, files in os.walk(path):
+        for name in files:
+            with contextlib.suppress(FileNotFoundError):
+                status = os.lstat(os.path.join(directory, name))
+                total += min(status.st_size, status.st_blocks * 512)
+    return total
+
+
+def remove_strangers(data: str, wanted: set[str]) -> None:
+    """Delete the files of an unfinished transfer that are not ``wanted`` (relative paths)."""
+    for directory, _directories, files in os.walk(data):
+        for name in files:
+            path = os.path.join(directory, name)
+            if os.path.relpath(path, data) not in wanted:
+                os.unlink(path)

@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Finds the command lines in a message, as ``playbooks.command`` writes them. Pure.
+
+Results, reports and logs have them as text, for people who never see a summary. Only the syntax of a command line
+counts here, and no word around it.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import typing as t
+
+from .playbook_commands import TEMPLATE, text_of
+
+#: A text in single quotes, and one word for a shell, as ``shlex.quote`` writes them
+_QUOTED = r"""'[^']*'(?:"'"'[^']*')*"""
+_WORD = rf"(?:[\w@%+=:,./~-]*[\w/]|{_QUOTED})"
+#: An option that sets variables, without the punctuation after it
+OPTION = rf"""-e (?:"(?:\\.|[^"\\])*"|{_QUOTED}|\S*[^\s.,;])"""
+#: What ``ansible`` is asked to run: a test of the connection, or a module of the collection on a group
+_AD_HOC = rf"-m ping {_WORD}|\w+ -b -m kmsops\.fortanix_dsm\.\w+ -a {_QUOTED}"
+COMMAND = re.compile(
+    rf"ansible(?:-playbook)? -i (?P<inventory>{_WORD}|\.+) "
+    rf"(?:kmsops\.fortanix_dsm\.(?P<playbook>\w+)|(?P<ad_hoc>{_AD_HOC}))"
+    rf"(?P<options>(?: {OPTION}| --check)*)(?P<end>[.,;]?)"
+)
+
+
+class Command(t.NamedTuple):
+    """A run of a playbook, or of ``ansible``."""
+
+    playbook: str
+    variables: t.Mapping[str, t.Any]
+    check: bool = False
+    inventory: str = "inventory"
+    #: the arguments of ``ansible``, if there is no playbook
+    ad_hoc: str = ""
+    #: the punctuation after it in its sentence
+    end: str = ""
+
+
+#: A line of a summary is a sequence of these.
+Piece = t.Union[str, Command]
+
+
+def pieces(text: str) -> list[Piece]:
+    """Return the commands of a text, with the words before, between and after them."""
+    found: list[Piece] = []
+    rest = text
+    while line := COMMAND.search(rest):
+        command = Command(
+            playbook=line["playbook"] or "",
+            variables=harmless(_variables(line["options"])),
+            check=" --check" in line["options"],
+            inventory=line["inventory"],
+            ad_hoc=line["ad_hoc"] or "",
+            end=line["end"],
+        )
+        found += [rest[: line.start()], command]
+        rest = rest[line.end() :]
+    return [*found, rest]
+
+
+def harmless(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return variables without those that a shell or Ansible would run. A host may have written them."""
+    return {
+        name: value for name, value in variables.items() if name.isidentifier() and not TEMPLATE.search(text_of(value))
+    }
+
+
+def _variables(options: str) -> dict[str, t.Any]:
+    """Return the variables that options set, as ``playbooks.option`` writes them."""
+    found: dict[str, t.Any] = {}
+    for written in re.findall(OPTION, options):
+        try:
+            word = shlex.split(written)[1]
+            name, _equals, value = word.partition("=")
+            is_quoted = len(value) > 1 and value[0] == value[-1] and value[0] in "'\""
+            if word.startswith("{"):
+                found.update(json.loads(word))
+            else:
+                found[name] = value[1:-1] if is_quoted else value
+        except ValueError:
+            # A message may quote anything, and the summary must not fail at it.
+            continue
+    return found

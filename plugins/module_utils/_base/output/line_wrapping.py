@@ -1,0 +1,78 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Breaks the lines of a summary for a terminal. Each command gets a line of its own, so that it can be pasted. Pure."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+import typing as t
+
+from .command_lines import OPTION, Command, Piece
+from .pasteable_commands import Start, adapted, left_out
+from .playbook_commands import THIS_RUN
+
+#: Width of a line, unless the terminal is narrower. Commands and addresses are never broken.
+COLUMNS = 100
+#: Other text that people copy, which must stay on one line
+_COPIED = re.compile(
+    rf"(?<!\S){OPTION}|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){{3}}|kubectl [^;]* --overwrite"
+)
+#: A full stop that people would copy with the address or the option before it
+_COPIED_STOP = re.compile(r"(https://\S+|-e \S+)\.$")
+
+
+def for_the_screen(start: Start, lines: t.Iterable[t.Sequence[Piece]], columns: int) -> list[str]:
+    """Return the lines wrapped. If they have commands, a note on the options that those omit follows."""
+    screen = _Screen(start, columns)
+    for line in lines:
+        screen.add(line)
+    if screen.commands:
+        screen.add([left_out(start)])
+    return screen.lines
+
+
+class _Screen:
+    def __init__(self, start: Start, columns: int) -> None:
+        self._start = start
+        self._columns = columns
+        self.lines: list[str] = []
+        #: the sorted words of each command so far, because none is printed twice
+        self.commands: set[str] = set()
+
+    def add(self, line: t.Sequence[Piece]) -> None:
+        words = ""
+        indent = ""
+        for piece in line:
+            if isinstance(piece, str):
+                words += piece
+                continue
+            whole = adapted(self._start, piece)
+            if self._is_new(whole):
+                self.lines += [*_wrapped(words, indent, self._columns), f"    {whole}"]
+                words = ""
+                indent = "  "
+            else:
+                words = f"{words.rstrip()} (see {self._name(piece)} above){piece.end}"
+        self.lines += _wrapped(words, indent, self._columns)
+
+    def _is_new(self, whole: str) -> bool:
+        words = " ".join(sorted(whole.split()))
+        is_new = words not in self.commands
+        self.commands.add(words)
+        return is_new
+
+    def _name(self, command: Command) -> str:
+        return self._start.playbook if command.playbook == THIS_RUN else command.playbook or "ansible"
+
+
+def _wrapped(words: str, indent: str, columns: int) -> list[str]:
+    """Return text broken into lines. A row of a table would lose its columns."""
+    if words.count("  ") > 2 and not indent:
+        return [words.rstrip()]
+    text = _COPIED_STOP.sub(r"\1", words.strip() if indent else words.rstrip())
+    glued = _COPIED.sub(lambda copied: copied[0].replace(" ", "\0"), text)
+    wrapper = textwrap.TextWrapper(columns, indent, "  ", break_long_words=False, break_on_hyphens=False)
+    return [line.replace("\0", " ") for line in wrapper.wrap(glued)]

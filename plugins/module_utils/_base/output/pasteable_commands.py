@@ -1,0 +1,198 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Writes a command so that it can be pasted where this run was started, with the options that it needs. Pure.
+
+What a person gave with ``-e`` either describes the site, and goes to every command, or decides something for this run,
+and only goes to a repetition of this run. A value that may be secret goes nowhere.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import typing as t
+from dataclasses import dataclass, field
+
+from .. import names
+from ..reasons import codes
+from ..settings import variables
+from ..settings.variables import Repeated
+from . import awx_launch
+from .command_lines import Command
+from .playbook_commands import HOST, TEMPLATE, THIS_RUN, YOUR_NAME, is_placeholder, option, text_of
+
+#: A template, a line break, or the password in a URL
+_NOT_PLAIN = re.compile(rf"{TEMPLATE.pattern}|[\x00-\x1f]|://\S*@")
+#: Lists that grow when an option adds to them
+_GROWING: dict[str, t.Callable[[t.Any], t.Iterable[str]]] = {"dsm_accept": codes, "dsm_also_dead": names.several}
+
+
+@dataclass
+class Start:
+    """How a run was started."""
+
+    playbook: str
+    check: bool = False
+    #: the file of a playbook that does not belong to the collection, as the shell needs it
+    own_file: str = ""
+    #: name of the job template in AWX
+    template: str = ""
+    #: from a recovery kit or with these inventories
+    kit: bool = False
+    inventory: str = "inventory"
+    #: options that other runs need to reach the hosts, and those that only concern this run, such as ``--limit``
+    options: str = ""
+    own_options: str = ""
+    #: the files of ``-e @file``, and the variables whose values come from them
+    files: list[str] = field(default_factory=list)
+    from_files: dict[str, t.Any] = field(default_factory=dict)
+    #: the variables whose values come from other ``-e`` options
+    typed: dict[str, t.Any] = field(default_factory=dict)
+    dr_node: str = HOST
+    #: whether this run has created a cluster
+    created: bool = False
+
+    @property
+    def has_started_over(self) -> bool:
+        """Whether ``dsm_start_over`` is used up. It was about the former recovery, and must not wipe the new one."""
+        asked = text_of({**self.from_files, **self.typed}.get("dsm_start_over"))
+        return self.created and asked.lower() not in ("", "0", "false", "no", "off")
+
+    def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
+        """Note the next ``-e`` option. As in Ansible, it wins over earlier ones."""
+        if file:
+            self.files.append(file)
+            self.from_files.update(given)
+            self.typed = {name: value for name, value in self.typed.items() if name not in given}
+        else:
+            self.typed.update(given)
+
+
+def _repeated_as(name: str) -> Repeated:
+    """Return what the table says of a variable. One that it does not know may be a secret."""
+    known = variables.BY_NAME.get(name)
+    return known.repeated if known else Repeated.HIDDEN
+
+
+def is_decision(name: str) -> bool:
+    """Whether a variable decides something for one run, and does not describe the site."""
+    return _repeated_as(name) is Repeated.DECISION
+
+
+def may_be_shown(name: str, value: t.Any) -> bool:
+    """Whether a variable is known to hold no secret, and has a plain value."""
+    # People who have lost the password of the vault leave its variables empty.
+    is_a_variable = name in variables.BY_NAME or name.startswith("vault_")
+    if is_a_variable and value in (None, ""):
+        return True
+    if _repeated_as(name) is Repeated.HIDDEN:
+        return False
+    if isinstance(value, dict):
+        return variables.BY_NAME[name].type == "dict" and all(map(_is_plain, [*value, *value.values()]))
+    return all(map(_is_plain, value if isinstance(value, list) else [value]))
+
+
+def _is_plain(value: t.Any) -> bool:
+    return isinstance(value, (int, float)) or (isinstance(value, str) and not _NOT_PLAIN.search(value))
+
+
+def left_out(start: Start) -> str:
+    """Return a line about the options that commands do not repeat, or nothing. In AWX, templates have the secrets."""
+    hidden = [name for name, value in start.typed.items() if not may_be_shown(name, value)]
+    if not hidden or start.template:
+        return ""
+    # Ansible splits a value at its blanks, so an unknown name may be a piece of a secret.
+    named = [name for name in hidden if name in variables.BY_NAME or name.startswith("ansible_")]
+    if not named:
+        return "Add your other -e options again, which commands omit because they may be secret."
+    listed = ", ".join(named + ["others"] * (named != hidden))
+    return f"Add these -e options again, which commands omit because they may be secret: {listed}."
+
+
+def adapted(start: Start, command: Command) -> str:
+    """Return a command of a message as it is started where this run was: in a shell, in a recovery kit or in AWX."""
+    inventory = start.inventory if command.inventory == "inventory" else command.inventory
+    files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
+    if command.ad_hoc:
+        return f"ansible -i {inventory} {command.ad_hoc}{files}{start.options}"
+    playbook = command.playbook
+    named = dict(command.variables)
+    for name in ("dsm_confirm", "dsm_rehearsal_host"):
+        if named.get(name) == HOST:
+            named[name] = start.dr_node
+    again = playbook == THIS_RUN
+    values = _repeated(start, named) if again else _carried_on(start, playbook, named)
+    check = " --check" if command.check or (again and start.check) else ""
+    if start.template and awx_launch.has_template(playbook):
+        job = awx_launch.Job(start.template, start.playbook, start.typed)
+        return awx_launch.launch(job, playbook, _answered(start, values), bool(check))
+    begin = _program(start, inventory, playbook)
+    # The files come first, so that the options after them win.
+    options = "".join(f" {option(name, value)}" for name, value in values.items())
+    return f"{begin}{files}{options}{check}{start.own_options if again else ''}{start.options}"
+
+
+def _program(start: Start, inventory: str, playbook: str) -> str:
+    """Return the words that start a playbook in a shell or in a recovery kit, without its options."""
+    if playbook == THIS_RUN and start.own_file:
+        return f"ansible-playbook -i {inventory} {start.own_file}"
+    name = start.playbook if playbook == THIS_RUN else playbook
+    if start.kit:
+        return f"./recover.sh {name}"
+    return f"ansible-playbook -i {inventory} kmsops.fortanix_dsm.{name}"
+
+
+def grown(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return variables with more of them. Accepted reasons and lost nodes add up, other values are replaced."""
+    found = {**values, **more}
+    for name, read in _GROWING.items():
+        if found.get(name):
+            found[name] = ",".join(dict.fromkeys([*read(values.get(name)), *read(more.get(name))]))
+    return found
+
+
+def _shown(start: Start) -> dict[str, t.Any]:
+    return {name: value for name, value in start.typed.items() if may_be_shown(name, value)}
+
+
+def _repeated(start: Start, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the variables of this run, with additions."""
+    values = _shown(start)
+    for name, value in start.from_files.items():
+        if name in _GROWING and name in added and may_be_shown(name, value):
+            values.setdefault(name, value)
+    if start.has_started_over:
+        for name in ("dsm_start_over", "dsm_attested_by"):
+            values.pop(name, None)
+            if name in start.from_files:
+                values[name] = ""
+    is_named = {name: not is_placeholder(str(value or YOUR_NAME)) for name, value in values.items()}
+    return grown(values, {name: value for name, value in added.items() if value != YOUR_NAME or not is_named.get(name)})
+
+
+def _carried_on(start: Start, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the variables of another command: its own, then those of this run that describe the site."""
+    for_this_run = (Repeated.DECISION, Repeated.ADJUSTMENT)
+    carried = {name: value for name, value in _shown(start).items() if _repeated_as(name) not in for_this_run}
+    # An empty value takes back what a file has decided.
+    carried.update({name: "" for name, value in start.from_files.items() if is_decision(name) and value})
+    backup = {**start.from_files, **start.typed}.get("dsm_backup_id")
+    if playbook == "fail_over" and backup:
+        # What was chosen stays chosen.
+        carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
+    if playbook == start.playbook:
+        # So does what was accepted, as from one stage of a move to the next.
+        carried.update({name: value for name, value in _shown(start).items() if name in _GROWING and value})
+    host = named.get("dsm_confirm") or named.get("dsm_rehearsal_host")
+    if host and carried.get("dsm_dr_host", host) != host:
+        del carried["dsm_dr_host"]
+    return {**named, **{name: value for name, value in carried.items() if name not in named}}
+
+
+def _answered(start: Start, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return variables without the questions of a survey that were left empty. A secret that was taken back stays."""
+    empty = [name for name, value in values.items() if value == "" and start.typed.get(name) == ""]
+    unanswered = [name for name in empty if _repeated_as(name) is not Repeated.HIDDEN]
+    return {name: value for name, value in values.items() if name not in unanswered}

@@ -1,0 +1,146 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What the summary of a run is made from: what its tasks have shown, planned, changed and failed at. Pure."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+from dataclasses import dataclass, field
+
+from .line_wrapping import COLUMNS
+from .pasteable_commands import Start
+from .rerun_offers import Offer
+
+
+class Part(enum.Enum):
+    """The options of module ``show``, in the order in which it prints them. They say where a summary has a message."""
+
+    STANDING = "standing"  # first
+    WARNING = "warning"  # however the run ends
+    OUTCOME = "outcome"  # an answer that also stays in the short summary of a disaster or a move
+    ANSWER = "answer"
+    PLAN = "plan"  # unless the run has reached its goal, and has an answer
+    NOTE = "msg"  # unless the run has failed
+    DETAILS = "details"  # nowhere
+
+
+class Message(t.NamedTuple):
+    """A part of what a task shows. Tasks in different files may have the same name, so this has its place."""
+
+    part: Part
+    place: str
+
+
+class Planned(t.NamedTuple):
+    """What a plan gives to the summary, as the result ``summary`` of module ``plan``."""
+
+    #: The state that the run leaves: who serves clients in a disaster or a move, and who is a guest in a preparation
+    standing: t.Sequence[str] = ()
+    #: The same while the first step is under way, if that step changes it
+    standing_meanwhile: t.Sequence[str] = ()
+    #: What to do at once if the run ends during that step
+    alarm: str = ""
+    #: About the site as it is now
+    warning: str = ""
+    #: About what the steps give up. It still holds when they are done.
+    loss: str = ""
+    steps: t.Sequence[str] = ()
+    notes: t.Sequence[str] = ()
+    #: Which backup is restored, and after that what it lacks
+    restore_notes: t.Sequence[str] = ()
+    #: The result of a disaster or a move that has reached its goal
+    ending: t.Sequence[str] = ()
+    #: What people do after this run
+    following: t.Sequence[str] = ()
+    #: Whether a step comes next
+    goes_on: bool = False
+
+
+class Outlook(t.NamedTuple):
+    """What a run has seen when it looked at the whole site after its work. Role ``carry_out`` sets it as a fact."""
+
+    standing: t.Sequence[str] = ()
+    next_step: t.Sequence[str] = ()
+
+
+@dataclass
+class Run(Start):
+    """The results of a playbook run so far."""
+
+    #: the width of the terminal
+    columns: int = COLUMNS
+    #: whether a workflow in AWX goes on by itself
+    goes_on: bool = False
+    #: whether any task has changed something, also one that ``changes`` omits
+    touched: bool = False
+    #: whether the last plan has a step, and nothing has refused it
+    is_in_a_step: bool = False
+    #: its plans in their order, each with its host
+    plans: list[tuple[str, Planned]] = field(default_factory=list)
+    #: what it has seen since its last plan
+    outlook: Outlook = field(default_factory=Outlook)
+    #: host that does not respond -> reason
+    silent: dict[str, str] = field(default_factory=dict)
+    #: hosts that have responded at least once
+    heard: set[str] = field(default_factory=set)
+    #: host -> the last failure there
+    failures: dict[str, str] = field(default_factory=dict)
+    #: message of a failure -> its offers. A later task may fail with the same message, and without them.
+    offers: dict[str, t.Sequence[Offer]] = field(default_factory=dict)
+    #: host -> names of the tasks that changed something
+    changes: dict[str, list[str]] = field(default_factory=dict)
+    #: message -> host -> the lines that it had last
+    shown: dict[Message, dict[str, list[str]]] = field(default_factory=dict)
+    #: where the HTML pages of this run are
+    pages: list[str] = field(default_factory=list)
+    #: a line for each copy of a wiped database that was kept or deleted
+    copies: list[str] = field(default_factory=list)
+
+    @property
+    def last_plan(self) -> Planned:
+        return self.plans[-1][1] if self.plans else Planned()
+
+    def messages(self, *parts: Part) -> list[list[str]]:
+        """Return what tasks have shown as one of these parts on each host."""
+        return [texts for message, on in self.shown.items() if message.part in parts for texts in on.values()]
+
+    def answers(self, *parts: Part) -> list[list[str]]:
+        """Return the same, beginning with the task that ran last. That one has the answer of the whole run."""
+        messages = [message for message in reversed(self.shown) if message.part in parts]
+        return [texts for message in messages for texts in self.shown[message].values()]
+
+    def offers_of(self, failure: str) -> list[Offer]:
+        """Return the offers of all messages that a failure repeats."""
+        repeated = [text for text in self.offers if all(line in failure for line in text.split("\n"))]
+        return [offer for text in repeated for offer in self.offers[text]]
+
+    def note_plan(self, host: str, planned: Planned) -> None:
+        # A check leaves nothing half done.
+        self.plans.append((host, planned._replace(alarm="") if self.check else planned))
+        self.outlook = Outlook()
+        self.is_in_a_step = planned.goes_on and not self.check
+
+    def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:
+        """Note which copies of databases a reset or a restore has kept and deleted."""
+        for path in result.get("expired") or ():
+            self.note_deleted_copy(host, path)
+        if kept := result.get("kept"):
+            verb = "Would keep" if self.check else "Kept"
+            notes = "".join(f"; {note}" for note in kept["notes"])
+            until = kept["until"][:10] or "you delete it, as it may have keys that exist nowhere else,"
+            self.copies.append(f"{verb} the database of {host} until {until} in {kept['path']}{notes}")
+        elif any(reason["code"] in ("NO_SPACE", "NOT_KEPT") for reason in result.get("accepted") or ()):
+            self.copies.append(f"No copy of the database of {host} is kept, as you have accepted.")
+
+    def note_deleted_copy(self, host: str, path: str) -> None:
+        """Note that the copy of a database has expired."""
+        verb = "Would delete" if self.check else "Deleted"
+        self.copies.append(f"{verb} the expired copy of a database on {host}: {path}")
+
+    def note_response(self, host: str) -> None:
+        """Note that a host has responded."""
+        self.heard.add(host)
+        self.silent.pop(host, None)

@@ -1,0 +1,48 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads the limit on bandwidth, which people write with its unit. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..reasons import Reason
+
+VARIABLE = "dsm_bandwidth_limit"
+#: The rate of a value that cannot be read. Modules refuse it, whereas 0 would lift the limit.
+INVALID = -1
+#: Bytes per second. A lower limit is a slip: a backup would take weeks.
+LOWEST = 1000
+_PREFIXES = {"": 1, "k": 10**3, "m": 10**6, "g": 10**9, "ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30}
+#: Other tools disagree on what a bare number, ``M``, ``Mb`` and ``mbps`` mean, so only ``bit`` and ``B`` are units.
+_RATE = re.compile(r"(?P<number>[0-9]{1,15}(\.[0-9]+)?) *(?P<prefix>([kKmMgG]i?)?)(?P<unit>[bB]it|B)(/s)?")
+_REMEDY = "write it like 100Mbit/s or 12.5MB/s, or 0 for no limit"
+
+
+def bytes_per_second(value: t.Any) -> int:
+    """Return a limit in the unit of the option ``rate_limit``: 0 for none, and :data:`INVALID` for a wrong one."""
+    rate = _parse(value)
+    return INVALID if rate is None or 0 < rate < LOWEST else round(rate)
+
+
+def problems(value: t.Any) -> list[Reason]:
+    """Return why a limit cannot be used."""
+    if bytes_per_second(value) != INVALID:
+        return []
+    why = "is no number with a unit that tells bits from bytes" if _parse(value) is None else "is less than 1kB/s"
+    return [Reason("VARIABLE_TYPE", f"{VARIABLE} {why}", _REMEDY)]
+
+
+def _parse(value: t.Any) -> float | None:
+    """Return the bytes per second of a value, or None if its form is not clear."""
+    text = "" if value is None else str(value).strip()
+    if text in ("", "0"):
+        return 0.0
+    found = _RATE.fullmatch(text)
+    if not found:
+        return None
+    count = float(found["number"]) * _PREFIXES[found["prefix"].lower()]
+    return count if found["unit"] == "B" else count / 8

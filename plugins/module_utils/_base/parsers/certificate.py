@@ -1,0 +1,186 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads X.509 certificates (RFC 5280), and explains why the certificate of a server is not trusted. Pure."""
+
+from __future__ import annotations
+
+import ipaddress
+from datetime import datetime, timezone
+from typing import Iterator, NamedTuple
+
+from ..reasons import Reason, Reasons
+
+_SEQUENCE = 0x30
+_BMP_STRING = 0x1E
+_UTC_TIME = 0x17
+_EXPLICIT_VERSION = 0xA0
+_EXPLICIT_EXTENSIONS = 0xA3
+_DNS_NAME = 0x82
+_IP_ADDRESS = 0x87
+_COMMON_NAME = bytes.fromhex("550403")
+_SUBJECT_ALT_NAME = bytes.fromhex("551d11")
+#: Error codes of OpenSSL's verification (x509_vfy.h)
+_NOT_YET_VALID = 9
+_EXPIRED = 10
+_NO_AUTHORITY = (2, 7, 18, 19, 20, 21)
+_OTHER_NAME = (62, 64)
+
+
+class Element(NamedTuple):
+    """One DER element. ``end`` is its end in the data, ``whole`` are its bytes including tag and length."""
+
+    tag: int
+    value: bytes
+    end: int
+    whole: bytes
+
+
+class Certificate(NamedTuple):
+    """A certificate. ``names`` are the hosts that it is valid for, ``issuer`` is the common name of the CA."""
+
+    issuer: str
+    names: tuple[str, ...]
+    not_before: datetime
+    not_after: datetime
+
+
+def element(data: bytes, start: int = 0) -> Element:
+    """Return the DER element at ``start``. Raises :class:`ValueError` if it is truncated."""
+    if start + 2 > len(data):
+        raise ValueError("the certificate is cut off")
+    tag = data[start]
+    length = data[start + 1]
+    body = start + 2
+    if length & 0x80:
+        size = length & 0x7F
+        if not 1 <= size <= 4 or body + size > len(data):
+            raise ValueError("the certificate is cut off")
+        length = int.from_bytes(data[body : body + size], "big")
+        body += size
+    end = body + length
+    if end > len(data):
+        raise ValueError("the certificate is cut off")
+    return Element(tag, data[body:end], end, data[start:end])
+
+
+def fields(der: bytes) -> list[Element]:
+    """Return the signed fields of a certificate: serial number, algorithm, issuer, validity, subject, public key, and
+    optional ones. Raises :class:`ValueError` if the data is not a certificate."""
+    signed = element(element(der).value)
+    found = list(_elements(signed.value))
+    if found and found[0].tag == _EXPLICIT_VERSION:
+        del found[0]
+    if signed.tag != _SEQUENCE or len(found) < 6 or found[5].tag != _SEQUENCE:
+        raise ValueError("this is not an X.509 certificate")
+    return found
+
+
+def read(der: bytes) -> Certificate:
+    """Return issuer, names and dates of a DER certificate. Raises :class:`ValueError`."""
+    _serial, _algorithm, issuer, validity, subject, _key, *rest = fields(der)
+    not_before, not_after = (_moment(moment) for moment in _elements(validity.value))
+    names = [name for field in rest if field.tag == _EXPLICIT_EXTENSIONS for name in _alternative_names(field)]
+    return Certificate(_common_name(issuer), tuple(names or [_common_name(subject)]), not_before, not_after)
+
+
+def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail: str, now: datetime) -> list[Reason]:
+    """Return everything that is wrong with the certificate of a server.
+
+    :param found: the certificate, None when it could not be read
+    :param of: the server, for messages
+    :param wanted: the host name that was requested
+    :param code: error code of OpenSSL's verification; ``detail`` is its text
+    :param now: the time by the clock of this host
+    """
+    its = f"the certificate of {of}"
+    clock = f"the clock of this host shows {_readable(now)}"
+    if found is None:
+        remedy = "If its CA has changed, set dsm_api_ca to the new one. To inspect it, use openssl s_client -connect."
+        return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
+    reasons = Reasons()
+    if now > found.not_after:
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} expired on {_readable(found.not_after)}; {clock}",
+            "Install a new certificate for the DSM API. If the clock is wrong, correct that instead.",
+        )
+    if now < found.not_before:
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} is not valid before {_readable(found.not_before)}, and {clock}",
+            "Correct the clock of this host (NTP). If it is right, install a certificate that is valid now.",
+        )
+    if code in _OTHER_NAME:
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} is not for the name {wanted}, but for {_listed(found.names)}",
+            "Check that this is the right host. If it is, ask for a name that the certificate has (host or api_host).",
+        )
+    if code in _NO_AUTHORITY:
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} (for {_listed(found.names)}) is signed by {found.issuer}, which is not trusted here",
+            "Check that this is the right host. If it is, set dsm_api_ca to a file with the certificate of that "
+            "authority (ca_path or ca_pem of a module).",
+        )
+    if not reasons and code in (_EXPIRED, _NOT_YET_VALID):
+        state = "has expired" if code == _EXPIRED else "is not valid yet"
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} is valid, but that of its authority {found.issuer} {state}; {clock}",
+            "Renew the certificate of the authority, and set dsm_api_ca to it (ca_path or ca_pem of a module).",
+        )
+    return reasons or distrust(None, of, wanted, code, detail, now)
+
+
+def _elements(data: bytes) -> Iterator[Element]:
+    start = 0
+    while start < len(data):
+        found = element(data, start)
+        yield found
+        start = found.end
+
+
+def _common_name(name: Element) -> str:
+    for attribute in _elements(name.value):
+        kind, text = list(_elements(element(attribute.value).value))[:2]
+        if kind.value == _COMMON_NAME:
+            return _text(text.value, "utf-16-be" if text.tag == _BMP_STRING else "utf-8")
+    return "(no name)"
+
+
+def _alternative_names(extensions: Element) -> Iterator[str]:
+    for extension in _elements(element(extensions.value).value):
+        kind, *_critical, value = _elements(extension.value)
+        if kind.value != _SUBJECT_ALT_NAME:
+            continue
+        for name in _elements(element(value.value).value):
+            if name.tag == _DNS_NAME:
+                yield _text(name.value)
+            elif name.tag == _IP_ADDRESS:
+                yield str(ipaddress.ip_address(name.value))
+
+
+def _moment(time: Element) -> datetime:
+    text = time.value.decode("ascii")
+    if time.tag == _UTC_TIME:  # two digits for the year: 1950 to 2049
+        text = ("19" if text >= "50" else "20") + text
+    return datetime.strptime(text, "%Y%m%d%H%M%SZ").replace(tzinfo=timezone.utc)
+
+
+def _text(data: bytes, encoding: str = "utf-8") -> str:
+    """Decode text for a terminal. Control characters are replaced, because the server is not trusted."""
+    return "".join(character if character.isprintable() else "?" for character in data.decode(encoding, "replace"))[
+        :253
+    ]
+
+
+def _listed(names: tuple[str, ...], most: int = 5) -> str:
+    more = [f"{len(names) - most} more"] if len(names) > most else []
+    return ", ".join([*names[:most], *more])
+
+
+def _readable(moment: datetime) -> str:
+    return moment.strftime("%Y-%m-%d %H:%M UTC")

@@ -1,0 +1,126 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads PEM certificates and keys (RFC 7468), also after a mail program, a web form or a word processor changed them.
+Pure.
+
+They are written again in the strict form that OpenSSL and similar programs need. Errors name the damaged line.
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import re
+from typing import Iterator, NamedTuple
+
+from ..filesystem import text_encoding
+from . import certificate
+
+_DASHES = "[-\u2010-\u2015\u2212]{2,}"
+_BEGIN = re.compile(rf"{_DASHES} ?BEGIN ([A-Z0-9 ]*[A-Z0-9]) ?{_DASHES}")
+_END = re.compile(rf"{_DASHES} ?END ([A-Z0-9 ]*[A-Z0-9]) ?{_DASHES}")
+#: Headers of a key in OpenSSL's older encrypted format
+_ENCRYPTED = re.compile(r"\s*Proc-Type:\s*4,\s*ENCRYPTED\s+DEK-Info:\s*([A-Z0-9-]+,[0-9A-Fa-f]+)\s")
+_CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE")
+
+
+class Damaged(ValueError):
+    """A certificate or key is missing or damaged. The text gives the reason and the line, and fits after 'because'."""
+
+
+class Block(NamedTuple):
+    """A PEM block that begins in ``line``. ``cipher`` is only set for keys in OpenSSL's older encrypted format."""
+
+    label: str
+    cipher: str
+    content: bytes
+    line: int
+
+    @property
+    def text(self) -> str:
+        """The block in the form that every program can read."""
+        body = base64.b64encode(self.content).decode("ascii")
+        rows = [body[start : start + 64] for start in range(0, len(body), 64)]
+        head = ["Proc-Type: 4,ENCRYPTED", f"DEK-Info: {self.cipher}", ""] if self.cipher else []
+        return "\n".join([f"-----BEGIN {self.label}-----", *head, *rows, f"-----END {self.label}-----", ""])
+
+
+def blocks(text: str, kind: str) -> Iterator[Block]:
+    """Yield all blocks whose label ends with ``kind``. Raises :class:`Damaged`, also if there is none."""
+    # Web forms and environment variables may contain a backslash and a letter instead of each line end.
+    text = "\n".join(text_encoding.lines(text.replace("\\r", "").replace("\\n", "\n")))
+    begun = list(_BEGIN.finditer(text))
+    if not any(begin[1].endswith(kind) for begin in begun):
+        raise Damaged(_nothing(text, kind, [begin[1] for begin in begun]))
+    for begin, limit in zip(begun, [*(later.start() for later in begun[1:]), len(text)]):
+        if begin[1].endswith(kind):
+            line = text.count("\n", 0, begin.start()) + 1
+            end = _END.search(text, begin.end(), limit)
+            if end is None:
+                raise Damaged(f"it is cut off: the {kind.lower()} that begins in line {line} has no line with END")
+            body = text[begin.end() : end.start()]
+            head = _ENCRYPTED.match(body)
+            start = head.end() if head else 0
+            content = _content(body[start:], line + body.count("\n", 0, start))
+            yield Block(begin[1], head[1] if head else "", content, line)
+
+
+def certificates(data: bytes | str) -> str:
+    """Return all certificates in a file, PEM or DER, as plain PEM. Raises :class:`Damaged`."""
+    if isinstance(data, bytes) and data.startswith(b"\x30"):
+        try:
+            certificate.fields(data)
+            return Block("CERTIFICATE", "", certificate.element(data).whole, 1).text
+        except ValueError:
+            pass
+    found = []
+    for block in blocks(text_encoding.decode(data) if isinstance(data, bytes) else data, "CERTIFICATE"):
+        if block.label not in _CERTIFICATES:
+            continue
+        try:
+            certificate.fields(block.content)
+        except ValueError as error:
+            raise Damaged(
+                f"lines are missing or changed in the block that begins in line {block.line}: {error}"
+            ) from None
+        # In a TRUSTED CERTIFICATE, data of OpenSSL follows the certificate.
+        found.append(block._replace(label="CERTIFICATE", content=certificate.element(block.content).whole).text)
+    if not found:
+        raise Damaged("there is no certificate in it")
+    return "".join(found)
+
+
+def _nothing(text: str, kind: str, labels: list[str]) -> str:
+    if not text.strip():
+        return "it is empty"
+    end = next((found for found in _END.finditer(text) if found[1].endswith(kind)), None)
+    if end is not None:
+        line = text.count("\n", 0, end.start()) + 1
+        return f"its beginning is missing: the {kind.lower()} that ends in line {line} has no line with BEGIN"
+    if labels:
+        return f"there is no {kind.lower()} in it, but: {', '.join(dict.fromkeys(labels)).lower()}"
+    return f"there is no {kind.lower()} in it (no line with -----BEGIN)"
+
+
+def _visible(row: str) -> str:
+    """Return a row without its invisible characters."""
+    return row if row.isascii() else "".join(character for character in row if not text_encoding.is_unseen(character))
+
+
+def _content(body: str, line: int) -> bytes:
+    """Decode the text between BEGIN and END. ``line`` is the number of its first line."""
+    rows = ["".join(row.split()) for row in body.split("\n")]
+    rows = list(map(_visible, rows))
+    for number, row in enumerate(rows, line):
+        odd = re.search(r"[^A-Za-z0-9+/=]", row)
+        if odd:
+            raise Damaged(f"line {number} has the character {odd[0]!r}, which does not belong there")
+    try:
+        content = base64.b64decode("".join(rows), validate=True)
+    except binascii.Error:
+        content = b""
+    if not content:
+        raise Damaged(f"a part is missing between line {line} and line {line + len(rows) - 1}")
+    return content

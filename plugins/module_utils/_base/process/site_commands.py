@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Keeps the arguments of the site's own commands out of results and logs, because any of them may be a secret. Pure.
+
+A command is shown with its program, the names of its options, and what the collection has put into it. What a command
+prints is needed to repair it, so ordinary words and paths stay readable there.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..reasons import Reason
+
+HIDDEN = "********"
+#: ``${name}`` belongs to a shell, and ``%{name}`` to a program such as curl.
+PLACEHOLDER = re.compile(r"(?<![$%])\{([a-z][a-z0-9_]*)\}")
+
+_OPTION = re.compile(r"-[A-Za-z]|--[a-z][a-z-]*")
+_SECRET_NAME = r"[\w.-]*(?:token|secret|pass|passwd|password|passphrase|pwd|pw|key|auth)"
+#: An option whose next argument is a secret, or the scheme in a header that is followed by one
+_BEFORE_A_SECRET = re.compile(rf"-p|-u|--user|-{_SECRET_NAME}|bearer|basic", re.IGNORECASE)
+#: The same within one argument, such as the script of ``sh -c`` or JSON, and a secret that is assigned there
+_NAMED_SECRET = re.compile(
+    rf"""(?<![\w.-]) (?: (?:{_BEFORE_A_SECRET.pattern})\s+ | {_SECRET_NAME}["']?\s*[=:]\s* )
+         (?= "([^"]+)" | '([^']+)' | ([^\s"';&|()<>,}}]+) )""",
+    re.IGNORECASE | re.VERBOSE,
+)
+_URL = re.compile(r"\w+://(?:(?P<login>.*)@)?[^/?]*[/?]?(?P<path>.*)")
+_ASSIGNMENT = re.compile(r"[^=:]+[=:](?P<value>.*)", re.DOTALL)
+#: A word in a script or in JSON, and the same with the characters that a URL or a password may have
+_WORDS = (re.compile(r"""[^\s'";,{}&|()<>`$]+"""), re.compile(r"""[^\s'"]+"""))
+#: A path, an address or a version
+_PLACE = re.compile(r"/[a-z0-9_./-]*|\d+(\.\d+)+([-:/]\d+)?")
+_ORDINARY = re.compile(r"-*([A-Z]?[a-z]+|[A-Z]+)([-_.]([a-z]+|[A-Z]+))*|.{0,5}")
+_PATH_WITH_BLANKS = re.compile(r"(/\w[\w.-]*( \w+)*)+/[\w.-]+")
+#: A shorter text would be found in too many other words.
+_SHORTEST = 4
+#: A longer word before a final "=" is no variable whose value follows in quotes, but base64.
+_LONGEST_NAME = 20
+
+
+class SiteCommand(t.List[str]):
+    """The words of a command from the inventory, with its placeholders filled in.
+
+    :param typed: the words as the operator wrote them
+    :param values: what the placeholders stand for, which is no secret
+    :param own: words that the collection has added
+    """
+
+    def __init__(
+        self, typed: t.Sequence[str], values: t.Mapping[str, str] | None = None, own: t.Collection[str] = ()
+    ) -> None:
+        self.typed = [str(word) for word in typed]
+        self._values = values or {}
+        self._own = own
+        super().__init__(map(self._filled, self.typed))
+
+    @property
+    def shown(self) -> list[str]:
+        """The command as results and logs have it."""
+        return [shown_program(self[0]), *map(self._shown, self.typed[1:])]
+
+    @property
+    def possible_secrets(self) -> list[str]:
+        """The parts of its arguments that have to be hidden if the command repeats them."""
+        arguments = [word for word in self.typed[1:] if word not in self._own]
+        found = [word for before, word in zip(arguments, arguments[1:]) if _BEFORE_A_SECRET.fullmatch(before)]
+        for argument in arguments:
+            found += _secrets_in(PLACEHOLDER.sub(" ", argument))
+        # A user may stand before a password.
+        found += [text.partition(":")[2] for text in found]
+        return [text for text in found if len(text) >= _SHORTEST and not _PLACE.fullmatch(text)]
+
+    def _filled(self, word: str) -> str:
+        return PLACEHOLDER.sub(lambda found: self._values.get(found[1], found[0]), word)
+
+    def _shown(self, word: str) -> str:
+        if word in self._own or _OPTION.fullmatch(word) or self._is_placeholder(word):
+            return self._filled(word)
+        option, equals, value = word.partition("=")
+        if equals and _OPTION.fullmatch(option):
+            return f"{option}={self._filled(value) if self._is_placeholder(value) else HIDDEN}"
+        return HIDDEN
+
+    def _is_placeholder(self, word: str) -> bool:
+        found = PLACEHOLDER.fullmatch(word)
+        return found is not None and found[1] in self._values
+
+
+def argv_reasons(words: t.Sequence[str]) -> list[Reason]:
+    """Return a reason for every argument that is not a single line of plain ASCII.
+
+    Text copied from documentation may have other characters: "Introduction to Fortanix DSM Backup and Restore" prints a
+    typographic dash in ``--delete-data``. The argument is not quoted, because it may be a secret.
+    """
+    reasons = []
+    for number, word in enumerate(words):
+        if word.endswith("\n"):
+            remedy = "Remove it. For a secret from a vault, add | trim to its template."
+            reasons.append(Reason("ARGV_NOT_ASCII", f"argument {number} ends with a line break.", remedy))
+        elif odd := re.search(r"[^\x01-\x09\x0b-\x7f]", word):
+            what = "a letter" if odd[0].isalpha() else ascii(odd[0])
+            message = f"argument {number} is not a single line of plain ASCII, because of {what}."
+            remedy = "Type it again manually: copied text often contains typographic dashes or quotes."
+            reasons.append(Reason("ARGV_NOT_ASCII", message, remedy))
+    return reasons
+
+
+def redact(text: str, secrets: t.Iterable[str]) -> str:
+    """Replace every secret, the longest first, so that no part of a longer one remains."""
+    for secret in sorted({s for s in secrets if s}, key=len, reverse=True):
+        text = text.replace(secret, HIDDEN)
+    return text
+
+
+def shown_program(word: str) -> str:
+    """Return the first word of a command, but not the arguments if a whole command line was written there."""
+    program, *rest = word.split() or [""]
+    return f"{program} {HIDDEN}" if rest and not _PATH_WITH_BLANKS.fullmatch(word) else word
+
+
+def shown(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
+    """Return any command as results and logs have it."""
+    words = argv.shown if isinstance(argv, SiteCommand) else argv
+    return [redact(word, secrets) for word in words]
+
+
+def to_hide(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
+    """Return the texts to hide in the output of any command."""
+    return [*secrets, *(argv.possible_secrets if isinstance(argv, SiteCommand) else ())]
+
+
+def _secrets_in(argument: str) -> list[str]:
+    """Return the parts of an argument that are secrets by their names, and those that are no ordinary words."""
+    named = ["".join(spellings) for spellings in _NAMED_SECRET.findall(argument)]
+    words = [word for pattern in _WORDS for word in pattern.findall(argument)]
+    return [*named, *(part for word in words for part in _unusual_parts(word))]
+
+
+def _unusual_parts(word: str) -> list[str]:
+    """Return the login and the path of a URL, or a word or an assigned value that is not ordinary."""
+    if url := _URL.match(word):
+        parts = [url["login"] or "", url["path"]]
+        pieces = [piece for part in parts for piece in re.split("[:/?&=]", part)]
+        return [*parts, parts[0].partition(":")[2], *(piece for piece in pieces if not _ORDINARY.fullmatch(piece))]
+    if re.fullmatch("-p.+", word):
+        return [word[2:]]
+    assignment = _ASSIGNMENT.fullmatch(word)
+    is_base64 = len(word) > _LONGEST_NAME and word.endswith("=")
+    if assignment and (assignment["value"].strip("=") or not is_base64):
+        return _unusual_parts(assignment["value"])
+    return [] if _ORDINARY.fullmatch(word) else [word]

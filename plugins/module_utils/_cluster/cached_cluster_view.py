@@ -1,0 +1,121 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads the nodes and the database ring of a cluster quickly, even if its control plane has no quorum.
+
+Without etcd quorum, ``kubectl get`` fails after about ten seconds, but the API server still answers from its cache. The
+cache has the nodes and their labels. It also has their Ready state, which is not used because it may be outdated. The
+database ring is the current view of the database on this node.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+
+from .._base import names
+from .._base.errors import DsmError
+from .._base.process.runner import Runner
+from .._base.process.site_commands import SiteCommand
+from .._base.settings.appliance import ASSUMED, Appliance
+from .cluster_model import DATABASE, Member, Pod, RingNode
+from .cluster_reader import ClusterReader
+from .parsers import kubectl, nodetool, pod_roles
+
+_CACHED = "/api/v1/%s?resourceVersion=0"
+
+
+def cluster_seen(
+    runner: Runner,
+    kubeconfig: str,
+    nodetool_argv: t.Sequence[str],
+    timeout: float,
+    here: str,
+    appliance: Appliance = ASSUMED,
+) -> dict[str, t.Any]:
+    """Return ``nodes`` of Kubernetes and the database ``ring``, each None if unknown, and the ``problems``.
+
+    ``backend`` of a node says whether a pod of the DSM back end is ready there. It is None if the node has no such pod.
+    ``database`` has ``namespace``, ``name`` and ``ready`` of the pod of its database, or is None.
+
+    :param nodetool_argv: command that runs nodetool on this node without Kubernetes; empty if there is none
+    :param timeout: seconds for one request
+    :param here: name of this host, whose own database is queried first
+    """
+    with ThreadPoolExecutor(max_workers=2) as pool:
+        own = pool.submit(_own_ring, runner, nodetool_argv, timeout) if nodetool_argv else None
+        nodes, pods, problem = _listed(ClusterReader(runner, kubeconfig, timeout), appliance)
+        ring, silence = own.result() if own else (None, None)
+    if pods and not own:
+        first = sorted((pod for pod in pods if pod.app == DATABASE), key=lambda pod: pod.node != here)[:1]
+        ring, silence = ClusterReader(runner, kubeconfig, appliance=appliance).ring(first, here, timeout)
+    return {
+        "nodes": nodes
+        and [
+            {
+                "name": node.name,
+                "addresses": list(node.addresses),
+                "datacenter": node.datacenter,
+                "guest": node.guest,
+                "backend": _backend(node, pods),
+                "database": _database(node, pods),
+            }
+            for node in nodes
+        ],
+        "ring": ring
+        and [
+            {"address": entry.address, "code": entry.code, "datacenter": entry.datacenter}
+            for entry in _at_nodes(ring, nodes or [], pods)
+        ],
+        "problems": [text for text in (problem, silence) if text],
+    }
+
+
+def _backend(node: Member, pods: t.Iterable[Pod]) -> bool | None:
+    ready = [pod.ready for pod in pods if pod.node == node.name and pod.app != DATABASE]
+    return any(ready) if ready else None
+
+
+def _database(node: Member, pods: t.Iterable[Pod]) -> dict[str, t.Any] | None:
+    pod = next((pod for pod in pods if pod.node == node.name and pod.app == DATABASE), None)
+    return {"namespace": pod.namespace, "name": pod.name, "ready": pod.ready} if pod else None
+
+
+def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Iterable[Pod]) -> list[RingNode]:
+    """Return the ring with the address of each node, even if the ring has the address of its database pod."""
+    own = names.spellings(address for node in nodes for address in node.addresses)
+    first = {node.name: node.addresses[0] for node in nodes if node.addresses}
+    homes = {
+        names.spelling(pod.address): first[pod.node]
+        for pod in pods
+        if pod.app == DATABASE and pod.address and pod.node in first
+    }
+    return [
+        entry
+        if names.spelling(entry.address) in own
+        else replace(entry, address=homes.get(entry.address, entry.address))
+        for entry in ring
+    ]
+
+
+def _listed(reader: ClusterReader, appliance: Appliance) -> tuple[list[Member] | None, list[Pod], str | None]:
+    """Return nodes and pods from the cache of the API server, and the error message if there was one."""
+    nodes = None
+    try:
+        done = reader.kubectl("get", "--raw", _CACHED % "nodes")
+        nodes = kubectl.parse_nodes(done.stdout, done.rc)
+        done = reader.kubectl("get", "--raw", _CACHED % "pods")
+        return nodes, pod_roles.of_members(kubectl.parse_pods(done.stdout, done.rc), appliance), None
+    except DsmError as error:
+        return nodes, [], error.message
+
+
+def _own_ring(runner: Runner, argv: t.Sequence[str], timeout: float) -> tuple[list[RingNode] | None, str | None]:
+    try:
+        return nodetool.parse_status(
+            runner.run(SiteCommand([*argv, "status"], own=["status"]), timeout=timeout, reading=True).stdout
+        ), None
+    except DsmError as error:
+        return None, error.message

@@ -1,0 +1,221 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Data classes for a cluster and its nodes. They do no input or output. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass, field, replace
+
+from .._base import names
+from . import quorum
+
+#: Label key of the data centre of a node, from the article "Data Center Labeling".
+DATACENTER_LABEL = "datacenter"
+#: Label key of the number that a cluster got when it became production. The highest one is production.
+GENERATION_LABEL = "kmsops-generation"
+#: Label key of a member that only joined to be prepared as a DR node.
+GUEST_LABEL = "kmsops-guest"
+#: ``app`` of the pods that every healthy member runs, under any name (:mod:`pod_roles`)
+DATABASE = "cassandra"
+BACKEND = "sdkms"
+MEMBER_APPS = (DATABASE, BACKEND)
+
+
+@dataclass(frozen=True)
+class Party:
+    """A node, identified by its name, its addresses and its host id in the database."""
+
+    name: str
+    addresses: tuple[str, ...] = ()
+    host_id: str | None = None
+
+    @property
+    def names(self) -> frozenset[str]:
+        """Name, addresses and host id, each in normalised spelling."""
+        return names.spellings(part for part in (self.name, *self.addresses, self.host_id) if part)
+
+    def is_same_as(self, other: Party) -> bool:
+        return not self.names.isdisjoint(other.names)
+
+
+@dataclass(frozen=True)
+class Pod:
+    """A Kubernetes Pod."""
+
+    name: str
+    app: str
+    node: str | None
+    phase: str
+    ready: bool
+    address: str | None
+    namespace: str = "default"
+    #: each as ``key=value``
+    labels: tuple[str, ...] = field(default=(), compare=False)
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """Return a dictionary for module results."""
+        return {"name": self.name, "app": self.app, "phase": self.phase, "ready": self.ready, "address": self.address}
+
+
+@dataclass(frozen=True)
+class RingNode:
+    """A node in the output of ``nodetool status``.
+
+    ``code`` combines status and state, such as ``UN`` for up and normal. ``host_id`` is empty if the node has none.
+    ``owns`` is the percentage of the data that the node holds, or None if unknown.
+    """
+
+    datacenter: str
+    code: str
+    address: str
+    host_id: str
+    rack: str
+    owns: float | None = None
+
+    @property
+    def up(self) -> bool:
+        return self.code[0] == "U"
+
+    @property
+    def normal(self) -> bool:
+        return self.code == "UN"
+
+    @property
+    def is_changing(self) -> bool:
+        """Whether the node is joining, leaving or moving."""
+        return self.code[1:] != "N"
+
+
+@dataclass(frozen=True)
+class Member:
+    """A node of the cluster, with its data from Kubernetes and from the database ring.
+
+    ``in_kubernetes`` is False if only the database ring lists the node, as after an incomplete removal. Its ``name`` is
+    then its ring address. ``ring`` is None if the ring was not read or does not list the node.
+
+    ``ready`` is None if its state is unknown. ``created`` is UTC in ISO 8601. ``generation`` and ``guest`` are None if
+    they are unknown, as on nodes without labels of this collection.
+    """
+
+    name: str
+    addresses: tuple[str, ...]
+    ready: bool | None
+    datacenter: str | None
+    created: str
+    ring: RingNode | None = None
+    pods: tuple[Pod, ...] = ()
+    in_kubernetes: bool = True
+    kubelet: str = ""
+    generation: int | None = None
+    guest: bool | None = None
+
+    def up(self, ring_known: bool) -> bool:
+        """Whether the node counts for the quorum: Ready in Kubernetes, and normal in the ring if that was read."""
+        if not self.in_kubernetes:
+            return self.ring is not None and self.ring.normal
+        return self.ready is True and (not ring_known or (self.ring is not None and self.ring.normal))
+
+    def pods_of(self, app: str) -> list[Pod]:
+        """Return the pods of this app on the node."""
+        return [pod for pod in self.pods if pod.app == app]
+
+    def has_ready_pod(self, app: str) -> bool:
+        """Whether a pod of this app is ready on the node."""
+        return any(pod.ready for pod in self.pods_of(app))
+
+    @property
+    def known_as(self) -> frozenset[str]:
+        """Name, addresses and host id, each in normalised spelling."""
+        ring = (self.ring.address, self.ring.host_id) if self.ring is not None else ()
+        return names.spellings(filter(None, (self.name, *self.addresses, *ring)))
+
+    def answers_to(self, given: t.Iterable[str]) -> bool:
+        """Whether one of these names, addresses or host ids belongs to this member, in any spelling."""
+        return not self.known_as.isdisjoint(names.spellings(given))
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """Return a dictionary for module results."""
+        return {
+            "name": self.name,
+            "addresses": list(self.addresses),
+            "ready": self.ready,
+            "datacenter": self.datacenter,
+            "created": self.created,
+            "host_id": (self.ring.host_id or None) if self.ring else None,
+            "ring": self.ring.code if self.ring else None,
+            "ring_datacenter": self.ring.datacenter if self.ring else None,
+            "pods": [pod.as_dict() for pod in self.pods],
+            "in_kubernetes": self.in_kubernetes,
+            "kubelet": self.kubelet,
+            "guest": self.guest,
+        }
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """A cluster as seen from one member. ``ring_known`` is False if no database pod could be queried.
+
+    ``replication`` is the number of copies of each keyspace by data centre: None if it was not requested, and empty if
+    the database does not report it (:mod:`replication`).
+    """
+
+    members: tuple[Member, ...]
+    ring_known: bool
+    uid: str | None = None
+    fingerprint: str | None = None
+    ring_problem: str | None = None
+    replication: t.Mapping[str, t.Mapping[str, int]] | None = None
+
+    def meant_by(self, *given: str) -> list[Member]:
+        """Return the member with one of these names, addresses or host ids, else all members with a similar name.
+
+        An empty list means that there is no such member. Several mean that the name is ambiguous: do not choose one.
+        """
+        found = next((member for member in self.members if member.answers_to(given)), None)
+        if found is not None:
+            return [found]
+        known = [member.name for member in self.members]
+        alike = {match for name in given for match in names.matching(name, known)}
+        return [member for member in self.members if member.name in alike]
+
+    def member(self, *given: str) -> Member | None:
+        """Return the member with one of these names, addresses or host ids. None if there is none or several."""
+        found = self.meant_by(*given)
+        return found[0] if len(found) == 1 else None
+
+    @property
+    def generation(self) -> int | None:
+        """The number that the cluster got when it became production, or None if no node has it."""
+        return max((member.generation for member in self.members if member.generation), default=None)
+
+    def pods_of(self, app: str) -> list[Pod]:
+        """Return the pods of this app on all members."""
+        return [pod for member in self.members for pod in member.pods_of(app)]
+
+    def picture(self) -> quorum.Picture:
+        return quorum.picture((member.datacenter, member.up(self.ring_known)) for member in self.members)
+
+
+def compose(nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None) -> tuple[Member, ...]:
+    """Return the nodes of Kubernetes with their pods and ring entries. ``ring`` is None if it was not read.
+
+    The ring may list a node by its own address or by that of its database pod (inferred).
+    """
+    members = []
+    left = list(ring or ())
+    pods = list(pods)
+    for node in nodes:
+        own = tuple(pod for pod in pods if pod.node == node.name)
+        known = names.spellings(
+            [node.name, *node.addresses, *(pod.address for pod in own if pod.app == DATABASE and pod.address)]
+        )
+        found = next((entry for entry in left if names.spelling(entry.address) in known), None)
+        if found is not None:
+            left.remove(found)
+        members.append(replace(node, ring=found, pods=own))
+    for entry in left:
+        members.append(Member(entry.address, (entry.address,), None, entry.datacenter, "", entry, in_kubernetes=False))
+    return tuple(members)

@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The cluster's own backup schedule: its next backup, and scheduled backups that are still running."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+from datetime import datetime, timedelta, timezone
+
+from ..._base.errors import DsmError, Refused, refuse_unless_accepted
+from ..._base.module import Shell
+from ..._base.parsers import cron
+from ..._base.parsers.json_documents import utc_text
+from ..._base.reasons import Reason
+from ..cluster_reader import ClusterReader
+from . import config_yaml
+from .config_file import ConfigFile
+
+POLL_SECONDS = 2.0
+
+
+def configured(config: str, state_dir: str) -> dict[str, bool] | None:
+    """Return whether a ``config.yaml`` has a backup destination, and was applied. None if it cannot be read."""
+    file = ConfigFile(config, state_dir)
+    try:
+        has_destination = bool(config_yaml.read_block(file.read(), "backup"))
+        return {"configured": has_destination, "applied": not file.pending_since(), "inherited": file.is_inherited()}
+    except (DsmError, ValueError, OSError):
+        return None
+
+
+def next_firing(params: dict[str, t.Any]) -> datetime:
+    """Return the time of the next scheduled backup. Raises :class:`Refused` if there is none before the time-out."""
+    text = params["schedule"]
+    try:
+        if text is None:
+            block = config_yaml.read_block(ConfigFile(params["config"], "").read(), "backup") or {}
+            text = str(block.get("cron_schedule") or "")
+        now = datetime.now(timezone.utc)
+        firing = cron.parse(text).next_after(now)
+    except ValueError as error:
+        raise Refused(
+            f"No schedule to wait for: {error}",
+            "SCHEDULE_INVALID",
+            "Set schedule, or configure the backups first (module backup_config).",
+        ) from error
+    if firing - now > timedelta(seconds=params["timeout"]):
+        when = utc_text(firing.timestamp())
+        raise Refused(
+            f"The next scheduled backup is at {when}, which is more than {params['timeout']:g} s away.",
+            "TOO_FAR_AWAY",
+            "Raise timeout, or start one now (mode: now).",
+            next_firing=when,
+        )
+    return firing
+
+
+def wait_until(moment: datetime) -> None:
+    """Sleep until ``moment``. The clock is read again every few seconds, because it may be adjusted."""
+    while True:
+        left = seconds_until(moment)
+        if left <= 0:
+            return
+        time.sleep(min(left, 5.0))
+
+
+def seconds_until(moment: datetime) -> float:
+    """Return the seconds until ``moment``, which are negative after it."""
+    return (moment - datetime.now(timezone.utc)).total_seconds()
+
+
+def wait_for_running(shell: Shell, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
+    """Wait until no scheduled backup is running. One that starts later is as new as ours, so it does no harm.
+
+    :returns: names of the backup jobs that were running, and the soft reasons that were accepted
+    :raises Refused: one is still running after the time-out, and that is not accepted
+    """
+    params = shell.params
+    deadline = time.monotonic() + params["timeout"]
+    seen: set[str] = set()
+    while True:
+        running = reader.running_jobs(params["scheduled"])
+        seen.update(running)
+        if not running or shell.check_mode:
+            return sorted(seen), []
+        if time.monotonic() >= deadline:
+            break
+        time.sleep(POLL_SECONDS)
+    reason = Reason(
+        "BACKUP_IN_FLIGHT",
+        f"{', '.join(running)} has been running for {params['timeout']:g} s. Its snapshot is older than that of a new "
+        "backup would be, and the next backup to arrive could be either of them.",
+        "Find out why it does not finish (kubectl get cronjobs,jobs --all-namespaces). If it hangs, delete it. If it "
+        "is another kind of job, set scheduled to an expression that does not match it. Current value: "
+        f"{params['scheduled']}",
+        hard=False,
+    )
+    return sorted(seen), refuse_unless_accepted([reason], params["accept"], "No backup was started.")

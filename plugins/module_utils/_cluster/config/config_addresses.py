@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Finds and replaces IP addresses in the text of a ``config.yaml``. Pure.
+
+Which keys have the virtual address is not public, so the whole text is searched, except for its comments.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ..._base import names
+
+_QUOTED_OR_COMMENT = re.compile(r"""(?P<quoted>(?<!\w)(?:"[^"\r\n]*"|'[^'\r\n]*'))|(?<![^\s\ufeff])#[^\r\n]*""")
+_IPV4 = r"(?<![\w.])[0-9]{1,3}(?:\.[0-9]{1,3}){3}(?![\w.])"
+_IPV6 = r"(?<![\w:])[0-9A-Fa-f]*(?::[0-9A-Fa-f]*){2,7}(?![\w:]|\.[0-9])"
+#: In a URL, digits after a slash are a path.
+_PREFIX = r"/[0-9]{1,3}(?![\w./-])"
+_ADDRESS = re.compile(rf"(?P<in_url>//)?(?P<address>{_IPV4}|{_IPV6})(?P<prefix>(?(in_url)|{_PREFIX}))?")
+
+
+def without_comments(text: str) -> str:
+    """Return the text with blanks in place of its comments, so that all else keeps its position."""
+    return _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or " " * len(found[0]), text)
+
+
+def in_order(text: str) -> list[str]:
+    """Return each mention of an address in its normalised form, with the prefix length if it has one."""
+    return [f"{names.address(found['address'])}{found['prefix'] or ''}" for found in _mentions(text)]
+
+
+def addresses_in(text: str) -> list[str]:
+    """Return the addresses that the text mentions."""
+    return sorted({bare(mention) for mention in in_order(text)})
+
+
+def bare(mention: str) -> str:
+    """Return an address without its prefix length, in its normalised form."""
+    return names.address(mention) or ""
+
+
+def in_place_of(mention: str, new: str) -> str:
+    """Return the address that replaces a mention. It has a prefix length only if that has one, by default the same."""
+    old_prefix = mention.partition("/")[2]
+    prefix = new.partition("/")[2] or old_prefix
+    return f"{bare(new)}/{prefix}" if old_prefix else bare(new)
+
+
+def replaced(text: str, old: str, new: str) -> str:
+    """Return the text with one address in place of another, however that is spelled. All else stays as it is."""
+    for found in reversed(_mentions(text)):
+        if bare(found["address"]) == bare(old):
+            start = found.start("address")
+            text = text[:start] + in_place_of(text[start : found.end()], new) + text[found.end() :]
+    return text
+
+
+def masked(text: str) -> str:
+    """Return the text without its comments, and with one word for all addresses."""
+    content = without_comments(text)
+    for found in reversed(_mentions(text)):
+        content = content[: found.start("address")] + "(address)" + content[found.end() :]
+    return content
+
+
+def _mentions(text: str) -> list[re.Match[str]]:
+    return [found for found in _ADDRESS.finditer(without_comments(text)) if names.address(found["address"])]

@@ -1,0 +1,113 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads and writes the vendor's ``config.yaml`` on a node, and records changes that are not applied yet."""
+
+from __future__ import annotations
+
+import os
+import stat
+import time
+
+from ..._base.errors import Refused, Unreadable
+from ..._base.filesystem import small_files, text_encoding
+from ..._base.filesystem.atomic_write import read_json, remove, write_atomic, write_json
+from ..._base.parsers.json_documents import utc_text
+
+_JOINED = "joined.json"
+
+
+def text_of(path: str, data: bytes) -> str:
+    """Decode a ``config.yaml``. Raises :class:`Unreadable` unless it is UTF-8: how DSM reads others is unknown."""
+    encoding = text_encoding.encoding(data)
+    if encoding == "utf-8":
+        return data.decode("utf-8")
+    why = f"it was saved as {encoding.upper()}"
+    if encoding == "latin-1":
+        wrong = next(
+            number for number, line in enumerate(data.splitlines(), 1) if text_encoding.encoding(line) != "utf-8"
+        )
+        why = f"line {wrong} has a letter in an old code page, such as Windows-1252"
+    raise Unreadable(
+        f"{path} is not UTF-8 text: {why}.",
+        "CONFIG_UNREADABLE",
+        "Open it in an editor and save it as UTF-8, or restore it from escrow.",
+    )
+
+
+def note_join(state_dir: str) -> None:
+    """Record that this node joins a cluster, which was configured with another file than that of this node."""
+    write_json(os.path.join(state_dir, _JOINED), {"at": utc_text(time.time())})
+
+
+class ConfigFile:
+    """One file, followed through symbolic links. ``mode`` is known after :meth:`read`."""
+
+    def __init__(self, path: str, state_dir: str) -> None:
+        self.path = os.path.realpath(path)
+        self.previous = self.path + ".previous"
+        self.mode = 0
+        self._note = os.path.join(state_dir, "config_pending.json")
+        self._joined = os.path.join(state_dir, _JOINED)
+
+    def read(self) -> str:
+        """Return the text. Raises :class:`Refused` without file or permission, :class:`Unreadable` if it is no text."""
+        try:
+            found = small_files.beginning_of(self.path)
+        except FileNotFoundError as error:
+            raise Refused(
+                f"There is no file {self.path} on this host.",
+                "CONFIG_MISSING",
+                "Correct the path, or copy the escrowed config.yaml of the cluster there. It cannot be generated, "
+                "because only the vendor knows its full content.",
+            ) from error
+        except PermissionError as error:
+            raise Refused(
+                f"{self.path} cannot be read: permission denied.", "NOT_PERMITTED", "Run with ansible_become: true."
+            ) from error
+        except OSError as error:
+            raise Unreadable(
+                f"{self.path} cannot be read as text: {error.strerror}.",
+                "CONFIG_UNREADABLE",
+                "It must be a UTF-8 text file. Restore it from escrow.",
+            ) from error
+        if not found.is_whole:
+            raise Unreadable(
+                f"{self.path} has more than {small_files.LARGEST >> 20} MiB, which is too much for a config.yaml.",
+                "CONFIG_UNREADABLE",
+                "Check that dsm_config_path names the right file. If it is damaged, restore it from escrow.",
+            )
+        self.mode = stat.S_IMODE(found.status.st_mode)
+        return text_of(self.path, found.data)
+
+    def replace(self, old: str, new: str) -> None:
+        """Write ``new`` with mode 0600. If ``old`` differs, it is kept in the file ``previous``."""
+        if new != old:
+            write_atomic(self.previous, old.encode())
+        write_atomic(self.path, new.encode())
+        self.mode = 0o600
+
+    def pending_since(self) -> str:
+        """Return the time (UTC) of a change that an earlier run did not finish applying, or an empty text."""
+        return str((read_json(self._note) or {}).get(self.path, ""))
+
+    def is_inherited(self) -> bool:
+        """Whether this node has joined its cluster since the file was last applied, so that it may say anything."""
+        return os.path.exists(self._joined)
+
+    def note_pending(self, again: bool) -> None:
+        """Record, before writing the file, that it must be applied. ``again`` updates the time of an old record."""
+        note = read_json(self._note) or {}
+        if again or self.path not in note:
+            note[self.path] = utc_text(time.time())
+            write_json(self._note, note)
+
+    def note_applied(self) -> None:
+        """Delete the records, because the file was applied."""
+        remove(self._joined)
+        note = read_json(self._note) or {}
+        note.pop(self.path, None)
+        if note:
+            write_json(self._note, note)
+        else:
+            remove(self._note)

@@ -1,0 +1,443 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads and edits single top-level blocks of the vendor's ``config.yaml``, and leaves every other byte unchanged. Pure.
+
+Only the blocks ``backup:`` and ``auditBackup:`` are documented (article "Backup for Audit Log"). The rest belongs to
+the vendor, so the file is never generated from parsed data. DSM nodes have no YAML library for this collection, and
+these blocks only need nested mappings, plain values and lists of plain values. Anything else (anchors, tags, flow
+style, values over several lines) is refused with its line number.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import itertools
+import json
+import re
+from typing import Any, Container, Mapping, NamedTuple
+
+from ..._base.filesystem import text_encoding
+
+#: The most levels of keys below a top-level key
+_DEEPEST = 32
+_TOP_KEY = re.compile(
+    r"""^(?P<key>[A-Za-z0-9_./$](?:[^:#"']*[^:#"' \t])?|"[^"\\]+"|'[^']+')[ \t]*:(?P<rest>[ \t].*)?$"""
+)
+#: The value of an empty block, such as ``{}`` or ``null``.
+_NOTHING = re.compile(r"(?<![ \t])[ \t]+(?:~|null|Null|NULL|\{[ \t]*\})(?=[ \t]*$|[ \t]+#)")
+_DOCUMENT_MARK = re.compile(r"(---|\.\.\.)(\s|$)")
+_BEGINNING = re.compile(r"^---(?:[ \t]+#.*|[ \t]*)$")
+_KEY = re.compile(r"""^(?P<key>[A-Za-z0-9_.-]+|"[^"\\]+"|'[^']+') *:(?P<rest> .*)?$""")
+#: Quoted text and comments, which may contain invisible characters.
+_QUOTED_OR_COMMENT = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|(?:^|[ \t])#.*""")
+_BLOCK_SCALAR = re.compile(r"(^|[:\-] +)(![^ ]+ +)?[|>][-+0-9]*( +#.*)?$")
+_INT = re.compile(r"^[-+]?(0|[1-9][0-9]*)$")
+_FLOAT = re.compile(r"^[-+]?[0-9]+\.[0-9]+$")
+_PLAIN = re.compile(r"^[A-Za-z0-9/_.][A-Za-z0-9/_.@+-]*( [A-Za-z0-9/_.@+-]+)*$")
+#: A value in quotes. Between single quotes, two of them stand for one.
+_QUOTED = re.compile(r""""(?:[^"\\]|\\.)*"|'(?:[^']|'')*'(?!')""")
+_TRUE = ("true", "yes", "on")
+_FALSE = ("false", "no", "off")
+_NULL = ("", "~", "null")
+
+
+class ConfigTextError(ValueError):
+    """The text cannot be read or edited without guessing. ``line`` counts from 1; 0 means the whole text."""
+
+    def __init__(self, line: int, problem: str) -> None:
+        super().__init__(f"line {line}: {problem}" if line else problem)
+        self.line = line
+        self.problem = problem
+
+
+class Block(NamedTuple):
+    """A top-level key with its lines ``start`` to ``end`` (from 0, ``end`` excluded), without comments after it."""
+
+    key: str
+    start: int
+    end: int
+
+
+class _Entry(NamedTuple):
+    key: str
+    start: int
+    end: int
+    indent: int
+    value: Any
+    children: list[_Entry] | None
+    comment: str
+
+
+def blocks(text: str) -> list[Block]:
+    """Return the top-level blocks in file order. Raises :class:`ConfigTextError` for invalid or ambiguous text."""
+    found: list[Block] = []
+    first_lines: dict[str, int] = {}
+    #: the indentation of the key whose block scalar is being read
+    scalar_indent: int | None = None
+    has_document_start = False
+    for number, line in enumerate(_lines(text)):
+        if "\r" in line:
+            raise ConfigTextError(number + 1, "a line end of another system (CR) in the middle; save it with LF alone")
+        stripped = line.strip()
+        lead = _indentation(line)
+        is_in_scalar = scalar_indent is not None and (not stripped or len(lead) > scalar_indent)
+        if not is_in_scalar:
+            scalar_indent = None
+            _refuse_unseen(lead, number)
+            if not stripped or stripped.startswith("#"):
+                continue
+            if "\t" in lead:
+                raise ConfigTextError(number + 1, "a tab in the indentation; YAML allows spaces only")
+            if _DOCUMENT_MARK.match(line):
+                _require_first_document_start(line, number, is_first=not found and not has_document_start)
+                has_document_start = True
+                continue
+            if _BLOCK_SCALAR.search(stripped):
+                scalar_indent = len(lead)
+            key = None if lead else _top_key(line, number, first_lines)
+            is_directive = stripped.startswith("%")
+            if key is not None:
+                found.append(Block(key, number, number + 1))
+                first_lines[key] = number + 1
+            elif not found and not is_directive:
+                raise ConfigTextError(number + 1, "expected a key at the beginning of the line")
+        if found:
+            found[-1] = found[-1]._replace(end=number + 1)
+    return found
+
+
+def _indentation(line: str) -> str:
+    """Return the spaces and invisible characters with which a line begins."""
+    return "".join(
+        itertools.takewhile(lambda character: character.isspace() or text_encoding.is_unseen(character), line)
+    )
+
+
+def _require_first_document_start(line: str, number: int, is_first: bool) -> None:
+    """Raise :class:`ConfigTextError` unless a line with ``---`` or ``...`` only starts the first document."""
+    if not is_first or line.startswith("..."):
+        raise ConfigTextError(number + 1, "a second document (or the end of the first) in the same file")
+    if not _BEGINNING.match(line):
+        raise ConfigTextError(number + 1, "something follows ---; write it on a separate line")
+
+
+def _top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | None:
+    """Return the key of a line without indentation, or None. Raises :class:`ConfigTextError` if it is not new."""
+    match = _TOP_KEY.match(line)
+    _refuse_unseen(match.group("key") if match else line, number)
+    if match is None:
+        return None
+    key = match.group("key").strip("\"'")
+    if key in first_lines:
+        raise ConfigTextError(number + 1, f"the key {key} appears twice (first in line {first_lines[key]})")
+    return key
+
+
+def settings_besides(text: str, keys: Container[str]) -> list[str]:
+    """Return the top-level keys other than ``keys``. Raises :class:`ConfigTextError`."""
+    return [block.key for block in blocks(text) if block.key not in keys]
+
+
+def digests_besides(text: str, keys: Container[str], secret: re.Pattern[str]) -> dict[str, str]:
+    """Return the SHA-256 of each top-level block other than ``keys``. Raises :class:`ConfigTextError`.
+
+    Comments, blank lines and lines with a ``secret`` key are left out, so that hashes do not help to guess passwords.
+    """
+    lines = _lines(text)
+    found = {}
+    for block in blocks(text):
+        if block.key not in keys:
+            content = [line.rstrip() for line in lines[block.start : block.end]]
+            content = [line for line in content if line and not line.lstrip().startswith("#")]
+            content = [line for line in content if not secret.search(line.partition(":")[0].strip("\"' -"))]
+            found[block.key] = hashlib.sha256("\n".join(content).encode()).hexdigest()
+    return found
+
+
+def read_block(text: str, key: str) -> dict[str, Any] | None:
+    """Return the block as nested dictionaries, or ``None`` if it is absent. Raises :class:`ConfigTextError`."""
+    for block in blocks(text):
+        if block.key == key:
+            return _as_dict(_block_entries(_lines(text), block))
+    return None
+
+
+def read_all(text: str) -> dict[str, dict[str, Any] | None]:
+    """Return each top-level block, None for one that cannot be read. Raises :class:`ConfigTextError` as for all."""
+    lines = _lines(text)
+    found: dict[str, dict[str, Any] | None] = {}
+    for block in blocks(text):
+        try:
+            found[block.key] = _as_dict(_block_entries(lines, block))
+        except ConfigTextError:
+            found[block.key] = None
+    return found
+
+
+def write_block(text: str, key: str, wanted: Mapping[str, Any] | None) -> str:
+    """Return ``text`` with ``wanted`` in the block; ``None`` removes the block. Other lines and comments are kept."""
+    lines = text.split("\n")
+    ending = "\r" if lines[0].endswith("\r") else ""
+    block = next((candidate for candidate in blocks(text) if candidate.key == key), None)
+    if block is None:
+        if wanted is None:
+            return text
+        addition = [line + ending for line in [key + ":", *_render_mapping(wanted, 2)]]
+        if lines[-1] == "":
+            return "\n".join(lines[:-1] + addition + [""])
+        return "\n".join([*lines[:-1], lines[-1] + ending, *addition, ""])
+    entries = _block_entries(_lines(text), block)
+    if wanted is None:
+        new: list[str] = []
+    elif _same(_as_dict(entries), dict(wanted)):
+        return text
+    else:
+        indent = entries[0].indent if entries else 2
+        new = [
+            _NOTHING.sub("", lines[block.start], 1),
+            *_edit(lines, block.start + 1, block.end, entries, wanted, indent, ending),
+        ]
+    return "\n".join(lines[: block.start] + new + lines[block.end :])
+
+
+def _lines(text: str) -> list[str]:
+    lines = [line.rstrip("\r") for line in text.split("\n")]
+    lines[0] = lines[0].lstrip("\ufeff")
+    return lines
+
+
+def _refuse_unseen(line: str, number: int) -> None:
+    """Raise :class:`ConfigTextError` for an invisible character outside quotes and comments."""
+    bare = _QUOTED_OR_COMMENT.sub("", line)
+    odd = text_encoding.unseen(bare)
+    if odd:
+        raise ConfigTextError(number + 1, f"an invisible character: {odd}. Write the line again with usual spaces")
+
+
+def _block_entries(lines: list[str], block: Block) -> list[_Entry]:
+    _refuse_unseen(lines[block.start], block.start)
+    match = _TOP_KEY.match(lines[block.start])
+    rest = _NOTHING.sub("", match.group("rest") or "").strip() if match else ""
+    if rest and not rest.startswith("#"):
+        raise ConfigTextError(
+            block.start + 1, f"{block.key} is not written as an indented block, so it cannot be edited safely"
+        )
+    first = _next_content(lines, block.start + 1, block.end)
+    if first is None:
+        return []
+    indent = _indent(lines[first])
+    if indent == 0:
+        raise ConfigTextError(first + 1, f"{block.key} holds something other than indented keys")
+    entries, after = _mapping(lines, first, block.end, indent, 1)
+    if after != block.end:
+        raise ConfigTextError(after + 1, "indented less than the lines before it, but not a key of its own")
+    return entries
+
+
+def _mapping(lines: list[str], start: int, limit: int, indent: int, depth: int) -> tuple[list[_Entry], int]:
+    if depth > _DEEPEST:
+        raise ConfigTextError(start + 1, f"more than {_DEEPEST} levels of keys")
+    entries: list[_Entry] = []
+    seen: dict[str, int] = {}
+    position = start
+    while True:
+        found = _next_content(lines, position, limit)
+        if found is None:
+            return entries, limit
+        line = lines[found]
+        if _indent(line) < indent:
+            return entries, found
+        if _indent(line) > indent:
+            raise ConfigTextError(found + 1, "indented deeper than its neighbours")
+        _refuse_unseen(line, found)
+        match = _KEY.match(line.strip())
+        if not match:
+            raise ConfigTextError(found + 1, "expected 'key: value'")
+        key = match.group("key").strip("\"'")
+        if key in seen:
+            raise ConfigTextError(found + 1, f"the key {key} appears twice (first in line {seen[key]})")
+        seen[key] = found + 1
+        entry = _value(lines, found, limit, indent, key, (match.group("rest") or "").strip(), depth)
+        entries.append(entry)
+        position = entry.end
+
+
+def _value(lines: list[str], start: int, limit: int, indent: int, key: str, rest: str, depth: int) -> _Entry:
+    literal, comment = _split_comment(rest, start + 1)
+    following = _next_content(lines, start + 1, limit)
+    deeper = following is not None and (
+        _indent(lines[following]) > indent or (_indent(lines[following]) == indent and _is_item(lines[following]))
+    )
+    if literal or following is None or not deeper:
+        if literal and following is not None and _indent(lines[following]) > indent:
+            raise ConfigTextError(following + 1, "a value over several lines; write it on one")
+        return _Entry(key, start, start + 1, indent, _scalar(literal, start + 1), None, comment)
+    if _is_item(lines[following]):
+        items, end = _sequence(lines, following, limit, _indent(lines[following]))
+        return _Entry(key, start, end, indent, items, None, comment)
+    children, _after = _mapping(lines, following, limit, _indent(lines[following]), depth + 1)
+    if _after < limit and _indent(lines[_after]) > indent:
+        raise ConfigTextError(_after + 1, "indented unlike any of its neighbours")
+    return _Entry(key, start, children[-1].end, indent, _as_dict(children), children, comment)
+
+
+def _sequence(lines: list[str], start: int, limit: int, indent: int) -> tuple[list[Any], int]:
+    items: list[Any] = []
+    end = start
+    while True:
+        found = _next_content(lines, end, limit)
+        if found is None or _indent(lines[found]) < indent or not _is_item(lines[found]):
+            if found is not None and _indent(lines[found]) > indent:
+                raise ConfigTextError(found + 1, "only lists of plain values can be edited safely")
+            return items, end
+        _refuse_unseen(lines[found], found)
+        literal, _comment = _split_comment(lines[found].strip()[1:].strip(), found + 1)
+        if not literal or _KEY.match(literal) or _indent(lines[found]) != indent:
+            raise ConfigTextError(found + 1, "only lists of plain values can be edited safely")
+        items.append(_scalar(literal, found + 1))
+        end = found + 1
+
+
+def _split_comment(rest: str, line: int) -> tuple[str, str]:
+    """Split text into the value as written and the comment after it (with its ``#``)."""
+    if rest[:1] in ('"', "'"):
+        quoted = _QUOTED.match(rest)
+        if quoted is None:
+            raise ConfigTextError(line, "a quoted value that does not end on its line")
+        after = rest[quoted.end() :].strip()
+        if after and not after.startswith("#"):
+            raise ConfigTextError(line, "something follows the quoted value")
+        return quoted.group(), after
+    if "\t" in rest:
+        raise ConfigTextError(line, "a tab in the value; use spaces")
+    if rest.startswith("#"):
+        return "", rest
+    cut = rest.find(" #")
+    return (rest, "") if cut < 0 else (rest[:cut].rstrip(), rest[cut + 1 :])
+
+
+def _scalar(literal: str, line: int) -> Any:
+    if literal[:1] == '"':
+        try:
+            return json.loads(literal, strict=False)
+        except ValueError as error:
+            raise ConfigTextError(line, "a double-quoted value with an escape that JSON does not know") from error
+    if literal[:1] == "'":
+        return literal[1:-1].replace("''", "'")
+    if literal[:1] and literal[0] in "&*!|>%@`{[]},?":
+        raise ConfigTextError(line, "anchors, tags, flow style and values over several lines cannot be edited safely")
+    if ": " in literal or literal.endswith(":") or literal.startswith("- "):
+        raise ConfigTextError(line, "a plain value that would have to be quoted")
+    return _resolve(literal)
+
+
+def _resolve(literal: str) -> Any:
+    lowered = literal.lower()
+    if lowered in _NULL:
+        return None
+    if lowered in _TRUE:
+        return True
+    if lowered in _FALSE:
+        return False
+    if _INT.match(literal):
+        return int(literal)
+    if _FLOAT.match(literal):
+        return float(literal)
+    return literal
+
+
+def _edit(
+    lines: list[str],
+    start: int,
+    end: int,
+    entries: list[_Entry],
+    wanted: Mapping[str, Any],
+    indent: int,
+    ending: str,
+) -> list[str]:
+    out: list[str] = []
+    position = start
+    for entry in entries:
+        out.extend(lines[position : entry.start])
+        position = entry.end
+        if entry.key not in wanted:
+            continue
+        value = wanted[entry.key]
+        if _same(entry.value, value):
+            out.extend(lines[entry.start : entry.end])
+        elif entry.children is not None and isinstance(value, Mapping) and value:
+            child_indent = entry.children[0].indent
+            out.append(lines[entry.start])
+            out.extend(_edit(lines, entry.start + 1, entry.end, entry.children, value, child_indent, ending))
+        else:
+            rendered = _render(entry.key, value, indent)
+            if entry.comment and len(rendered) == 1:
+                rendered[0] += "  " + entry.comment
+            out.extend(line + ending for line in rendered)
+    out.extend(lines[position:end])
+    present = {entry.key for entry in entries}
+    for key, value in wanted.items():
+        if key not in present:
+            out.extend(line + ending for line in _render(key, value, indent))
+    return out
+
+
+def _render_mapping(mapping: Mapping[str, Any], indent: int) -> list[str]:
+    return [line for key, value in mapping.items() for line in _render(key, value, indent)]
+
+
+def _render(key: str, value: Any, indent: int) -> list[str]:
+    lead = " " * indent
+    if not _KEY.match(key + ":"):
+        raise ConfigTextError(0, f"{key!r} cannot be a key of config.yaml")
+    key = key if isinstance(_resolve(key), str) else json.dumps(key)
+    if isinstance(value, Mapping):
+        return [lead + key + ":", *_render_mapping(value, indent + 2)]
+    if isinstance(value, (list, tuple)):
+        if any(isinstance(item, (Mapping, list, tuple)) for item in value) or not value:
+            raise ConfigTextError(0, f"{key} may hold a list of plain values only, with at least one")
+        return [lead + key + ":", *(lead + "  - " + _literal(item) for item in value)]
+    return [lead + key + ": " + _literal(value)]
+
+
+def _literal(value: Any) -> str:
+    if value is None:
+        return "null"
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    if isinstance(value, (int, float)):
+        return repr(value)
+    text = str(value)
+    # Also quote text that other YAML parsers read as a number, a date or a boolean.
+    if _PLAIN.match(text) and isinstance(_resolve(text), str) and text[0] not in "0123456789." and text not in "yYnN":
+        return text
+    return json.dumps(text, ensure_ascii=False)
+
+
+def _same(left: Any, right: Any) -> bool:
+    if isinstance(left, Mapping) and isinstance(right, Mapping):
+        return left.keys() == right.keys() and all(_same(left[key], right[key]) for key in left)
+    if isinstance(left, (list, tuple)) and isinstance(right, (list, tuple)):
+        return len(left) == len(right) and all(_same(first, second) for first, second in zip(left, right))
+    return type(left) is type(right) and bool(left == right)
+
+
+def _as_dict(entries: list[_Entry]) -> dict[str, Any]:
+    return {entry.key: entry.value for entry in entries}
+
+
+def _next_content(lines: list[str], start: int, limit: int) -> int | None:
+    for number in range(start, limit):
+        stripped = lines[number].strip()
+        if stripped and not stripped.startswith("#"):
+            return number
+    return None
+
+
+def _indent(line: str) -> int:
+    return len(line) - len(line.lstrip(" "))
+
+
+def _is_item(line: str) -> bool:
+    return line.strip() == "-" or line.strip().startswith("- ")

@@ -1,0 +1,106 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks that all database nodes have the same schema, and that it does not change during their snapshots. Pure.
+
+A backup has one snapshot of each node. Snapshots of different schemas are inconsistent.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from ..._base.reasons import Reason
+
+
+@dataclass(frozen=True)
+class SchemaVersions:
+    """The schema version of each database node.
+
+    :param versions: version -> nodes that have it, by name if known, else by their address in the ring
+    :param unreachable: nodes that are down or did not respond in time; they do not count as a disagreement
+    """
+
+    versions: t.Mapping[str, tuple[str, ...]]
+    unreachable: tuple[str, ...] = ()
+
+    @property
+    def agreed(self) -> bool:
+        return len(self.versions) == 1
+
+    def as_note(self) -> dict[str, t.Any]:
+        """Return a dictionary that can be saved as JSON."""
+        versions = {version: list(addresses) for version, addresses in self.versions.items()}
+        return {"versions": versions, "unreachable": list(self.unreachable)}
+
+    def named(self, nodes: t.Mapping[str, str]) -> SchemaVersions:
+        """Return a copy with node names. ``nodes`` maps the addresses of databases to the names of their nodes."""
+
+        def by_name(addresses: t.Iterable[str]) -> tuple[str, ...]:
+            return tuple(nodes.get(address, address) for address in addresses)
+
+        versions = {version: by_name(addresses) for version, addresses in self.versions.items()}
+        return SchemaVersions(versions, by_name(self.unreachable))
+
+    def by_address(self) -> dict[str, str]:
+        return {address: version for version, addresses in self.versions.items() for address in addresses}
+
+
+def of_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
+    """Return the versions that :meth:`SchemaVersions.as_note` saved. None for records of older releases."""
+    if not note or not note.get("versions"):
+        return None
+    versions = {str(version): tuple(addresses) for version, addresses in note["versions"].items()}
+    return SchemaVersions(versions, tuple(note.get("unreachable", ())))
+
+
+def changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool | None:
+    """Whether the schema changed, or None when no node could be queried before or after.
+
+    A new node is not a change if another node already had its version before.
+    """
+    if before is None or after is None:
+        return None
+    earlier = before.by_address()
+    for address, version in after.by_address().items():
+        if version != earlier.get(address, version) or version not in before.versions:
+            return True
+    return False
+
+
+def kept_version(before: SchemaVersions | None, after: SchemaVersions | None) -> str | None:
+    """Return the one version that all nodes had before and after, or None."""
+    if before is None or after is None or not before.agreed or changed(before, after):
+        return None
+    return next(iter(before.versions))
+
+
+def split_reason(seen: SchemaVersions) -> Reason:
+    """Return the reason against a backup while nodes have different schemas."""
+    return Reason(
+        "SCHEMA_SPLIT",
+        f"the database nodes have different schemas: {_described(seen)}. Their snapshots would be inconsistent.",
+        "If an upgrade or a keyspace change is in progress, wait until it has finished, then run this again. "
+        "Otherwise compare nodetool describecluster in the database pods, and call the vendor about the node with "
+        "the outdated schema.",
+        hard=False,
+    )
+
+
+def changed_reason(before: SchemaVersions, after: SchemaVersions, started: str | None) -> Reason:
+    """Return the reason against a backup if the schema changed during its snapshots."""
+    return Reason(
+        "SCHEMA_CHANGED",
+        f"the database schema changed while the snapshots of {started} were being taken. Before: {_described(before)}. "
+        f"After: {_described(after)}. The parts of that backup may be inconsistent.",
+        "Do not rely on the backup that arrives. Wait until the upgrade or keyspace change has finished, then start "
+        "another one.",
+        hard=False,
+    )
+
+
+def _described(seen: SchemaVersions) -> str:
+    parts = [f"{version} on {', '.join(addresses)}" for version, addresses in sorted(seen.versions.items())]
+    return "; ".join(parts + ([f"no response from {', '.join(seen.unreachable)}"] if seen.unreachable else []))

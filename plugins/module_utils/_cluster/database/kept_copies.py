@@ -1,0 +1,92 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The copies of wiped databases that a node keeps: where they are, and when they expire."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ..._base.errors import Unreadable
+from ..._base.filesystem.atomic_write import read_json
+from ..._base.parsers.json_documents import UTC_FORMAT, utc_text
+
+#: In the directory of a copy: the files of the database, their checksums, and the manifest, which is written last
+DATABASE, CHECKSUMS, MANIFEST = "database", "SHA256SUMS", "manifest.json"
+#: The directory of a copy that is being made or deleted. It is never listed.
+INCOMPLETE = ".incomplete"
+#: Of manifests. Those of schema 1 have a date even if the copy is the only one, so that date does not count.
+SCHEMA = 2
+#: When a copy was made, the beginning of its fingerprint, and a number if that name was taken
+_NAME = re.compile(r"\d{8}T\d{6}Z-\w+(-\d+)?")
+
+
+class KeptCopy(t.NamedTuple):
+    """A complete copy. One whose manifest is damaged has only its ``path``, and never expires."""
+
+    path: str
+    #: of the cluster; empty if it could not be read
+    fingerprint: str = ""
+    #: the directory that was copied
+    source: str = ""
+    made_at: str = ""
+    #: empty if it may have keys that exist nowhere else. Then only a person deletes it.
+    until: str = ""
+    bytes: int = 0
+    #: how many files are hard links
+    linked: int = 0
+    #: why it may lack the last writes
+    notes: tuple[str, ...] = ()
+    #: the ID of the backup that has what clients wrote to the cluster
+    last_backup: str = ""
+
+    def has_expired(self, now: float) -> bool:
+        return bool(self.until) and self.until < utc_text(now)
+
+
+def listed(place: str) -> list[KeptCopy]:
+    """Return the copies in a directory, the oldest first. There are none for a user who may not read it."""
+    try:
+        names = sorted(os.listdir(place))
+    except OSError:
+        return []
+    return [read(os.path.join(place, name)) for name in names if _NAME.fullmatch(name)]
+
+
+def read(path: str) -> KeptCopy:
+    """Return what the manifest of a copy says."""
+    try:
+        manifest = read_json(os.path.join(path, MANIFEST)) or {}
+        texts = [str(manifest[name]) for name in ("fingerprint", "source", "made_at", "until")]
+        fingerprint, source, made_at, until = texts
+        notes = tuple(map(str, manifest["notes"]))
+        copy = KeptCopy(
+            path, fingerprint, source, made_at, until, int(manifest["bytes"]), int(manifest["linked"]), notes
+        )
+    except (Unreadable, KeyError, TypeError, ValueError):
+        return KeptCopy(path)
+    if until and not UTC_FORMAT.match(until):
+        return KeptCopy(path)
+    if manifest.get("schema") != SCHEMA:
+        return copy._replace(until="")
+    return copy._replace(last_backup=str(manifest.get("last_backup", "")))
+
+
+def new_path(place: str, fingerprint: str, now: float) -> str:
+    """Return a path that no copy has, so that none is ever replaced."""
+    moment = re.sub("[-:]", "", utc_text(now))
+    first = path = os.path.join(place, f"{moment}-{fingerprint[:16] or 'unknown'}")
+    number = 1
+    while os.path.lexists(path):
+        number += 1
+        path = f"{first}-{number}"
+    return path
+
+
+def hint(place: str) -> str:
+    """Return a sentence for a refusal that is about free space, or an empty text if the node keeps no copy."""
+    copies = ", ".join(f"{copy.path} ({copy.bytes} bytes)" for copy in listed(place))
+    return f" Copies of wiped databases take space there, and you may move them away: {copies}." if copies else ""

@@ -1,0 +1,135 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Plans data centre labels: which nodes only need a label, and which databases must move to another data centre.
+
+Pure. A database only starts in the data centre in which it first started. If a label names another data centre, the
+database must move, even if it is the first label. The vendor's steps move one database at a time.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..._base.reasons import Reason, Reasons, split
+
+ARTICLE = "https://support.fortanix.com/docs/fortanix-data-security-manager-data-center-labeling"
+IGNORE_DC = "-Dcassandra.ignore_dc=true"
+_PLACEHOLDER = re.compile(r"(?<![$%])\{(node|datacenter)\}")
+_RING_UNKNOWN = Reason(
+    "RING_UNKNOWN",
+    "the database ring cannot be read. A database that started in another data centre than its label says cannot "
+    "restart",
+    "run nodetool status in a Cassandra pod, and run this again once it works",
+    hard=False,
+)
+
+
+def plan(
+    before: t.Mapping[str, str | None],
+    after: t.Mapping[str, str | None],
+    nodes: t.Iterable[t.Mapping[str, t.Any]],
+    steps: t.Iterable[t.Mapping[str, t.Any]] = (),
+    accept: t.Iterable[str] = (),
+) -> dict[str, t.Any]:
+    """Return the nodes to label now, the nodes whose database moves, and the reasons against the plan.
+
+    :param before: current labels as ``datacenter_label`` returns them; None means no label
+    :param after: wanted labels in the same format
+    :param nodes: nodes as ``cluster_info`` returns them
+    :param steps: the vendor's steps, each with ``name`` and ``argv``
+    """
+    steps = list(steps)
+    nodes = list(nodes)
+    wanted = {name: datacenter for name, datacenter in after.items() if datacenter}
+    ring = {str(node["name"]): node.get("ring_datacenter") for node in nodes}
+    change = [name for name, datacenter in wanted.items() if before.get(name) != datacenter]
+    elsewhere = [name for name, datacenter in wanted.items() if ring.get(name) not in (None, datacenter)]
+    reasons = Reasons()
+    if change and not any(ring.values()):
+        reasons.append(_RING_UNKNOWN)
+    if elsewhere and not steps:
+        reasons.append(_steps_missing(elsewhere, ring, wanted))
+    standing, _accepted = split(reasons, accept)
+    moves = _moves(elsewhere, _interrupted(elsewhere, before, nodes), wanted, steps)
+    moved = {move["node"] for move in moves}
+    return {
+        "reasons": [reason.as_dict() for reason in standing],
+        # A node that moves is labelled just before its move, so that its database can still restart until then.
+        "label": {name: datacenter for name, datacenter in wanted.items() if name not in moved},
+        "change": change,
+        "move": moves,
+        "report": _report(change, elsewhere, sorted(set(after) - set(wanted)), by_hand=not (steps or standing)),
+    }
+
+
+def _steps_missing(moving: t.Sequence[str], ring: t.Mapping[str, t.Any], wanted: t.Mapping[str, str]) -> Reason:
+    """Return the reason for databases that must move, although the vendor's steps are not set."""
+    moves = ", ".join(f"{name} from {ring[name]} to {wanted[name]}" for name in moving)
+    return Reason(
+        "RELABEL_STEPS_MISSING",
+        f"databases must move to another data centre ({moves}), and dsm_relabel_steps is not set. With the "
+        f"label alone, they do not start again unless {IGNORE_DC} is set",
+        f"set dsm_relabel_steps to the steps of {ARTICLE}, or correct dsm_datacenter in the inventory. Accept "
+        "this only if you carry out these steps yourself, before any node restarts",
+        hard=False,
+    )
+
+
+def _interrupted(
+    moving: t.Sequence[str], labels: t.Mapping[str, str | None], nodes: t.Sequence[t.Mapping[str, t.Any]]
+) -> list[str]:
+    """Return the nodes that an interrupted run has labelled, and whose databases are down since."""
+    ring = {str(node["name"]): node.get("ring_datacenter") for node in nodes}
+    down = {str(node["name"]) for node in nodes if str(node.get("ring") or "").startswith("D")}
+    return [name for name in moving if name in down and labels.get(name) not in (None, ring[name])]
+
+
+def _moves(
+    moving: t.Sequence[str],
+    interrupted: t.Sequence[str],
+    wanted: t.Mapping[str, str],
+    steps: t.Sequence[t.Mapping[str, t.Any]],
+) -> list[dict[str, t.Any]]:
+    """Return the moves in their order, or none without the vendor's steps.
+
+    Interrupted moves come first. The cluster is not healthy until the last of them is done, so nothing waits for that.
+    """
+    if not steps:
+        return []
+    others = [name for name in moving if name not in interrupted]
+    return [
+        {
+            "node": name,
+            "datacenter": wanted[name],
+            "steps": _filled_steps(steps, name, wanted[name]),
+            "wait_before": name not in interrupted,
+            "wait_after": name not in interrupted[:-1],
+        }
+        for name in [*interrupted, *others]
+    ]
+
+
+def _report(change: t.Sequence[str], moving: t.Sequence[str], bare: t.Sequence[str], by_hand: bool) -> list[str]:
+    """Return a few lines that describe the plan."""
+    lines = [
+        f"Label: {', '.join(change) or 'nothing to do'}",
+        f"Move the database, one node after the other: {', '.join(moving) or 'nothing to do'}",
+    ]
+    if bare:
+        lines.append(f"Without a label, because their data centre is not in the inventory: {', '.join(bare)}")
+    if moving and by_hand:
+        lines.append(f"You move the databases yourself, before any of these nodes restarts: {ARTICLE}")
+    return lines
+
+
+def _filled_steps(steps: t.Sequence[t.Mapping[str, t.Any]], node: str, datacenter: str) -> list[dict[str, t.Any]]:
+    """Return the steps with their placeholders filled in for one node. Arguments are not split at spaces."""
+    values = {"node": node, "datacenter": datacenter}
+    filled = []
+    for step in steps:
+        argv = [_PLACEHOLDER.sub(lambda match: values[match[1]], str(word)) for word in step["argv"]]
+        filled.append({"name": str(step.get("name") or argv[0]), "argv": argv})
+    return filled

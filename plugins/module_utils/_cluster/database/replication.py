@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks whether every node holds all data. Only then can :mod:`quorum` count nodes as copies. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from ..cluster_model import Cluster
+
+_LOOK = "nodetool status KEYSPACE in a database pod must show 100 % for each node"
+REMEDIES = {
+    "NOT_ALL_DATA": "replicate each keyspace to all nodes and repair them: see the vendor's article on Cassandra "
+    f"replication in DSM. Then {_LOOK}",
+    "COPIES_UNKNOWN": f"look for each keyspace of DSM: {_LOOK}",
+}
+
+
+def ring_shows_shares(cluster: Cluster) -> bool:
+    """Whether ``nodetool status`` shows the data share of nodes, as it does if all keyspaces are replicated alike."""
+    return any(member.ring.owns is not None for member in cluster.members if member.ring)
+
+
+def finding(cluster: Cluster) -> tuple[str, str] | None:
+    """Return a code and a message if a node does not hold all data, or if the database did not report it."""
+    lacking = _lacking(cluster)
+    if lacking:
+        message = f"not every node holds all data ({', '.join(lacking)})"
+        return (
+            "NOT_ALL_DATA",
+            f"{message}, so fewer failures than the number of nodes suggests stop writes or lose data.",
+        )
+    if cluster.replication is not None and not cluster.replication:
+        return "COPIES_UNKNOWN", "the database does not report whether every node holds all data."
+    return None
+
+
+def _lacking(cluster: Cluster) -> list[str]:
+    """Return a text for each node that holds a part of the data only, and for each keyspace with too few copies."""
+    settled = [(member.name, member.ring) for member in cluster.members if member.ring and not member.ring.is_changing]
+    lacking = [f"{name} holds {ring.owns:g} %" for name, ring in settled if ring.owns is not None and ring.owns < 100]
+    for keyspace, copies in sorted((cluster.replication or {}).items()):
+        ignores_datacenters = "" in copies
+        sizes = {"": len(settled)} if ignores_datacenters else Counter(ring.datacenter for _name, ring in settled)
+        for place, size in sizes.items():
+            if copies.get(place, 0) < size:
+                where = f" in {place}" if place else ""
+                lacking.append(f"keyspace {keyspace} has {copies.get(place, 0)} of {size} copies{where}")
+    return lacking

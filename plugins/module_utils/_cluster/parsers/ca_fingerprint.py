@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The fingerprint of a cluster: SHA-256 of the public key (DER SubjectPublicKeyInfo) of its Kubernetes CA. Pure.
+
+Every new cluster creates its own CA, and all nodes of a cluster share it (inferred).
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+from ..._base.parsers import pem as pem_text
+from ..._base.parsers.certificate import fields
+
+
+def fingerprint(pem: str) -> str:
+    """Return the fingerprint of the first certificate in a PEM text as 64 hexadecimal digits.
+
+    :raises ValueError: there is no certificate, or it cannot be decoded
+    """
+    public_key_info = fields(der_of(pem))[5]  # RFC 5280, section 4.1
+    return hashlib.sha256(public_key_info.whole).hexdigest()
+
+
+def der_of(pem: str) -> bytes:
+    """Return the first certificate in a PEM text as DER.
+
+    :raises ValueError: there is none, or it cannot be decoded
+    """
+    return next(pem_text.blocks(pem, "CERTIFICATE")).content

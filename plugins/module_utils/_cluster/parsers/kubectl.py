@@ -1,0 +1,239 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Parses the output of ``kubectl get -o json``, and classifies the errors of kubectl. Pure.
+
+Without etcd quorum, ``kubectl get -o json`` prints an *empty list* and ends with exit code 1. So the output is ignored
+if the exit code is not 0, and an empty list of nodes is an error.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import typing as t
+
+from ..._base.errors import Unreadable
+from ..cluster_model import DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, Member, Pod
+
+REFUSED = "refused"
+UNAUTHORIZED = "unauthorized"
+NOT_VERIFIED = "not_verified"
+NO_ANSWER = "no_answer"
+NO_QUORUM = "no_quorum"
+NOT_FOUND = "not_found"
+UNAVAILABLE = "unavailable"
+OVERLOADED = "overloaded"
+FULL = "full"
+OTHER = "other"
+#: Like ``unauthorized``, but the client certificate has expired, so the node may still be a member.
+EXPIRED = "expired_certificate"
+
+_FAILURES = (
+    # "Forbidden" is missing here: an API server that was restarted without etcd quorum sends it to every client.
+    # The text in brackets is "Unauthorized" or, since about Kubernetes 1.24, a sentence.
+    (UNAUTHORIZED, r"You must be logged in to the server|\(Unauthorized\)"),
+    (NOT_VERIFIED, r"x509: |tls: "),
+    # An etcd that changes its leader, has too many requests or no space still has its quorum.
+    (OVERLOADED, r"etcdserver: (leader changed|too many requests)"),
+    (FULL, r"etcdserver: mvcc: database space exceeded"),
+    (NO_QUORUM, r"etcdserver: |etcd cluster is unavailable"),
+    (NOT_FOUND, r"\(NotFound\)"),
+    (REFUSED, r"connection refused|was refused - did you specify"),
+    (NO_ANSWER, r"i/o timeout|no route to host|network is unreachable|TLS handshake timeout|deadline exceeded|Timeout"),
+    (UNAVAILABLE, r"\(ServiceUnavailable\)|currently unable to handle the request"),
+    (OVERLOADED, r"\(TooManyRequests\)|too many requests"),
+)
+#: Log lines that kubectl prints before the error. They may be about an unrelated API.
+_LOG_LINE = re.compile(r"^[IWEF]\d{4} \d\d:\d\d:\d\d.*\n?", re.MULTILINE)
+
+_BY_HAND = "Run it manually on that member with the same KUBECONFIG."
+_REMEDIES = {
+    UNAUTHORIZED: "Kubernetes does not accept the login in that kubeconfig. A copy may be outdated, or that of another "
+    "cluster: on a member, use /etc/kubernetes/admin.conf.",
+    UNAVAILABLE: "The Kubernetes API server responds with 503, as it does while it starts. Wait a minute, then run "
+    "this again. If this persists, see the log of its container: crictl ps -a --name kube-apiserver.",
+    OVERLOADED: "The Kubernetes API server or its etcd has too many requests, or is still starting. Wait a minute, "
+    "then run this again.",
+    FULL: "The database of etcd is full, so nothing can be changed. Compact and defragment it: "
+    "https://etcd.io/docs/latest/op-guide/maintenance",
+}
+
+
+def failure_kind(stderr: str) -> str:
+    """Return the kind of an error of kubectl, whose text is always in English. Unknown errors are ``other``."""
+    error = _LOG_LINE.sub("", stderr)
+    for kind, pattern in _FAILURES:
+        if re.search(pattern, error if error.strip() else stderr):
+            return kind
+    return OTHER
+
+
+def failure_remedy(kind: str) -> str:
+    """Return what to do about this kind of failure."""
+    return _REMEDIES.get(kind, _BY_HAND)
+
+
+def parse_nodes(text: str, rc: int = 0) -> list[Member]:
+    """Parse Node objects.
+
+    :raises Unreadable: an exit code other than 0, no JSON list, an object without a name, or no node at all
+    """
+    return _nodes(_items(text, rc, "nodes", "Node"))
+
+
+def _nodes(items: list[dict[str, t.Any]]) -> list[Member]:
+    nodes = [_node(item) for item in items]
+    if not nodes:
+        raise _unreadable("nodes", "the list is empty, and a cluster without nodes does not exist")
+    return nodes
+
+
+def parse_pods(text: str, rc: int = 0) -> list[Pod]:
+    """Parse Pod objects. The list may be empty."""
+    return [_pod(item) for item in _items(text, rc, "pods", "Pod")]
+
+
+def parse_together(text: str, rc: int = 0) -> tuple[list[Member], list[Pod], str]:
+    """Parse a mixed list of nodes, pods and namespaces.
+
+    :returns: nodes, pods and the uid of namespace ``kube-system``, which stays the same as long as the cluster exists
+    """
+    what = "nodes,pods,namespaces"
+    kinds: dict[str, list[t.Any]] = {"Node": [], "Pod": [], "Namespace": []}
+    for item in _items(text, rc, what, *kinds):
+        kinds[item.get("kind", "Node")].append(item)
+    uid = next(
+        (
+            _at(namespace, "metadata", "uid")
+            for namespace in kinds["Namespace"]
+            if _at(namespace, "metadata", "name") == "kube-system"
+        ),
+        None,
+    )
+    if not isinstance(uid, str) or not uid:
+        raise _unreadable(what, "there is no namespace kube-system, or it has no uid")
+    return _nodes(kinds["Node"]), [_pod(item) for item in kinds["Pod"]], uid
+
+
+def parse_running(text: str, rc: int = 0) -> list[str]:
+    """Return the names of the CronJobs and Jobs in a mixed list that are running."""
+    items = _json(text, rc, "jobs")
+    items = items.get("items") if isinstance(items, dict) and items.get("kind") == "List" else None
+    if not isinstance(items, list):
+        raise _unreadable("jobs", "it is not a list of objects")
+    found = []
+    for item in items:
+        name = _at(item, "metadata", "name")
+        if _at(item, "kind") not in ("CronJob", "Job") or not isinstance(name, str):
+            raise _unreadable("jobs", "an item is neither a CronJob nor a Job, or has no name")
+        # A CronJob lists its running Jobs, a Job counts its running pods; both leave the field out when there are none.
+        if _at(item, "status", "active"):
+            found.append(name)
+    return sorted(set(found))
+
+
+def _items(text: str, rc: int, what: str, *kinds: str) -> list[dict[str, t.Any]]:
+    value = _json(text, rc, what)
+    items = value.get("items") if isinstance(value, dict) else None
+    if not isinstance(items, list) or value.get("kind") not in ("List", f"{kinds[0]}List"):
+        raise _unreadable(what, "it is not a list of objects")
+    for item in items:
+        if not isinstance(item, dict) or item.get("kind", kinds[0]) not in kinds:
+            raise _unreadable(what, f"an item is not a {' or '.join(kinds)}")
+    return items
+
+
+def _json(text: str, rc: int, what: str) -> t.Any:
+    if rc != 0:
+        raise _unreadable(what, f"kubectl ended with exit code {rc}, so its output was ignored")
+    try:
+        return json.loads(text)
+    except ValueError:
+        raise _unreadable(what, "it is empty, cut off, or not JSON") from None
+
+
+def _node(item: dict[str, t.Any]) -> Member:
+    name = _at(item, "metadata", "name")
+    created = _at(item, "metadata", "creationTimestamp")
+    addresses = _at(item, "status", "addresses") or []
+    conditions = _at(item, "status", "conditions") or []
+    if not isinstance(name, str) or not name or not isinstance(created, str):
+        raise _unreadable("nodes", "a node has no name or no creation time")
+    if not isinstance(addresses, list) or not isinstance(conditions, list):
+        raise _unreadable("nodes", f"the status of {name} has an unexpected format")
+    labels = _at(item, "metadata", "labels") or {}
+    label = labels.get(DATACENTER_LABEL)
+    number = str(labels.get(GENERATION_LABEL))
+    generation = int(number) if re.fullmatch(r"[1-9][0-9]{0,8}", number) else None
+    return Member(
+        name,
+        tuple(
+            str(entry["address"])
+            for entry in addresses
+            if entry.get("type") in ("InternalIP", "ExternalIP") and entry.get("address")
+        ),
+        _condition(conditions),
+        str(label) if label else None,
+        created,
+        kubelet=str(_at(item, "status", "nodeInfo", "kubeletVersion") or ""),
+        generation=generation,
+        guest=_is_guest(labels, generation),
+    )
+
+
+def _is_guest(labels: t.Mapping[str, str], generation: int | None) -> bool | None:
+    """Whether a node is a guest; None if it has no label of this collection. Guests get no generation."""
+    if GUEST_LABEL in labels:
+        return True
+    return False if generation else None
+
+
+def _pod(item: dict[str, t.Any]) -> Pod:
+    name = _at(item, "metadata", "name")
+    phase = _at(item, "status", "phase")
+    if not isinstance(name, str) or not name or not isinstance(phase, str):
+        raise _unreadable("pods", "a pod has no name or no phase")
+    node = _at(item, "spec", "nodeName")
+    address = _at(item, "status", "podIP")
+    conditions = _at(item, "status", "conditions") or []
+    if not isinstance(conditions, list):
+        raise _unreadable("pods", f"the status of {name} has an unexpected format")
+    # Set when the pod is being deleted: its conditions are no longer reliable.
+    leaving = _at(item, "metadata", "deletionTimestamp") is not None
+    labels = _at(item, "metadata", "labels") or {}
+    return Pod(
+        name,
+        str(labels.get("app") or ""),
+        str(node) if node else None,
+        phase,
+        phase == "Running" and _condition(conditions) is True and not leaving,
+        str(address) if address else None,
+        str(_at(item, "metadata", "namespace") or "default"),
+        tuple(f"{key}={value}" for key, value in labels.items()),
+    )
+
+
+def _condition(conditions: list[dict[str, t.Any]]) -> bool | None:
+    """Return the condition ``Ready``. None for ``Unknown``, and for a node that has not reported yet."""
+    for condition in conditions:
+        if condition.get("type") == "Ready":
+            return {"True": True, "False": False}.get(str(condition.get("status")))
+    return None
+
+
+def _at(value: t.Any, *path: str) -> t.Any:
+    for key in path:
+        if not isinstance(value, dict):
+            return None
+        value = value.get(key)
+    return value
+
+
+def _unreadable(what: str, problem: str) -> Unreadable:
+    return Unreadable(
+        f"The output of kubectl get {what} cannot be understood: {problem}.",
+        remedy=_BY_HAND,
+        tool="kubectl",
+    )

@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Tells the pods of the database and of the back end from all others, and says how to reach ``nodetool``. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from dataclasses import replace
+
+from ..._base.settings.appliance import ASSUMED, Appliance
+from ..cluster_model import BACKEND, DATABASE, Pod
+
+#: What ``kubectl exec`` or ``nodetool`` says -> the keys of ``dsm_appliance`` that can be the cause
+_CAUSES = (
+    (r"(?i)authentication failed|credentials required|SecurityException|password file", ("nodetool_login",)),
+    (r"(?i)container \S+ (is not valid|not found)", ("database_container",)),
+    (r"(?i)executable file not found|no such file or directory|: not found", ("database_container", "nodetool")),
+)
+
+
+def of_members(pods: t.Iterable[Pod], settings: Appliance = ASSUMED) -> list[Pod]:
+    """Return the pods of the back end and of the database, each with its role as ``app``."""
+    roles = ((pod, _role(pod, settings)) for pod in pods if settings.namespace in ("", pod.namespace))
+    return [replace(pod, app=role) for pod, role in roles if role]
+
+
+def _role(pod: Pod, settings: Appliance) -> str:
+    has_usual_label = pod.app == DATABASE and settings.database_pods == ASSUMED.database_pods
+    if has_usual_label or re.fullmatch(settings.database_pods, pod.name):
+        return DATABASE
+    return BACKEND if settings.backend_label in (f"app={pod.app}", *pod.labels) else ""
+
+
+def in_container(pod: Pod, container: str) -> list[str]:
+    """Return the arguments of kubectl that come before a command in a pod."""
+    return ["exec", "-n", pod.namespace, pod.name, *(["-c", container] if container else []), "--"]
+
+
+def nodetool_in(pod: Pod, settings: Appliance) -> list[str]:
+    """Return the arguments of kubectl that come before a command of nodetool."""
+    return [*in_container(pod, settings.database_container), *settings.nodetool, *settings.nodetool_login]
+
+
+def causes(error: str) -> tuple[str, ...]:
+    """Return the keys of ``dsm_appliance`` that explain why nodetool failed. Empty if the error shows none."""
+    return next((keys for pattern, keys in _CAUSES if re.search(pattern, error)), ())

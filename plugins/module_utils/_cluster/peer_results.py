@@ -1,0 +1,188 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Results of other hosts in this run, as the action plugins collect them (safety rule "evidence of this run"). Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+from dataclasses import dataclass, field, replace
+
+from .._base.errors import Refused
+from .._base.names import spelling, spellings
+from .cluster_model import Party
+from .event_log import EventLog
+from .log_records import (
+    FoldedLog,
+)
+
+
+@dataclass(frozen=True)
+class HostReport:
+    """The result of ``cluster_info`` on one host in this run. ``listed`` are the nodes of the cluster that it sees."""
+
+    host: str
+    party: Party
+    membership: str
+    fingerprint: str | None
+    listed: tuple[Party, ...]
+    up: tuple[str, ...]
+    marker: dict[str, t.Any] | None
+    #: whether a cluster was changed after this result
+    outdated: bool = False
+    #: whether ``listed`` also has the nodes that only the database knows
+    ring_known: bool = False
+
+    def lists(self, party: Party) -> bool:
+        return any(entry.is_same_as(party) for entry in self.listed)
+
+
+class PlannedStep(t.NamedTuple):
+    """The next step of the last plan in this run, as ``TaskArguments`` names it. All is empty without a plan."""
+
+    name: str = ""
+    #: the name of its host in Kubernetes
+    node: str = ""
+    #: the fingerprint of the cluster that it is about
+    cluster: str = ""
+    #: before a wipe: the ID of the last backup that this run has taken of that cluster
+    last_backup: str = ""
+    #: before a wipe: no client can have reached that cluster, and its data has not been lost elsewhere
+    has_nothing_new: bool = False
+
+
+@dataclass(frozen=True)
+class Observations:
+    """Results of all queried members, and the event log. ``ledger`` is None if it was not read in this run."""
+
+    reports: tuple[HostReport, ...] = ()
+    ledger: FoldedLog | None = None
+    unusable: tuple[str, ...] = ()
+    #: host that sent requests -> API addresses that it could not connect to
+    silent: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
+    planned: PlannedStep = field(default_factory=PlannedStep)
+    #: names this process of Ansible. Unlike a run ID, people cannot choose it, and no later run has it.
+    process: str = ""
+    #: seconds since the epoch by the clock of the controller; 0 if unknown
+    time: float = 0.0
+
+    def members_of(self, fingerprint: str | None) -> list[HostReport]:
+        """Return the hosts that are members of the cluster with this fingerprint, or of any cluster if it is None."""
+        return [
+            report
+            for report in self.reports
+            if report.membership == "member" and (fingerprint is None or report.fingerprint == fingerprint)
+        ]
+
+    @property
+    def log(self) -> EventLog:
+        """The event log, for queries."""
+        return EventLog(self.ledger)
+
+    def recorded_members(self, fingerprint: str | None = None) -> list[Party]:
+        """Return the last recorded nodes of production, or of the newest generation if it has this fingerprint.
+
+        Addresses that several nodes have, such as that of ``docker0``, identify no node and are left out.
+        """
+        parties = [_party(entry) for entry in self.log.members(fingerprint)]
+        held = Counter(address for party in parties for address in spellings(party.addresses))
+        members = []
+        for party in parties:
+            own = tuple(address for address in party.addresses if held[spelling(address)] == 1)
+            members.append(replace(party, addresses=own))
+        return members
+
+    def silent_from(self, parties: t.Iterable[Party]) -> list[str]:
+        """Return the hosts that tried to connect to all of these nodes in this run, and reached none."""
+        wanted = [spellings(party.addresses) for party in parties]
+        hosts = []
+        for host, unreachable in self.silent.items():
+            if all(not addresses.isdisjoint(unreachable) for addresses in wanted):
+                hosts.append(host)
+        return sorted(hosts)
+
+
+def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
+    """Parse the data that the action plugin supplies, or return None if there is none.
+
+    Hosts whose result has an unexpected format are listed in ``unusable`` and otherwise ignored.
+    """
+    if not isinstance(raw, dict) or not isinstance(raw.get("witnesses"), dict):
+        return None
+    reports: list[HostReport] = []
+    unusable: list[str] = []
+    for host, result in raw["witnesses"].items():
+        try:
+            reports.append(_report(str(host), result))
+        except (KeyError, TypeError, AttributeError):
+            unusable.append(str(host))
+    ledger = raw.get("ledger")
+    folded: FoldedLog | None = ledger.get("folded") if isinstance(ledger, dict) else None
+    silent = {str(host): _unreachable(result) for host, result in (raw.get("health") or {}).items()}
+    folded = folded if isinstance(folded, dict) else None
+    planned = _planned(raw.get("planned") or {})
+    process, time = str(raw.get("process") or ""), float(raw.get("time") or 0)
+    return Observations(tuple(reports), folded, tuple(unusable), silent, planned, process, time)
+
+
+def _planned(step: t.Mapping[str, t.Any]) -> PlannedStep:
+    name, node, cluster, last_backup = (str(step.get(key) or "") for key in ("name", "node", "cluster", "last_backup"))
+    return PlannedStep(name, node, cluster, last_backup, step.get("has_nothing_new") is True)
+
+
+def _unreachable(result: t.Mapping[str, t.Any]) -> frozenset[str]:
+    """Return the addresses that could not be reached on any port."""
+    states: dict[str, set[str]] = {}
+    for endpoint in result.get("endpoints") or ():
+        states.setdefault(spelling(str(endpoint.get("address"))), set()).add(str(endpoint.get("state")))
+    return frozenset(address for address, seen in states.items() if seen == {"unreachable"})
+
+
+def _report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
+    cluster = result["cluster"] or {}
+    nodes = cluster.get("nodes") or []
+    marker = result.get("marker")
+    listed = tuple(_party(node) for node in nodes)
+    return HostReport(
+        host,
+        _known_to_kubernetes(_party(result["host"]), listed),
+        str(result["membership"]),
+        cluster.get("fingerprint"),
+        listed,
+        tuple(str(node["name"]) for node in nodes if node.get("up")),
+        marker if isinstance(marker, dict) else None,
+        bool(result.get("outdated")),
+        bool(cluster.get("ring_known")),
+    )
+
+
+def _known_to_kubernetes(party: Party, listed: t.Sequence[Party]) -> Party:
+    """Return a member with the addresses that its cluster lists. Others, as of ``docker0``, may be on every node."""
+    by_name = [entry for entry in listed if spelling(entry.name) == spelling(party.name)]
+    same = by_name or [entry for entry in listed if entry.is_same_as(party)]
+    return replace(party, addresses=same[0].addresses) if len(same) == 1 else party
+
+
+def _party(entry: t.Mapping[str, t.Any]) -> Party:
+    return Party(
+        str(entry["name"]),
+        tuple(str(address).partition("/")[0] for address in entry.get("addresses") or ()),
+        str(entry["host_id"]) if entry.get("host_id") else None,
+    )
+
+
+def required(params: t.Mapping[str, t.Any]) -> Observations:
+    """Return the results of other hosts in this run.
+
+    :raises Refused: the module was called without its action plugin (code ``TESTIMONY_MISSING``)
+    """
+    observations = read(params.get("testimony"))
+    if observations is None:
+        raise Refused(
+            "This module only works through its action plugin, which supplies the state of the other cluster members.",
+            "TESTIMONY_MISSING",
+            "Call it by its full name kmsops.fortanix_dsm.<module> in a play or with ansible, not as a script.",
+        )
+    return observations

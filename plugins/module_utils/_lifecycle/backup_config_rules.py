@@ -1,0 +1,248 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Computes the new ``backup:`` and ``auditBackup:`` blocks of ``config.yaml``, and finds mistakes in them. Pure."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from typing import Any, Iterable, Iterator, Mapping, Sequence
+
+from .._base import names
+from .._base.parsers import cron
+from .._base.reasons import Reason, Reasons
+from .._cluster.parsers import versions
+
+#: Option -> key in config.yaml, from the article "Backup for Audit Log".
+BLOCKS = {"backup": "backup", "audit_backup": "auditBackup"}
+MIXED = "AUDIT_AMONG_BACKUPS"
+SEPARATE = "Give dsm_audit_backup a directory of its own outside of it, or name its files in dsm_backup_exclude."
+HIDDEN = "(hidden)"
+HIDDEN_NEW = "(hidden, new)"
+
+_PLAIN = ("cron_schedule", "backup_mode", "exclude_auditlog")
+_SCP = ("server_ip", "authmode", "username", "password", "path")
+SECRET = re.compile(r"pass|secret|token|credential|private|api_?key|access_?key|account_?key|(^|_)(key|pin|sas)$", re.I)
+#: The keys whose values are shown, each with those below it. The vendor's other keys may be secrets under any name.
+_SHOWN: Mapping[str, Any] = {**dict.fromkeys(_PLAIN), "scp": dict.fromkeys(key for key in _SCP if key != "password")}
+#: The parts of a value that may be secret: the login in an address, the query of a URL, and parameters
+_SECRET_PARTS = re.compile(r"(?<=://).*(?=@)|^[^/\s:]*:(?!//).*(?=@)|(?<=[?;#])[^=]*=.*|(?<=[^\s]\?)\S+")
+#: Shorter values are not searched in the output of a command, where they would hide ordinary words.
+_SHORTEST_SEARCHED = 6
+#: First release with Kubernetes 1.29, which rejects schedules with a time zone.
+_NO_ZONES = (4, 31)
+#: Setting -> first release that supports it, from the same article.
+_SINCE = {"exclude_auditlog": (3, 27), "auditBackup": (3, 27), "authmode": (4, 6)}
+
+
+def desired(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None) -> dict[str, Any] | None:
+    """Return the block after the option was applied to the current one; None means no block."""
+    # Keys that the option does not name are kept, because not all keys are documented.
+    if option is None:
+        return None if current is None else dict(current)
+    if option["state"] == "absent":
+        return None
+    block = dict(current or {})
+    for key in option.get("remove") or ():
+        block.pop(key, None)
+    for key in _PLAIN:
+        if option.get(key) is not None:
+            block[key] = option[key]
+    scp = option.get("scp")
+    if scp is not None:
+        known = {key: scp[key] for key in _SCP if scp.get(key) is not None}
+        block["scp"] = {**_mapping(block.get("scp")), **known}
+    for extra in (option.get("settings"), option.get("secret_settings")):
+        block = _merged(block, extra or {})
+    return block
+
+
+def emptied(path: str, others: Sequence[str]) -> list[Reason]:
+    """Return a reason against applying a file that has no top-level keys (``others``) besides the two blocks."""
+    if others:
+        return []
+    return Reasons.of(
+        "CONFIG_EMPTIED",
+        f"{path} has none of the settings of the cluster: it is empty, or only has backup sections. Applying it "
+        "could erase the configuration of the cluster",
+        "Restore the whole file from another member of the cluster or from the encrypted copy in the store "
+        "(docs/backups.md says how to open it). Check that the disk is not full, then run this again.",
+    )
+
+
+def lint(
+    blocks: Mapping[str, Mapping[str, Any] | None], version: str | None = None, exposed: bool = False
+) -> list[Reason]:
+    """Return everything that is wrong with the two blocks together.
+
+    :param blocks: ``backup`` and ``auditBackup``, as they would be
+    :param version: the DSM version of the cluster, when known
+    :param exposed: the file has a password now, and other users can read it
+    """
+    reasons = Reasons(
+        [reason for key, block in blocks.items() if block is not None for reason in _lint_block(key, block, version)]
+    )
+    backup = blocks.get("backup")
+    if backup is not None and backup.get("exclude_auditlog") is True and blocks.get("auditBackup") is None:
+        reasons.add(
+            "AUDIT_LOG_LOST",
+            "exclude_auditlog excludes the audit log from the backup, and no auditBackup is configured for it",
+            "Configure audit_backup, or accept that a restored cluster has no audit history.",
+            hard=False,
+        )
+    if exposed:
+        reasons.add(
+            "PASSWORD_EXPOSED",
+            "the file contains a password, and other users can read it",
+            "Change that password at the destination, then accept this. The file then gets mode 0600.",
+            hard=False,
+        )
+    return reasons
+
+
+def shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
+    """Return the directory of the backups if those of the audit log are delivered into it, too, else ""."""
+    backup, audit = (_mapping(_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
+    if not backup.get("path") or not audit.get("path"):
+        return ""
+    outer, inner = (posixpath.normpath(str(scp["path"])).rstrip("/") + "/" for scp in (backup, audit))
+    is_same_server = names.spelling(str(backup.get("server_ip"))) == names.spelling(str(audit.get("server_ip")))
+    # A relative path begins in the home directory of the user.
+    is_same_start = outer.startswith("/") or backup.get("username") == audit.get("username")
+    return (
+        _without_secret_parts(str(backup["path"]))
+        if is_same_server and is_same_start and inner.startswith(outer)
+        else ""
+    )
+
+
+def mixed_reasons(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
+    """Return a reason if backups of the audit log would be taken for backups of the database."""
+    directory = shared_directory(blocks)
+    message = f"auditBackup delivers into {directory}, too, where its files would count as backups of the database"
+    return [Reason(MIXED, message, SEPARATE, hard=False)] if directory else []
+
+
+def told_apart(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return the code of :func:`mixed_reasons` for ``accept`` if the store leaves some files there alone.
+
+    :param exclude: ``dsm_backup_exclude``
+    :param sources: the backup sources, each with its ``path``
+    """
+    patterns = [posixpath.basename(str(source.get("path") or "*")) for source in sources]
+    is_narrow = bool(patterns) and "*" not in patterns
+    return [MIXED] if exclude or is_narrow else []
+
+
+def secrets(block: Mapping[str, Any] | None) -> list[str]:
+    """Return the secret values in the block."""
+    found: list[str] = []
+    for key, value in (block or {}).items():
+        if isinstance(value, Mapping):
+            found.extend(secrets(value))
+        elif SECRET.search(key) and value not in (None, ""):
+            found.append(str(value))
+    return found
+
+
+def hidden_values(block: Mapping[str, Any] | None) -> list[str]:
+    """Return what must not show in the output of a command that has read the block."""
+    doubtful = [text for text in _hidden_texts(block, _SHOWN) if len(text) >= _SHORTEST_SEARCHED]
+    return list(dict.fromkeys([*secrets(block), *doubtful]))
+
+
+def _hidden_texts(value: Any, known: Mapping[str, Any]) -> Iterator[str]:
+    if isinstance(value, Mapping):
+        for key, inner in value.items():
+            if _is_shown(key, inner, known):
+                yield from _SECRET_PARTS.findall(str(inner))
+            else:
+                yield from _hidden_texts(inner, _mapping(known.get(key)))
+    elif isinstance(value, (list, tuple)):
+        yield from map(str, value)
+    elif value is not None:
+        yield str(value)
+
+
+def shown(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
+    """Return the block with the values of known keys only. A hidden one that differs in ``other`` is marked as new."""
+    return None if block is None else _shown(block, other, _SHOWN)
+
+
+def _shown(block: Mapping[str, Any], other: Mapping[str, Any] | None, known: Mapping[str, Any]) -> dict[str, Any]:
+    out: dict[str, Any] = {}
+    for key, value in block.items():
+        before = (other or {}).get(key)
+        mark = HIDDEN_NEW if other is not None and value != before else HIDDEN
+        if isinstance(value, Mapping):
+            out[key] = _shown(value, None if other is None else _mapping(before), _mapping(known.get(key)))
+        elif not _is_shown(key, value, known):
+            out[key] = None if value is None else mark
+        else:
+            out[key] = _without_secret_parts(value, mark) if isinstance(value, str) else value
+    return out
+
+
+def _is_shown(key: str, value: Any, known: Mapping[str, Any]) -> bool:
+    """Whether a key is known to have a single harmless value, and has a single value."""
+    return key in known and known[key] is None and not isinstance(value, (Mapping, list, tuple))
+
+
+def _without_secret_parts(text: str, mark: str = HIDDEN) -> str:
+    return _SECRET_PARTS.sub(mark, text)
+
+
+def _lint_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:
+    reasons = Reasons()
+    schedule = block.get("cron_schedule")
+    try:
+        cron.parse("" if schedule is None else str(schedule))
+    except cron.CronError as error:
+        reasons.add("CRON_INVALID", f"{key}.cron_schedule: {error}", "Write it as 10 * * * *, in UTC.")
+    if cron.has_zone(str(schedule)) and not versions.older_than(version, _NO_ZONES):
+        reasons.add(
+            "CRON_TIME_ZONE",
+            f"{key}.cron_schedule has a time zone, which DSM 4.31 and newer cannot use: Kubernetes 1.29 refuses it",
+            "Write the schedule in UTC, without TZ= or CRON_TZ=.",
+            hard=bool(version),
+        )
+    if not isinstance(block.get("exclude_auditlog", False), bool):
+        reasons.add("EXCLUDE_INVALID", f"{key}.exclude_auditlog is neither true nor false", "Write true or false.")
+    scp = block.get("scp")
+    if scp is not None:
+        required = ["server_ip", "username", "path"]
+        if _mapping(scp).get("authmode", "password") == "password":
+            required.append("password")
+        missing = [name for name in required if not _mapping(scp).get(name)]
+        if missing:
+            reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add what is missing.")
+    used = [key, *block, *_mapping(scp)]
+    for name, since in _SINCE.items():
+        if name in used and versions.older_than(version, since):
+            reasons.add(
+                "VERSION_TOO_OLD",
+                f"{name} needs DSM {since[0]}.{since[1]}, this cluster runs {version}",
+                "Omit it, or upgrade first.",
+            )
+    return reasons
+
+
+def _mapping(value: Any) -> Mapping[str, Any]:
+    return value if isinstance(value, Mapping) else {}
+
+
+def _merged(block: Mapping[str, Any], extra: Mapping[str, Any]) -> dict[str, Any]:
+    out = dict(block)
+    for key, value in extra.items():
+        out[key] = _merged(_mapping(out.get(key)), value) if isinstance(value, Mapping) else value
+    return out
+
+
+def has_to_be_applied(changed: bool, pending: bool, inherited: bool) -> bool:
+    """Whether a cluster may run with other settings than a ``config.yaml`` has after a run.
+
+    :param pending: an earlier run has changed the file, and not applied it
+    :param inherited: the node has joined its cluster since the file was applied
+    """
+    return changed or pending or inherited

@@ -1,0 +1,289 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What ``cluster_reset`` and ``restore`` do so that the loss of a database is not final."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import fcntl
+import os
+import time
+import typing as t
+
+from ..._base.errors import DsmError, Refused
+from ..._base.filesystem.disk import FULL
+from ..._base.module import Shell
+from ..._base.parsers.json_documents import utc_text
+from ..._base.reasons import Reason
+from ..._base.settings.appliance import named
+from ..._cluster import local_node, peer_results
+from ..._cluster.cluster_model import DATABASE, Pod
+from ..._cluster.cluster_reader import reader_of
+from ..._cluster.database import kept_copies
+from ..._cluster.database.kept_copies import KeptCopy
+from ..guards.common import ResetCase
+from . import copy_rules, database_copy
+
+DAY = 86400
+_FLUSH_SECONDS = 120.0
+
+
+class _Terms(t.NamedTuple):
+    """How a copy is made, and how long it stays."""
+
+    may_link: bool
+    #: None: until a person deletes it
+    days: int | None = None
+    last_backup: str = ""
+
+
+class Keeping:
+    """Puts the database of this node aside, checks the copy after the reset, and deletes expired ones."""
+
+    def __init__(self, shell: Shell) -> None:
+        self._shell = shell
+        self._place = os.path.normpath(shell.appliance.kept_path)
+        self._source = shell.appliance.database_path
+        # A copy stays until the clocks of both the node and the controller say that its days are over.
+        controller = peer_results.read(shell.params["testimony"]) or peer_results.Observations()
+        self._earliest, self._latest = sorted((time.time(), controller.time or time.time()))
+        self._kept: KeptCopy | None = None
+        self._deleted: list[str] = []
+        #: a copy that only shows what a reset does to one, and what it has shown
+        self._sample: KeptCopy | None = None
+        self._tried: dict[str, t.Any] | None = None
+
+    @property
+    def kept(self) -> dict[str, t.Any] | None:
+        """The copy that this run has made, as modules return it."""
+        return self._kept._asdict() if self._kept else None
+
+    def returns(self) -> dict[str, t.Any]:
+        """Return the values for the result of the module."""
+        return {"kept": self.kept, "expired": self._deleted, "tried": self._tried}
+
+    @contextlib.contextmanager
+    def reporting(self) -> t.Iterator[None]:
+        """Let a failure tell what was kept and deleted before it."""
+        try:
+            yield
+        except DsmError as error:
+            if self._kept or self._deleted:
+                error.details.update(self.returns())
+                error.changed = not self._shell.check_mode
+            raise
+
+    def expired(self) -> list[KeptCopy]:
+        """Return the copies that this module may delete. It does not see the store; a playbook asks that itself."""
+        if self._shell.params["because"] == "planned":
+            return []
+        copies = kept_copies.listed(self._place)
+        return [copy for copy in copies if copy.has_expired(self._earliest) and not copy.last_backup]
+
+    def delete_expired(self) -> None:
+        """Delete the copies whose days are over. One that cannot be deleted stops no wipe."""
+        for copy in self.expired():
+            if self._shell.check_mode or self._delete(copy):
+                self._deleted.append(copy.path)
+
+    def before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
+        """Make the copy if one is needed. Return the accepted reason if it cannot be made.
+
+        :param pods: those of this node
+        :raises Refused: there is no copy, and nobody has accepted that for this cluster on this host
+        """
+        self.delete_expired()
+        days = self._shell.params["keep_days"]
+        if not days:
+            return []
+        fingerprint = case.fingerprint or ""
+        if copy_rules.is_kept(case, isolated=bool(local_node.present_state([local_node.ISOLATED_MARKER]))):
+            terms = _Terms(may_link=self._shell.appliance.reset_unlinks)
+            if copy_rules.may_expire(case, self._shell.params["because"]):
+                terms = terms._replace(days=days, last_backup=case.observations.planned.last_backup)
+            return self._keep(case.subject.name, fingerprint, pods, terms, "reset")
+        has_had_a_restore = (local_node.read_restore() or {}).get("fingerprint") == fingerprint
+        if copy_rules.is_created_by_this_run(case) and not has_had_a_restore and not self._shell.check_mode:
+            self._try_out(fingerprint, pods)
+        return []
+
+    def before_restore(self, host: str, fingerprint: str) -> list[Reason]:
+        """Like :meth:`before_reset`. The copy has no links, because a restore may write into the files of its node."""
+        pods: t.Sequence[Pod] = ()
+        with contextlib.suppress(DsmError):
+            pods = reader_of(self._shell).pods()
+        return self._keep(host, fingerprint, pods, _Terms(may_link=False), "overwritten")
+
+    def note(self) -> dict[str, str]:
+        """Return what later runs learn from the record of this reset: its copy, and where a database was seen."""
+        is_known_place = self._was_database_seen()
+        with contextlib.suppress(OSError):
+            is_known_place = is_known_place or database_copy.has_data(database_copy.files_in(self._source))
+        return {"kept": self._kept.path if self._kept else "", "database": self._source if is_known_place else ""}
+
+    def resume(self) -> None:
+        """Take up the copy that was made before the reset that is running."""
+        path = self._last_note().get("kept")
+        self._kept = kept_copies.read(path) if path else None
+
+    def after_reset(self, host: str) -> None:
+        """Raise an error if the reset has harmed the copy. That stops the run before it wipes the next node."""
+        if self._sample:
+            self._tried = {"problem": "", "linked": self._sample.linked, "wrong": _wrong_guess(self._sample)}
+            if os.path.lexists(self._sample.path):
+                self._delete(self._sample)
+        if self._kept and (key := _wrong_guess(self._kept)):
+            lost, self._kept = self._kept, None
+            if key == "reset_unlinks":
+                with contextlib.suppress(OSError):
+                    database_copy.write_manifest(lost._replace(notes=("the reset has damaged it",)), lost.path)
+            setting = "to false" if key == "reset_unlinks" else "to a directory that the reset spares"
+            raise DsmError(
+                f"KEPT_COPY_LOST: {host} was wiped, and the reset has also deleted or changed the copy {lost.path}.",
+                "KEPT_COPY_LOST",
+                f"Set {named(key)} {setting} before another node is wiped, then run this again.",
+            )
+
+    def _last_note(self) -> t.Mapping[str, t.Any]:
+        last = self._shell.operations.status("reset")
+        return (last.note if last else None) or {}
+
+    def _was_database_seen(self) -> bool:
+        """Return whether an earlier reset has found a database in ``database_path``, which proves that setting."""
+        return self._last_note().get("database") == self._source
+
+    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _Terms, fate: str) -> list[Reason]:
+        try:
+            self._kept = self._copy(fingerprint, pods, terms)
+        except OSError as error:
+            about = f"{host}:{fingerprint[:12] or 'unknown'}"
+            today, yesterday = (self._reason(error, f"{about}:{utc_text(self._latest - ago)[:10]}") for ago in (0, DAY))
+            if any(reason.is_accepted(self._shell.params["accept"]) for reason in (today, yesterday)):
+                return [today]
+            message = (
+                f"{host} was not {fate}, because without a copy of its database that would be final: "
+                "keys that no backup and no other node has would be lost."
+            )
+            raise Refused(message, today.code, reasons=[today]) from None
+        if not self._kept:
+            self._shell.warn(f"No copy was kept on {host}, because {self._source} has no database at present.")
+        return []
+
+    def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
+        """Copy a database without value. If the run is killed, that copy has expired at once."""
+        try:
+            self._sample = self._copy(fingerprint, pods, _Terms(self._shell.appliance.reset_unlinks, days=0))
+        except OSError as error:
+            self._tried = {"problem": self._why(error), "linked": 0, "wrong": ""}
+
+    def _delete(self, copy: KeptCopy) -> bool:
+        try:
+            with self._own_place():
+                database_copy.delete(copy)
+        except OSError as error:
+            self._shell.warn(f"The copy {copy.path} is no longer needed, but cannot be deleted: {error.strerror}.")
+            return False
+        return True
+
+    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], terms: _Terms) -> KeptCopy | None:
+        """Return a copy that has all of the database, or None if there is none. In check mode, that is predicted."""
+        self._check_place()
+        notes = () if self._shell.check_mode else self._flush(pods)
+        until = "" if terms.days is None else utc_text(self._latest + terms.days * DAY)
+        with contextlib.nullcontext() if self._shell.check_mode else self._own_place():
+            files = database_copy.files_in(self._source)
+            has_data = database_copy.has_data(files)
+            if not has_data and self._may_be_elsewhere(pods):
+                raise FileNotFoundError(errno.ENOENT, "it has no database, although the node has a cluster")
+            earlier = self._earlier(fingerprint)
+            # A copy that is tried out gets deleted, so it must be a new one.
+            reusable = [copy for copy in earlier if terms.days != 0 and (terms.may_link or not copy.linked)]
+            if sufficient := _sufficient(reusable, files):
+                return self._renewed(sufficient, until, terms.last_backup)
+            if not has_data:
+                return None
+            database_copy.check_room(files, self._place, terms.may_link, may_write=not self._shell.check_mode)
+            if earlier:
+                notes += (f"if a wipe was interrupted, {earlier[0].path} has more",)
+            path = kept_copies.new_path(self._place, fingerprint, self._latest)
+            wanted = KeptCopy(path, fingerprint, self._source, utc_text(self._latest), until, notes=notes)
+            wanted = wanted._replace(last_backup=terms.last_backup)
+            return wanted if self._shell.check_mode else database_copy.make(wanted, terms.may_link)
+
+    def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
+        """Return whether a missing database may mean a wrong setting, and not a half-done creation or reset."""
+        is_running = any(pod.app == DATABASE and pod.ready for pod in pods)
+        return is_running or not self._was_database_seen()
+
+    def _check_place(self) -> None:
+        place = os.path.realpath(self._place)
+        state_paths = self._shell.params.get("state_paths", self._shell.appliance.cluster_paths)
+        for wiped in (*state_paths, self._source):
+            real = os.path.realpath(wiped)
+            if os.path.commonpath([place, real]) in (place, real):
+                raise OSError(errno.EINVAL, f"that place overlaps with {wiped}, which the reset deletes")
+
+    def _flush(self, pods: t.Sequence[Pod]) -> tuple[str, ...]:
+        """Let the database write its memory to files. Return a note if it has not, which never stops the copy."""
+        with contextlib.suppress(DsmError):
+            _output, problem = reader_of(self._shell).ask_database(pods, ["flush"], str, seconds=_FLUSH_SECONDS)
+            if problem is None:
+                return ()
+        return ("the database was not flushed, so its last writes are in the commit log",)
+
+    def _earlier(self, fingerprint: str) -> list[KeptCopy]:
+        """Return the copies that may be of this cluster, the newest first. A half-done reset leaves no fingerprint."""
+        copies = [copy for copy in reversed(kept_copies.listed(self._place)) if copy.source == self._source]
+        return [copy for copy in copies if fingerprint in ("", copy.fingerprint)]
+
+    def _renewed(self, copy: KeptCopy, until: str, last_backup: str) -> KeptCopy:
+        later = max(copy.until, until) if copy.until and until else ""
+        renewed = copy._replace(until=later, last_backup=last_backup or copy.last_backup)
+        if not self._shell.check_mode:
+            database_copy.write_manifest(renewed, renewed.path)
+        return renewed
+
+    @contextlib.contextmanager
+    def _own_place(self) -> t.Iterator[None]:
+        """Wait until no other run works in the place of the copies, and clear what a killed one has left."""
+        os.makedirs(self._place, mode=0o700, exist_ok=True)
+        descriptor = os.open(self._place, os.O_RDONLY)
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX)
+            database_copy.delete_incomplete(self._place)
+            yield
+        finally:
+            os.close(descriptor)
+
+    def _why(self, error: OSError) -> str:
+        why = f"{error.strerror} ({error.filename})" if error.filename else error.strerror
+        return f"{self._source} cannot be copied to {self._place}: {why}."
+
+    def _reason(self, error: OSError, about: str) -> Reason:
+        message = self._why(error)
+        if error.errno in FULL:
+            remedy = (
+                f"Free space there, or set {named('kept_path')} to another directory that a reset spares. On the "
+                f"mount of {self._source}, the copy before a wipe needs little space.{kept_copies.hint(self._place)}"
+            )
+            return Reason("NO_SPACE", message, remedy, hard=False, about=about)
+        remedy = f"Check these directories on the node, and correct {named('database_path', 'kept_path')}."
+        return Reason("NOT_KEPT", message, remedy, hard=False, about=about)
+
+
+def _sufficient(earlier: t.Iterable[KeptCopy], files: t.Collection[str]) -> KeptCopy | None:
+    """Return an earlier copy that has all that is left of the database, as after a reset that has failed."""
+    return next(
+        (copy for copy in earlier if database_copy.has_all_of(copy, files) and database_copy.is_intact(copy)), None
+    )
+
+
+def _wrong_guess(copy: KeptCopy) -> str:
+    """Return the key of ``dsm_appliance`` whose guess the reset has proved wrong; empty if it has spared the copy."""
+    if database_copy.is_intact(copy):
+        return ""
+    has_its_manifest = os.path.exists(os.path.join(copy.path, kept_copies.MANIFEST))
+    return "reset_unlinks" if has_its_manifest and copy.linked else "kept_path"

@@ -1,0 +1,48 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads whether the firewall of this node isolates it."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..._base.errors import DsmError
+from ..._base.process.runner import Runner
+from ..._cluster import local_node
+from . import firewall_guard as guard
+
+#: A flush may have come just before. The service has this many of its turns to put the rules back.
+_PATIENCE = 6
+
+
+def running_with(runner: Runner) -> guard.Run:
+    """Return how a module runs the commands of the guard."""
+
+    def run(argv: t.Sequence[str], text: str) -> str:
+        is_listing = "list" in argv or argv[0].endswith("-save")
+        try:
+            return runner.run(argv, stdin=text, timeout=30, reading=is_listing).stdout
+        except DsmError as error:
+            raise guard.Failed(error.details.get("stderr", "").strip() or error.message) from None
+
+    return run
+
+
+def state(runner: Runner) -> t.Literal["holds", "broken"] | None:
+    """Return whether the isolation is complete and its rules are in the kernel, or None if there is none."""
+    try:
+        record = guard.read_record()
+    except PermissionError:
+        return None
+    if record is None:
+        return None
+    was_completed = record.tables and not record.confirm_by and local_node.present_state([local_node.ISOLATED_MARKER])
+    run = running_with(runner)
+    for _turn in range(_PATIENCE if was_completed else 0):
+        if all(table.is_whole_in(table.listing(run)) for table in record.tables):
+            return "holds"
+        time.sleep(guard.INTERVAL)
+    return "broken"

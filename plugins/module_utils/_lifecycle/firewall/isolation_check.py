@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks from this host whether it is isolated from production, right before ``create`` and ``restore``."""
+
+from __future__ import annotations
+
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+from ..._base import names
+from ..._base.reasons import Reason, Reasons
+from ..._base.settings.appliance import named
+from ..._cluster.local_node import resolve, try_connection
+from ..._cluster.own_membership import Probe
+
+
+def isolation_spec() -> dict[str, t.Any]:
+    """Return the option ``isolation`` of the doc fragment of the same name."""
+    endpoint = {"address": {"type": "str", "required": True}, "port": {"type": "int", "default": 443}}
+    return {
+        "isolation": {
+            "type": "dict",
+            "required": True,
+            "options": {
+                "service_name": {"type": "str"},
+                "service_address": {"type": "str"},
+                "production_endpoints": {"type": "list", "elements": "dict", "required": True, "options": endpoint},
+                "timeout": {"type": "float", "default": 3},
+            },
+        }
+    }
+
+
+def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str]) -> list[Reason]:
+    """Return why this host is not isolated: it reaches production, or the service name leads to it.
+
+    The endpoints are tried in parallel, so that no result is older than one timeout.
+
+    :param own_addresses: every address of this host, including those on loopback, where a service address is often
+        kept (``HostIdentity.every_address``)
+    """
+    seconds = float(isolation.get("timeout") or 3)
+    endpoints = isolation.get("production_endpoints") or []
+
+    def connect(endpoint: t.Mapping[str, t.Any]) -> Probe:
+        return try_connection(endpoint["address"], int(endpoint["port"]), seconds)
+
+    with ThreadPoolExecutor(max_workers=len(endpoints) or 1) as pool:
+        probes = list(pool.map(connect, endpoints))
+    mine = names.spellings(own_addresses)
+    # This host may have been a node of production itself.
+    others = [probe for probe in probes if probe.address not in mine]
+    reached = _endpoints_with("open", others)
+    refused = _endpoints_with("refused", others)
+    unresolved = _endpoints_with("unresolved", probes)
+    reasons = Reasons()
+    if not endpoints:
+        reasons.add(
+            "ISOLATION_UNDECLARED",
+            "no production endpoint is declared, so isolation cannot be checked.",
+            "Set isolation.production_endpoints. Accept this if its addresses are unknown and you are sure that "
+            "this host cannot reach it.",
+            hard=False,
+        )
+    if reached:
+        reasons.add(
+            "NOT_ISOLATED",
+            f"production can be reached from here: {', '.join(reached)}.",
+            "Block connections between this host and production in both directions before a second cluster with "
+            "the same keys starts.",
+        )
+    if refused:
+        reasons.add(
+            "ISOLATION_UNPROVED",
+            f"connections were rejected instead of timing out: {', '.join(refused)}.",
+            "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
+            hard=False,
+        )
+    reasons += _service_reasons(isolation, mine)
+    if unresolved:
+        reasons.add(
+            "ISOLATION_UNPROVED",
+            f"no address is known here for {', '.join(unresolved)}, so a missing response proves nothing.",
+            "Set the addresses of the production nodes. If this host must not know them, accept this.",
+            hard=False,
+        )
+    return reasons
+
+
+def _endpoints_with(outcome: str, probes: t.Iterable[Probe]) -> list[str]:
+    """Return ``address:port`` of the probes that had this outcome."""
+    return [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == outcome]
+
+
+def _service_reasons(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> list[Reason]:
+    """Return reasons if clients would reach this host, whose addresses are ``mine``, or if that cannot be checked."""
+    reasons = Reasons()
+    name = isolation.get("service_name") or ""
+    address = isolation.get("service_address") or ""
+    declared = _addresses_of(address)
+    here = sorted(names.spellings([*_addresses_of(name), *declared]) & mine)
+    if here:
+        reasons.add(
+            "SERVICE_LEADS_HERE",
+            f"the service {name or 'address'} points to this host ({', '.join(here)}).",
+            "Clients would reach a test cluster. Point the name to another address first. If the new cluster has taken "
+            f"the address from its config.yaml, give it another one with {named('recovery_address')}.",
+        )
+    if address and not declared:
+        reasons.add(
+            "SERVICE_ADDRESS_INVALID",
+            f"the service address {address!a} is not an address, so it cannot be checked on this host.",
+            "Use the IP address that clients use, without a port or a prefix length.",
+        )
+    return reasons
+
+
+def service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the addresses that clients use, as far as this host can tell."""
+    by_name = _addresses_of(isolation.get("service_name") or "")
+    return by_name + _addresses_of(isolation.get("service_address") or "")
+
+
+def _addresses_of(text: str) -> list[str]:
+    """Return the address itself, or the addresses that a name resolves to on this host."""
+    address = names.address(text)
+    if address:
+        return [address]
+    return resolve(text) if text else []

@@ -1,0 +1,104 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Summarises the responses of hosts that may be members of a cluster, and picks a healthy member to rely on.
+
+Pure. The input is the results of ``cluster_info`` as Ansible registers them in a loop over hosts.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.names import spellings
+
+Result = t.Mapping[str, t.Any]
+
+
+def summarise(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> dict[str, t.Any]:
+    """Summarise the responses of members for playbooks.
+
+    :param clusters: fingerprints of the clusters whose members may be picked; any cluster if empty
+    :returns: ``answers`` (results of the hosts that responded), ``member`` (the first healthy one, a host name or
+        empty), ``address`` (where other nodes reach it), ``cluster`` and ``marker`` as this member reports them,
+        ``moving`` (nodes that are joining or leaving) and ``problems`` (host, code and message of all other hosts)
+    """
+    results = list(results)
+    answers = [result for result in results if result.get("membership")]
+    healthy = [
+        result
+        for result in answers
+        if is_healthy_member(result) and (not clusters or result["cluster"].get("fingerprint") in clusters)
+    ]
+    elected: Result = healthy[0] if healthy else {}
+    cluster = elected.get("cluster") or {}
+    return {
+        "answers": answers,
+        "member": host_of(elected),
+        "address": address_of(elected),
+        "cluster": cluster,
+        "marker": elected.get("marker") or {},
+        "moving": moving(cluster),
+        "problems": [_problem(result) for result in results if result not in healthy],
+    }
+
+
+def is_healthy_member(result: Result) -> bool:
+    """Whether a host belongs to a cluster that has quorum."""
+    return result.get("membership") == "member" and bool(result.get("cluster")) and has_quorum(result["cluster"])
+
+
+def host_of(result: Result) -> str:
+    """Return the inventory host that a result is from."""
+    return str(result.get("__witnesses_member") or "")
+
+
+def address_of(result: Result) -> str:
+    """Return the address of a member that Kubernetes knows."""
+    here = spellings((result.get("host") or {}).get("addresses") or ())
+    known = [
+        address for node in (result.get("cluster") or {}).get("nodes") or () for address in node.get("addresses") or ()
+    ]
+    return next((str(address) for address in known if not here.isdisjoint(spellings([address]))), "")
+
+
+def has_quorum(cluster: Result) -> bool:
+    """Whether a cluster has quorum, according to its API, or by the state of its nodes if the API was not queried."""
+    quorum = (cluster.get("health") or {}).get("quorum")
+    if quorum:
+        return bool(quorum.get("status") == 204)
+    return bool(cluster.get("state") == "full")
+
+
+def moving(cluster: Result) -> list[str]:
+    """Return the nodes whose join or removal is unfinished: not normal in the ring, or not in both lists of nodes."""
+    found = []
+    for node in cluster.get("nodes") or ():
+        only_in_ring = not node.get("in_kubernetes", True)
+        only_in_kubernetes = node.get("ring") is None and cluster.get("ring_known")
+        is_changing = str(node.get("ring") or "UN")[1:] != "N"
+        if only_in_ring or only_in_kubernetes or is_changing:
+            found.append(str(node["name"]))
+    return found
+
+
+def _problem(result: Result) -> dict[str, str]:
+    """Return why a host is not a healthy member."""
+    host = host_of(result)
+    membership = result.get("membership")
+    if not membership:
+        code = str(result.get("error_code") or "UNREACHABLE")
+        text = str(result.get("msg") or "no response").strip().splitlines()[:1]
+        if text and "requires a minimum of Python" in text[0]:
+            code = "PYTHON_TOO_OLD"
+            text = [text[0].split(" (")[0] + ". Install a newer one there, or use ansible-core 2.19, which needs 3.8"]
+        return {"host": host, "code": code, "message": f"{host}: {' '.join(text)[:200]}"}
+    quorum = ((result.get("cluster") or {}).get("health") or {}).get("quorum") or {}
+    if quorum.get("failure") == "tls":
+        why = quorum.get("why") or "it cannot be verified"
+        return {"host": host, "code": "API_CERTIFICATE", "message": f"{host}: its API certificate: {why}"}
+    if membership == "member":
+        state = quorum.get("status") or quorum.get("failure") or (result.get("cluster") or {}).get("state")
+        return {"host": host, "code": "NO_QUORUM", "message": f"{host}: no quorum ({state or 'unknown'})"}
+    return {"host": host, "code": "NO_MEMBER", "message": f"{host}: not a member ({membership})"}

@@ -1,0 +1,336 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The causes of a reset in playbooks without a plan: the caller states why it is safe, and this verifies it. Pure.
+
+Every function returns all reasons at once; an empty list means yes.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.names import spellings
+from ..._base.output.playbook_commands import HOST, command
+from ..._base.reasons import Reason, Reasons
+from ..._cluster import quorum
+from ..._cluster.cluster_model import Party
+from ..._cluster.event_log import EventLog
+from ..._cluster.own_membership import MEMBER, UNKNOWN
+from ..._cluster.peer_results import HostReport, Observations
+from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, SET_ASIDE_ROLES, ResetCase, role_reasons, undetermined
+
+
+def of_removed(case: ResetCase) -> list[Reason]:
+    """Return the reasons against wiping a host that is said to have been removed from its cluster."""
+    reasons = Reasons()
+    observations = case.observations
+    cluster = _left_cluster(case)
+    removal_is_recorded = observations.log.has_left(spellings((case.subject.name,)))
+    reasons += role_reasons(case.host_role, SET_ASIDE_ROLES)
+    silent = [] if removal_is_recorded else _silent_production(case, cluster)
+    if silent:
+        reasons.add(
+            "STRANDED_MEMBER",
+            f"this host is still a node of production, and none of the other nodes can be reached from "
+            f"{' and '.join(silent)}. Its database may hold newer data than any backup.",
+            "Copy its database directory to a safe place or ask the vendor. Accept this if a backup is to replace it.",
+            hard=False,
+        )
+    elif case.membership == MEMBER:
+        reasons.add(
+            "STILL_MEMBER", f"this host is a member: {case.membership_why}.", "Remove it on another member first."
+        )
+    elif case.membership == UNKNOWN:
+        reasons.append(undetermined(case.membership_why, hard=not removal_is_recorded))
+    if observations.ledger is None:
+        reasons.add(
+            "LEDGER_MISSING",
+            "the recorded member list was not read in this run, so only the lists that members reported are used.",
+            "Run module ledger with state: read on the store, in this play.",
+            hard=False,
+        )
+    if not silent:
+        reasons += _majority_reasons(case.subject, observations, cluster, removal_is_recorded)
+    for report in observations.members_of(None):
+        # The host's own report no longer counts if its cluster was wiped later in this run.
+        is_own_old_report = report.outdated and report.party.is_same_as(case.subject)
+        if report.lists(case.subject) and not is_own_old_report:
+            reasons.add(
+                "STILL_LISTED",
+                f"{report.host} still lists this host as a node of its cluster.",
+                "Remove it on another member, and wait until it is gone from Kubernetes and from the database ring.",
+            )
+    if case.fingerprint and cluster and case.fingerprint != cluster:
+        reasons.add(
+            "OTHER_CLUSTER",
+            "the data on this host belongs to another cluster than the members that were queried.",
+            "If it is a trial of this collection, reset it because of own_trial.",
+        )
+    return reasons
+
+
+def _left_cluster(case: ResetCase) -> str | None:
+    """Return the fingerprint of the cluster that this host was a node of: production, or an unaccepted recovery."""
+    observations = case.observations
+    if case.fingerprint and case.fingerprint == observations.log.newest:
+        return case.fingerprint
+    return observations.log.production or _common_fingerprint(observations)
+
+
+def _silent_production(case: ResetCase, cluster: str | None) -> list[str]:
+    """Return the hosts that reached no other recorded node of production; empty if there are fewer than two.
+
+    If this host is the only recorded node, it is the one that must not respond.
+    """
+    if not cluster or case.fingerprint != cluster or case.observations.members_of(cluster):
+        return []
+    recorded = case.observations.recorded_members(cluster)
+    others = [member for member in recorded if not member.is_same_as(case.subject)]
+    places = case.observations.silent_from(others or recorded) if recorded else []
+    return places if len(places) > 1 else []
+
+
+def _majority_reasons(subject: Party, observations: Observations, cluster: str | None, removed: bool) -> list[Reason]:
+    """Return a reason if less than a majority of the recorded members reported their state in this run.
+
+    Without a recorded list, all members that the queried hosts list are used. The subject itself is not counted: its
+    own state does not matter, and its removal is often recorded only after the reset. The reason is soft if the removal
+    is recorded, because production may be gone by then.
+    """
+    reports = observations.members_of(cluster) if cluster else []
+    members = observations.recorded_members(cluster) or _listed_by(reports)
+    others = [member for member in members if not member.is_same_as(subject)]
+    silent = [member.name for member in others if not _has_reported(member, reports)]
+    reported = len(others) - len(silent)
+    if quorum.is_majority(reported, len(others)):
+        return []
+    message = (
+        f"{reported} of {len(others)} recorded members reported their state in this run; a majority "
+        f"({quorum.needed(len(others))}) is required"
+    )
+    if silent:
+        message += f"; no response: {', '.join(silent)}"
+    if observations.unusable:
+        message += f"; invalid response: {', '.join(observations.unusable)}"
+    return Reasons.of(
+        "TOO_FEW_WITNESSES",
+        f"{message}.",
+        "Run cluster_info on all members in this play, at most two minutes earlier, and record the member list "
+        "in the event log after a removal.",
+        hard=not removed,
+    )
+
+
+def _listed_by(reports: t.Iterable[HostReport]) -> list[Party]:
+    """Return the nodes that the reports list. A node that an earlier report lists is not repeated."""
+    nodes: list[Party] = []
+    for report in reports:
+        new = [node for node in report.listed if not any(map(node.is_same_as, nodes))]
+        nodes += new
+    return nodes
+
+
+def _has_reported(member: Party, reports: t.Iterable[HostReport]) -> bool:
+    return any(member.is_same_as(report.party) for report in reports)
+
+
+def _common_fingerprint(observations: Observations) -> str | None:
+    """Return the cluster of the queried members, if all of them belong to the same one."""
+    found = {report.fingerprint for report in observations.members_of(None) if report.fingerprint}
+    return found.pop() if len(found) == 1 else None
+
+
+def of_unaccepted(case: ResetCase) -> list[Reason]:
+    """Return the reasons against wiping a cluster that this collection created, and that clients never used."""
+    return [
+        *role_reasons(case.host_role, NEW_CLUSTER_ROLES),
+        *_marker_reasons(case),
+        *_production_reasons(case),
+        *_opened_reasons(case),
+        *_other_cluster_reasons(case),
+        *_recovery_reasons(case),
+        *_undeclared_member_reasons(case),
+    ]
+
+
+def _production_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason if the cluster on this host is production, or if nothing says which cluster is production."""
+    marker = case.marker or {}
+    production = {case.observations.log.production, marker.get("production_fingerprint")} - {None, ""}
+    if not production:
+        return Reasons.of(
+            "LEDGER_MISSING",
+            "production's fingerprint is not known here, so this cluster could be production.",
+            "Run module ledger with state: read on the store in this play. If the store is lost, accept this.",
+            hard=False,
+        )
+    if case.fingerprint in production:
+        message = "the cluster on this host has production's fingerprint."
+        return Reasons.of("IS_PRODUCTION", message, "Remove the node first.")
+    return []
+
+
+def _opened_reasons(case: ResetCase) -> list[Reason]:
+    """Return reasons if the cluster was opened to clients, or if the host that would know has not reported."""
+    reasons = Reasons()
+    marker = case.marker or {}
+    reports = case.observations.reports
+    creator = marker.get("created_on")
+    creator_has_reported = any(report.party.name == creator for report in reports)
+    if creator and not creator_has_reported:
+        reasons.add(
+            "CREATOR_SILENT",
+            f"{creator}, on which this trial was created, did not report its state in this run. The trial may have "
+            "been opened to clients.",
+            "Run cluster_info on it in this play.",
+            hard=False,
+        )
+    same_cluster = [report for report in reports if case.fingerprint and report.fingerprint == case.fingerprint]
+    opened_elsewhere = any(report.marker and report.marker.get("opened") for report in same_cluster)
+    opened_here = case.opened or marker.get("opened")
+    if opened_here or opened_elsewhere:
+        reasons.add(
+            "WAS_OPENED",
+            "the cluster on this host was opened to clients, so it is production now.",
+            "It has the only copy of what clients wrote since then. Retire it only after a newer one was accepted.",
+        )
+    return reasons
+
+
+def _other_cluster_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason for each member of another cluster that lists this host as a node."""
+    return [
+        Reason("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", REMOVE_THERE)
+        for report in case.observations.members_of(None)
+        if report.fingerprint != case.fingerprint and report.lists(case.subject)
+    ]
+
+
+def _recovery_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason if the cluster is a recovery, and no person has approved to wipe it."""
+    if not _holds_recovery(case) or case.approved:
+        return []
+    return Reasons.of(
+        "IS_RECOVERY",
+        "the cluster on this host is a recovery with restored data, not a rehearsal. Clients may already use it.",
+        f"Cancel it with abort_recovery, or continue it: {command('fail_over', dsm_confirm=HOST)}. To wipe it anyway, "
+        "set approval (by, reason) with the name of a person who knows that no client wrote to it.",
+    )
+
+
+def _undeclared_member_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason if the cluster has members that the inventory does not declare as DR, spare or rollback hosts."""
+    declared = spellings((case.subject.name, *case.declared_hosts))
+    undeclared = sorted(member.name for member in _listed_members(case) if declared.isdisjoint(member.names))
+    if not undeclared:
+        return []
+    return Reasons.of(
+        "NOT_A_TRIAL_HOST",
+        f"the trial has members that are not declared for trials: {', '.join(undeclared)}.",
+        "Name only DR, spare and rollback hosts in trial_hosts.",
+    )
+
+
+def _holds_recovery(case: ResetCase) -> bool:
+    """Whether this cluster holds restored data and is not known to belong to a rehearsal."""
+    log = case.observations.log
+    if log.generation(case.fingerprint).get("backup"):
+        return not log.is_called_off(case.fingerprint)
+    drill = log.is_drill(case.fingerprint)
+    if drill is None:
+        drill = (case.marker or {}).get("purpose") == "drill"
+    return case.restored and not drill
+
+
+def _marker_reasons(case: ResetCase) -> list[Reason]:
+    """Return reasons unless a marker shows that this collection created this cluster, on this host."""
+    marker = case.marker
+    if marker is None:
+        message = "this host has no marker of a trial created by this collection."
+        return Reasons.of("NOT_OUR_TRIAL", message, "Use another cause.")
+    reasons = Reasons()
+    if not marker.get("run_id"):
+        reasons.add("MARKER_INVALID", "the marker of the trial names no run.", "Check it manually.")
+    if marker.get("host") != case.subject.name:
+        reasons.add(
+            "MARKER_FOREIGN",
+            f"the marker was written for {marker.get('host')!r}, not for this host.",
+            "Check whether this host was renamed, or its disk copied from another host, before you wipe anything.",
+        )
+    made = marker.get("fingerprint")
+    if made and case.fingerprint and made != case.fingerprint:
+        reasons.add(
+            "OTHER_CLUSTER",
+            "the cluster on this host is not the one that the marker was written for.",
+            "This host has joined or created another cluster since. Find out who did that.",
+        )
+    return reasons
+
+
+def _listed_members(case: ResetCase) -> list[Party]:
+    """Return the members of the cluster on this host, as this host and the others in that cluster list them."""
+    found = list(case.own_listed)
+    if case.fingerprint:
+        for report in case.observations.members_of(case.fingerprint):
+            found += report.listed
+    return found
+
+
+def of_retired(case: ResetCase) -> list[Reason]:
+    """Return the reasons against wiping a node of an old production, which a newer generation has replaced."""
+    reasons = Reasons(role_reasons(case.host_role, ("retired",)))
+    log = case.observations.log
+    if case.observations.ledger is None:
+        reasons.add(
+            "LEDGER_MISSING",
+            "the event log was not read in this run.",
+            "Run module ledger with state: read on the store.",
+        )
+    own = log.generation(case.fingerprint)
+    if not own or case.fingerprint == log.newest:
+        reasons.add(
+            "NOT_SUPERSEDED",
+            "the event log does not show that the cluster on this host was superseded by a newer one.",
+            "If it was, record this in the event log (an event 'restored' of the newer one). Otherwise it is "
+            "production.",
+        )
+    elif not own.get("fenced"):
+        reasons.add("NOT_FENCED", "the event log does not show that the old generation was fenced.", "Fence it first.")
+    reasons += _successor_reasons(case)
+    if not case.approved:
+        reasons.add(
+            "NOT_APPROVED",
+            "no approval is recorded.",
+            "Set approval (by, reason) with the name of the person who decided this.",
+        )
+    return reasons
+
+
+def _successor_reasons(case: ResetCase) -> list[Reason]:
+    """Return reasons unless the newest generation is accepted, healthy and backed up, and does without this host."""
+    reasons = Reasons()
+    log = case.observations.log
+    newest = log.newest
+    if not log.generation(newest).get("accepted"):
+        reasons.add("NOT_ACCEPTED", "the event log does not show that the newer generation was accepted.", "Accept it.")
+    reports = case.observations.members_of(newest) if newest else []
+    healthy = max((len(report.up) for report in reports), default=0)
+    if healthy < 3:
+        reasons.add(
+            "SUCCESSOR_THIN",
+            f"the newer generation shows {healthy} healthy nodes in this run, 3 are needed.",
+            "Run cluster_info on its members in this play; expand it first.",
+        )
+    if not _has_verified_backup(log, newest):
+        reasons.add("NO_VERIFIED_BACKUP", "the newer generation has no verified backup.", "Pull and verify one first.")
+    if any(report.lists(case.subject) for report in reports):
+        reasons.add("STILL_LISTED", "the newer generation lists this host as a node.", REMOVE_THERE)
+    return reasons
+
+
+def _has_verified_backup(log: EventLog, fingerprint: str | None) -> bool:
+    """Whether the event log records a verified backup of this cluster."""
+    backups = log.backups.values()
+    return any(entry.get("verdict") == "ok" and entry.get("fingerprint") == fingerprint for entry in backups)

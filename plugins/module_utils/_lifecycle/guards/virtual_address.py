@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Notices a ``config.yaml`` that would bring the service address to a DR node. Pure.
+
+With the built-in load balancer, the nodes of a cluster hold that address themselves.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base import names
+from ..._base.reasons import Reason
+from ..._base.settings.appliance import DERIVED_CONFIG, named
+
+CODE = "CONFIG_HAS_SERVICE_ADDRESS"
+_IF_NOT_TAKEN = f"If no node takes the address from this file, set {named('virtual_address')} to false"
+REMEDY = (
+    f"set {named('recovery_address')} to a free address at the DR site, or replace the address in the file that "
+    f"{named('recovery_config_path')} names (docs/appliance.md). {_IF_NOT_TAKEN}"
+)
+_REMEDY_FOR_DERIVED = (
+    f"check that {named('recovery_address')} is a free address at the DR site, and delete that file: the next run "
+    f"makes it again (docs/appliance.md). {_IF_NOT_TAKEN}"
+)
+
+
+def reasons(path: str, in_config: t.Iterable[str], service: t.Iterable[str], nodes: t.Iterable[str]) -> list[Reason]:
+    """Return a reason against creating a cluster from a file.
+
+    :param service: the addresses that clients use
+    :param nodes: addresses of nodes. If the service name leads to them, it has no virtual address.
+    """
+    taken = sorted(names.spellings(in_config) & names.spellings(service) - names.spellings(nodes))
+    message = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
+    message += ". In production's subnet, that can cut off its clients although the node is isolated"
+    remedy = _REMEDY_FOR_DERIVED if path == DERIVED_CONFIG else REMEDY
+    return [Reason(CODE, message, remedy, hard=False)] if taken else []

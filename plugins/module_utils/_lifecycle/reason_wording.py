@@ -1,0 +1,104 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""How playbooks report reasons: one line each, with the code, the message and the remedy. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from .._base.output.rerun_offers import beside
+from .._base.output.tables import grouped
+from .._base.reasons import Reason, accepting, offered
+
+Given = t.Mapping[str, t.Any]
+Codes = t.Union[str, t.Iterable[str], None]
+
+
+def explained(reason: Reason, has_remedy: bool = True) -> str:
+    """Return the line of a reason: its code, its message and what to do."""
+    # The message of a module may already end with a full stop.
+    cause = f"{reason.code}: {reason.message.rstrip('.')}."
+    return f"{cause} {_remedy(reason.remedy)}" if has_remedy else cause
+
+
+def sentences(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool = False) -> list[str]:
+    """Return a line for each reason, and how to accept those that are soft.
+
+    :param accepted: codes that this run already accepts; the suggested option repeats them
+    :param condensed: alike reasons share a line, and a remedy stands once, after the last reason that it ends
+    """
+    reasons = list(reasons)
+    found = [Reason.from_dict(given) for given in reasons]
+    found = _join_alike(found) if condensed else found
+    lines = []
+    for number, reason in enumerate(found, 1):
+        comes_again = condensed and any(later.remedy == reason.remedy for later in found[number:])
+        lines.append(explained(reason, has_remedy=not comes_again))
+    acceptance = accepting(_with_tokens(reasons), accepted)
+    if not acceptance:
+        return lines
+    soft = list(dict.fromkeys(reason.code for reason in found if not reason.hard))
+    if len(soft) == 1:
+        last = max(number for number, reason in enumerate(found) if not reason.hard)
+        lines[last] += f" To accept it: {acceptance.text}."
+    else:
+        lines.append(f"To accept {', '.join(soft[:-1])} and {soft[-1]}: {acceptance.text}.")
+    return lines
+
+
+def _join_alike(reasons: t.Sequence[Reason]) -> list[Reason]:
+    """Return one reason for those that differ only in their messages, such as the same one for several hosts."""
+    messages = grouped((replace(reason, message=""), reason.message.rstrip(".")) for reason in reasons)
+    return [replace(reason, message="; ".join(alike)) for reason, alike in messages.items()]
+
+
+def refusal(reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()) -> dict[str, t.Any]:
+    """Return the result of a task that refuses: these sentences after the notes, and the offers in them."""
+    lines = [*notes, *sentences(reasons, accepted, condensed=True)]
+    return {"msg": "\n".join(lines), **beside(offered(_with_tokens(reasons), accepted))}
+
+
+def _with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
+    """Return reasons with what accepts them as their codes. The planner adds whom a reason is about, and the day."""
+    return [replace(Reason.from_dict(given), code=str(given.get("token") or given["code"])) for given in reasons]
+
+
+def _remedy(text: str) -> str:
+    """Return a remedy as a sentence. A question such as "Did you mean dsm_keep?" needs no introduction."""
+    return text if text.startswith("Did you mean ") else f"What to do: {text.rstrip('.')}."
+
+
+def shortfall(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], target: int = 3) -> list[str]:
+    """Return lines that say why the restored cluster has too few nodes; none if it has enough or no host refused.
+
+    If it has enough, they say why a member is still isolated.
+
+    :param hostvars: variables of each host. ``expand_cluster_plan`` and ``__dsm_expansion_problem`` (why the host did
+        not join) are used if they are set.
+    """
+    known = [hostvars[host] for host in hosts]
+    problems = [
+        line for variables in known for line in str(variables.get("__dsm_expansion_problem") or "").splitlines()
+    ]
+    size = max(
+        (len(variables["expand_cluster_plan"]["nodes"]) for variables in known if variables.get("expand_cluster_plan")),
+        default=0,
+    )
+    if size >= target:
+        return [str(variables["__dsm_expansion_problem"]) for variables in known if _stays_isolated(variables)]
+    if not problems:
+        return []
+    heading = [f"The restored cluster has {size} of {target} nodes."] if size else []
+    meanwhile = ["Until it has more, losing one stops it. Clients need not wait for that."] if size else []
+    return [*heading, *dict.fromkeys(problems), *meanwhile]
+
+
+def _stays_isolated(variables: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the run has failed for a host when nothing was left but to lift its isolation."""
+    if not variables.get("__dsm_expansion_problem"):
+        return False
+    steps = (variables.get("carry_out_plan") or {}).get("steps") or ()
+    return [step["do"] for step in steps] == ["connect"]

@@ -1,0 +1,256 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Asks a host everything that shows whether the guesses about appliances hold. Changes nothing.
+
+People send the answers back, so they only have what is known to be harmless. That part stays as the tools printed it,
+so that it can be replayed through the parsers.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ..._api import health
+from ..._api.client import Api, Endpoint
+from ..._base import names
+from ..._base.errors import DsmError, TimedOut
+from ..._base.module import Shell
+from ..._base.parsers import certificate
+from ..._base.settings import appliance_redaction
+from ..._base.settings.appliance import ASSUMED, Appliance
+from ..._base.settings.appliance_guesses import VENDOR_DIRECTORY
+from ..._cluster import local_node
+from ..._cluster.cluster_model import BACKEND, DATABASE, Pod
+from ..._cluster.parsers import ca_fingerprint, kubectl, pod_roles
+from . import disk_survey, output_redaction, vendor_help
+from .workloads import Workloads, without_secrets
+
+Answer = t.Dict[str, t.Any]
+
+#: Runs in a container. Of a file with logins, it prints the names of the first three users, and never a
+#: password. The first may be one who can only monitor.
+SEARCH = "; ".join(
+    (
+        'for file in "$CASSANDRA_HOME"/bin/nodetool /opt/*/bin/nodetool /opt/*/*/bin/nodetool /usr/*/*/bin/nodetool',
+        'do [ -x "$file" ] && echo "program $file"; done',
+        'for place in "$CASSANDRA_CONF" /etc/cassandra* /etc/cassandra*/* /opt/*/conf',
+        "do file=$place/jmxremote.password",
+        "left=3",
+        '[ -r "$file" ] && while read -r user password || [ -n "$password" ]',
+        'do case $user in ""|"#"*) ;; *) [ -n "$password" ] || break',
+        'echo "login $file $user"; left=$((left-1));; esac',
+        'password=; [ "$left" -gt 0 ] || break',
+        'done <"$file"; done; true',
+    )
+)
+_USUAL_PORTS = (443, 8443)
+_PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
+_LONGEST = 500_000
+#: An attempt that has timed out is repeated with more time. These are the factors of the time limit.
+_PATIENCE = (1, 3)
+
+
+class Survey:
+    """Body of ``appliance_info``."""
+
+    def __init__(self, shell: Shell) -> None:
+        self._shell = shell
+        self._params = shell.params
+        self._settings = shell.appliance
+        self._host = shell.host_identity()
+        self._timed_out: set[str] = set()
+
+    def answers(self) -> Answer:
+        """Return all answers of this host."""
+        system = re.search(r'^PRETTY_NAME="?([^"\n]*)', disk_survey.text_of("/etc/os-release"), re.MULTILINE)
+        found = {
+            "host": self._host.name,
+            "system": system.group(1) if system else "",
+            "python": self._host.python,
+            "root": os.geteuid() == 0,
+            "umask": output_redaction.of_umask(self._run("sh", "-c", "umask")["stdout"]),
+            "addresses": self._host.every_address,
+            "interfaces": self._run("ip", "-o", "addr", "show")["stdout"],
+            "file_systems": disk_survey.file_systems(),
+            "installed": self._run("sh", "-c", "command -v sdkms-cluster")["rc"] == 0,
+            "is_store": os.path.isdir(self._params["store_path"]),
+            "deliveries": {path: disk_survey.deliveries(path) for path in self._params["deliveries"]},
+        }
+        of_node = self._of_node() if found["installed"] else {}
+        return {**found, **of_node, "timed_out": sorted(self._timed_out)}
+
+    def _of_node(self) -> Answer:
+        paths = self._settings.cluster_paths
+        found: Answer = {
+            "state": local_node.files_of(local_node.cluster_files(paths)),
+            "files": sorted({path for top in (*paths, *disk_survey.DATA_ROOTS[:1]) for path in disk_survey.below(top)}),
+            "data": disk_survey.data_directories(paths),
+            "vendor_programs": disk_survey.names_in(VENDOR_DIRECTORY),
+            "login_variables": disk_survey.login_variables(),
+            **disk_survey.configs([self._params["config_path"], self._settings.recovery_config_path]),
+        }
+        if local_node.present_state([self._params["kubeconfig"]]):
+            return {**found, **self._of_member()}
+        if not found["state"] and not any(found["data"].values()):
+            found["help"] = {name: self._help(name) for name in vendor_help.ALWAYS}
+            found["help"]["sdkms-cluster"] = self._help()
+        return found
+
+    def _help(self, *command: str) -> str:
+        """Only for a host without a cluster: it is not known that the commands do nothing else with ``--help``."""
+        answer = self._run("sdkms-cluster", *command, "--help")
+        return "" if answer["rc"] is None else output_redaction.of_help(answer["stdout"] + answer["stderr"])
+
+    def _of_member(self) -> Answer:
+        found: Answer = {"kubectl": {"nodes": self._get("nodes")}}
+        if found["kubectl"]["nodes"]["rc"] != 0:
+            return found
+        found["kubectl"]["pods"] = self._get("pods")
+        if self._params["thorough"]:
+            found["kubectl"]["cronjobs"] = self._get("cronjobs")
+            columns = "custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name"
+            listed = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)
+            found["secret_names"] = output_redaction.of_names(listed["stdout"][:_LONGEST])
+        try:
+            workloads = Workloads(found["kubectl"]["pods"]["stdout"])
+            members = kubectl.parse_nodes(found["kubectl"]["nodes"]["stdout"])
+        except DsmError:
+            return found
+        settings = workloads.recognised(self._settings)
+        me = next(
+            (member for member in members if member.answers_to([self._host.name, *self._host.addresses])), members[0]
+        )
+        database = [pod for pod in workloads.of(DATABASE, settings) if pod.ready]
+        if database:
+            found.update(self._of_database(min(database, key=lambda pod: pod.node != me.name), workloads))
+        ports = [port for pod in workloads.of(BACKEND, settings) for port in workloads.api_ports(pod)]
+        address = self._params["api_address"] or next(iter(me.addresses), me.name)
+        return {**found, **self._of_api(address, ports, [member.name for member in members])}
+
+    # -- the database -------------------------------------------------------------------------------------------------
+
+    def _of_database(self, pod: Pod, workloads: Workloads) -> Answer:
+        """Return the attempts to run nodetool, and its answers with the first settings that work."""
+        attempts: list[Answer] = []
+        for settings in self._nodetool_settings(pod, workloads, attempts):
+            tried = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
+            words = pod_roles.nodetool_in(pod, settings)
+            attempts.append({**appliance_redaction.shown(tried), **self._nodetool(words, "status")})
+            if attempts[-1]["rc"] == 0:
+                others = ("version", "describecluster", "tablestats") if self._params["thorough"] else ()
+                return {"attempts": attempts, "nodetool": {name: self._nodetool(words, name) for name in others}}
+        return {"attempts": attempts}
+
+    def _nodetool(self, words: t.Sequence[str], command: str) -> Answer:
+        answer = self._kubectl(*words, command)
+        return {**answer, "stdout": output_redaction.of_nodetool(command, answer["stdout"][:_LONGEST])}
+
+    def _nodetool_settings(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
+        """Yield settings to try. Each depends on the error of the last of the ``attempts``."""
+        for container in dict.fromkeys([self._settings.database_container, *workloads.containers(pod)]):
+            given = self._settings._replace(database_container=container)
+            yield given
+            is_likely = container or len(workloads.containers(pod)) < 2
+            searched = self._kubectl(*pod_roles.in_container(pod, container), "sh", "-c", SEARCH) if is_likely else {}
+            lines = [line.split() for line in searched.get("stdout", "").splitlines()]
+            programs = [(words[1],) for words in lines if len(words) == 2 and words[0] == "program"]
+            logins = [("-u", words[2], "-pwf", words[1]) for words in lines if len(words) == 3 and words[0] == "login"]
+            for program in dict.fromkeys([given.nodetool, ASSUMED.nodetool, *programs]):
+                if program != given.nodetool:
+                    yield given._replace(nodetool=program)
+                if "nodetool_login" in pod_roles.causes(attempts[-1]["stderr"] + attempts[-1]["stdout"]):
+                    yield from (given._replace(nodetool=program, nodetool_login=login) for login in logins)
+
+    # -- the API ------------------------------------------------------------------------------------------------------
+
+    def _of_api(self, address: str, of_pods: t.Iterable[int], nodes: t.Sequence[str]) -> Answer:
+        """Return the port of the API, its certificates, and where its name leads."""
+        ports: list[Answer] = []
+        for port in dict.fromkeys([self._settings.api_port, *_USUAL_PORTS, *of_pods]):
+            endpoint = Endpoint(address, port, self._params["api_host"])
+            for factor in _PATIENCE:
+                answer = Api(endpoint, self._params["ca_path"], 5.0 * factor, self._params["ca_pem"]).ask_health(
+                    "plain"
+                )
+                if answer.failure != "timeout":
+                    break
+            is_api = answer.status in (204, 503) or answer.failure in health.NOT_VERIFIED
+            ports.append({"port": port, "status": answer.status, "failure": answer.failure, "is_api": is_api})
+            if is_api:
+                return {"ports": ports, **self._of_service(address, port, nodes)}
+        self._timed_out.update(f"port {tried['port']}" for tried in ports if tried["failure"] == "timeout")
+        return {"ports": ports}
+
+    def _of_service(self, address: str, port: int, nodes: t.Sequence[str]) -> Answer:
+        unnamed = self._certificates(address, port, "-noservername")
+        shown = (name for name in certified_names(unnamed) if "." in name and "*" not in name)
+        others = (
+            shown_name
+            for shown_name in shown
+            if not names.address(shown_name) and not names.matching(shown_name, nodes)
+        )
+        name = self._params["api_host"] or next(others, "")
+        if not name:
+            return {"certificates": {"": unnamed}}
+        addresses = local_node.resolve(name)
+        tried = dict.fromkeys([self._settings.port_of_service, port, ASSUMED.api_port] if addresses else ())
+        open_port = next(
+            (candidate for candidate in tried if local_node.try_connection(name, candidate).outcome == "open"), None
+        )
+        return {
+            "certificates": {"": unnamed, name: self._certificates(address, port, "-servername", name)},
+            "service": {"name": name, "addresses": addresses, "port": open_port},
+        }
+
+    def _certificates(self, address: str, port: int, *options: str) -> list[str]:
+        """Return the certificates that a server shows. The rest of the output has the keys of the session."""
+        place = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+        return _PEM.findall(self._run("openssl", "s_client", "-showcerts", "-connect", place, *options)["stdout"])
+
+    # -- commands -----------------------------------------------------------------------------------------------------
+
+    def _get(self, kind: str) -> Answer:
+        answer = self._kubectl("get", kind, "--all-namespaces", "-o", "json")
+        return {**answer, "stdout": without_secrets(answer["stdout"], self._settings.backend_label)}
+
+    def _kubectl(self, *arguments: str) -> Answer:
+        """Run kubectl. Of a failure, the answer only has the known phrases in all that was printed."""
+        answer = self._run("kubectl", *arguments, environ={"KUBECONFIG": self._params["kubeconfig"]})
+        if answer["rc"] is None:
+            return answer
+        if answer["rc"] == 0:
+            return {**answer, "stderr": ""}
+        return {**answer, "stdout": "", "stderr": output_redaction.of_error(f"{answer['stderr']}\n{answer['stdout']}")}
+
+    def _run(self, *argv: str, environ: t.Mapping[str, str] | None = None) -> Answer:
+        """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
+        for factor in _PATIENCE:
+            try:
+                done = self._shell.runner.run(
+                    argv,
+                    timeout=self._params["timeout"] * factor,
+                    check=False,
+                    environ=environ or self._settings.environment,
+                    reading=True,
+                )
+            except TimedOut:
+                continue
+            except DsmError as error:
+                # The message may quote the arguments.
+                return {"rc": None, "stdout": "", "stderr": f"{argv[0]} did not start ({error.code})"}
+            return {"rc": done.rc, "stdout": done.stdout, "stderr": done.stderr}
+        command = " ".join(argv[:2])
+        self._timed_out.add(command)
+        return {"rc": None, "stdout": "", "stderr": f"{command} timed out"}
+
+
+def certified_names(pems: t.Sequence[str]) -> tuple[str, ...]:
+    """Return the names in the first of these certificates."""
+    try:
+        return certificate.read(ca_fingerprint.der_of(pems[0])).names
+    except (IndexError, ValueError):
+        return ()

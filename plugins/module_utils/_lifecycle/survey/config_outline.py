@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Describes a ``config.yaml`` so that it can be compared with that of another host, without showing it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.filesystem import text_encoding
+from ..._cluster.config import config_addresses, config_yaml
+from ..backup_config_rules import SECRET
+from ..derived_config import BACKUP_BLOCKS
+
+
+class Section(t.NamedTuple):
+    """A top-level block."""
+
+    key: str
+    digest: str  # without addresses and comments, and without passwords, which a hash would help to guess
+    addresses: tuple[str, ...] = ()  # in their order, with prefix lengths
+
+
+#: The sections of a file, except for those about backups, which a recovery replaces. Empty if it cannot be read.
+Outline = t.Tuple[Section, ...]
+
+
+def outline(text: str) -> Outline:
+    """Return the outline of a text, sorted by keys."""
+    lines = text_encoding.lines(text)
+    text = "\n".join(lines)
+    try:
+        blocks = config_yaml.blocks(text)
+        digests = config_yaml.digests_besides(config_addresses.masked(text), BACKUP_BLOCKS, SECRET)
+    except config_yaml.ConfigTextError:
+        return ()
+    sections = []
+    for block in blocks:
+        if block.key in digests:
+            addresses = config_addresses.in_order("\n".join(lines[block.start : block.end]))
+            sections.append(Section(block.key, digests[block.key], tuple(addresses)))
+    return tuple(sorted(sections))
+
+
+def as_result(sections: Outline) -> list[dict[str, t.Any]]:
+    """Return an outline as plain values."""
+    return [{**section._asdict(), "addresses": list(section.addresses)} for section in sections]
+
+
+def from_result(sections: t.Iterable[t.Mapping[str, t.Any]]) -> Outline:
+    """Return the outline that :func:`as_result` has written."""
+    return tuple(Section(section["key"], section["digest"], tuple(section["addresses"])) for section in sections)
+
+
+def addresses_of(sections: Outline) -> frozenset[str]:
+    """Return all addresses, without prefix lengths."""
+    return frozenset(config_addresses.bare(mention) for section in sections for mention in section.addresses)
+
+
+def with_address(sections: Outline, old: str, new: str) -> Outline:
+    """Return the outline that a file has after one address has taken the place of another."""
+
+    def afterwards(mention: str) -> str:
+        return config_addresses.in_place_of(mention, new) if config_addresses.bare(mention) == old else mention
+
+    return tuple(section._replace(addresses=tuple(map(afterwards, section.addresses))) for section in sections)
+
+
+def differing(first: Outline, second: Outline, is_meant: t.Callable[[str, str], bool]) -> list[str]:
+    """Return the keys of the sections that differ, or that only one of two files has.
+
+    :param is_meant: whether the first file may have one address where the second has another
+    """
+
+    def are_alike(one: Section, other: Section) -> bool:
+        has_same_shape = one.digest == other.digest and len(one.addresses) == len(other.addresses)
+        pairs = zip(one.addresses, other.addresses)
+        return has_same_shape and all(ours == theirs or is_meant(ours, theirs) for ours, theirs in pairs)
+
+    of_second = {section.key: section for section in second}
+    alike = {one.key for one in first if one.key in of_second and are_alike(one, of_second[one.key])}
+    return sorted({section.key for section in (*first, *second)} - alike)

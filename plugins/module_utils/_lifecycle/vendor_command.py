@@ -1,0 +1,135 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The vendor's command ``sdkms-cluster``: its command lines, its time limits, and the errors when it fails.
+
+The vendor shows the commands in "Cluster Management Quick Reference" and "Introduction to Fortanix DSM Backup and
+Restore".
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.errors import CommandFailed, DsmError
+from .._base.module import Shell, prefix_of
+from .._base.process.runner import OperationResult
+from .._base.process.site_commands import SiteCommand
+from .._base.reasons import Reason
+from .._base.settings import appliance
+from .survey import vendor_help
+
+#: Operations that must not run at the same time on one host.
+EXCLUDES = {
+    "create": ("join", "reset", "restore"),
+    "join": ("create", "reset", "restore"),
+    "remove": (),
+    "reset": ("join", "create", "remove", "restore"),
+}
+
+
+def create(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
+    """Return the command that creates a cluster on this host. ``self_address`` has a prefix length."""
+    return _with(["sdkms-cluster", "create", f"--self={self_address}", "--config", config], extra_args)
+
+
+def join(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
+    """Return the command that joins this host to the cluster of ``peer``."""
+    return _with(["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}"], extra_args)
+
+
+def remove(node: str, extra_args: t.Sequence[str]) -> list[str]:
+    """Return the command that removes another node from the cluster of this host."""
+    return _with(["sdkms-cluster", "remove", "--node", node], extra_args)
+
+
+def reset(extra_args: t.Sequence[str]) -> list[str]:
+    """Return the command that wipes this host."""
+    return _with(["sdkms-cluster", "reset", "--delete-data"], extra_args)
+
+
+def _with(command: list[str], extra_args: t.Sequence[str]) -> list[str]:
+    return SiteCommand([*command, *extra_args], own=command)
+
+
+def filled(shell: Shell, words: t.Sequence[str], address: str = "") -> list[str]:
+    """Return arguments from ``dsm_appliance`` with the values of this host. ``address``: by default its first one."""
+    if not any(map(appliance.PLACEHOLDER.search, words)):
+        return list(words)
+    host = shell.host_identity()
+    address = next(filter(None, (address, *shell.params["expected_addresses"], *host.addresses)), "").partition("/")[0]
+    values = {"address": address, "prefix": str(prefix_of(shell.runner, address) or ""), "node": host.name}
+    return [appliance.PLACEHOLDER.sub(lambda found: values[found.group(1)], word) for word in words]
+
+
+def help_of(shell: Shell, *command: str) -> str:
+    """Return the help of a command, or an empty text.
+
+    Only for a host without a cluster: it is not known that the commands do nothing else when they get ``--help``.
+    """
+    try:
+        argv = ["sdkms-cluster", *command, "--help"]
+        done = shell.runner.run(argv, timeout=20, check=False, environ=shell.appliance.environment, reading=True)
+    except DsmError:
+        return ""
+    return done.stdout + done.stderr
+
+
+def argument_reasons(shell: Shell, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
+    """Return a reason for each command that would lack an argument. Only for a host without a cluster.
+
+    :param given: the further arguments of each command
+    """
+    reasons = []
+    for name, words in given.items():
+        lacking = vendor_help.lacking(name, help_of(shell, name), words)
+        if lacking:
+            message = f"by its help, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
+            to_add = " ".join(option.word or str(option) for option in lacking)
+            remedy = f"Add {to_add} to {appliance.named(f'{name}_args')}."
+            reasons.append(Reason("ARGUMENT_MISSING", message, remedy, hard=False))
+    return reasons
+
+
+def settings_hint(*keys: str) -> str:
+    """Return a sentence that names the keys which make a command fail if they are wrong."""
+    others = appliance.named("environment", "umask", "directory")
+    return (
+        f"If the command lacks an argument or asks a question, set {appliance.named(*keys)}. "
+        f"If it works by hand, set {others}."
+    )
+
+
+def run(shell: Shell, argv: t.Sequence[str], **options: t.Any) -> OperationResult:
+    """Start a command of this file as a detached operation, or attach to it. ``options``: of ``start_or_attach``."""
+    options.setdefault("timeout", shell.params["timeout"])
+    return shell.operations.start_or_attach(argv[1], argv, excludes=EXCLUDES[argv[1]], **options)
+
+
+def conflict_reasons(shell: Shell, name: str) -> list[Reason]:
+    """Return reasons for the running operations on this host that exclude ``name``."""
+    return [
+        Reason("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
+        for other in EXCLUDES[name]
+        if shell.operations.running(other)
+    ]
+
+
+def failed(name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any) -> CommandFailed:
+    """Return the error for a command that did not reach the wanted state. ``found`` describes the actual state."""
+    output = ended.output_tail.strip()[-300:] or "no output"
+    return CommandFailed(
+        f"sdkms-cluster {name} ended with exit code {ended.rc}, {found}: {output}",
+        code,
+        remedy,
+        rc=ended.rc,
+        output_tail=ended.output_tail,
+        **details,
+    )
+
+
+def warn_of_exit_code(shell: Shell, name: str, ended: OperationResult, found: str) -> None:
+    """Warn about a bad exit code of a command that reached the wanted state anyway."""
+    if ended.rc != 0:
+        shell.warn(f"sdkms-cluster {name} ended with exit code {ended.rc}, but {found}.")

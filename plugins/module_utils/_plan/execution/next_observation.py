@@ -1,0 +1,196 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a run tries before the first step of a plan, and whom it asks again after that step. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..facts.goal_facts import is_given_up
+from ..observe.host_reports import endpoints_in
+from ..plan_types import Observe, Plan, Step, StepKind
+from ..rules.setup_rules import without_runner
+from ..site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
+from ..steps.host_steps import LIFT_ISOLATION, RESET
+from ..steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
+from ..steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
+from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
+from ..steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
+from .node_lists import firewalls_to_renew
+from .run_facts import Run
+
+#: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
+Try = t.Literal["firewall", "join", "copies", "canary", "secrets", "service"]
+
+
+class Ask(t.TypedDict):
+    """The result ``ask`` of module ``plan``."""
+
+    hosts: list[str]
+    #: host -> an earlier one of ``hosts``. If that one is still a healthy member of their cluster, it answers for both.
+    spoken_for: dict[str, str]
+    api: bool
+    store: bool
+    #: The store also looks for backups on the delivery hosts, and waits for those that are lost.
+    deliveries: bool
+
+
+def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
+    """Return whom to ask after the first step: those that it changes, and what the next one wants observed."""
+    next_step_observes = len(steps) > 1 and steps[1].kind.observe_before is not Observe.NOTHING
+    about = steps[:2] if next_step_observes else steps[:1]
+    clusters = {run.site.production().cluster, *map(run.cluster_of, about)} - {""}
+    named = set(map(run.host_of, about))
+    isolated = {host for host, node in run.site.nodes.items() if node.isolated}
+    # A join and a redirection may overlap. Whichever ends last has to see the other, and to lift the isolation.
+    if steps[0].kind is REDIRECT:
+        named |= isolated
+    clients_may_come_meanwhile = steps[0].kind is JOIN and steps[0].host in isolated
+    hosts = sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters)
+    # A busy member may have missed one question, although its cluster lists it as running.
+    running = NONE.union(*(run.site.clusters[name].up for name in clusters if name in run.site.clusters))
+    # A new cluster notes which production it replaces, and modules get no event log that is older than two minutes.
+    creates_next = len(steps) > 1 and steps[1].kind is CREATE
+    # A move counts the hosts that respond at each site.
+    everybody_answers = next_step_observes or clients_may_come_meanwhile or run.goal.kind == "move"
+    # The keys are checked after a restore, and that step looks. After the first backup of a recovery, clients are in.
+    deliveries_matter = steps[0].kind.changes_backups and steps[0].kind not in (RESTORE, ENABLE_BACKUPS)
+    return Ask(
+        hosts=sorted({*hosts, *(run.site.silent & running)}),
+        spoken_for={} if everybody_answers else _spoken_for(run.site, [host for host in hosts if host not in named]),
+        api=clients_may_come_meanwhile or any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
+        store=steps[0].kind.changes_backups or creates_next,
+        deliveries=deliveries_matter,
+    )
+
+
+def _spoken_for(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
+    """Return the first running member of its cluster for each other one. A plan takes the members from the first."""
+    first_of: dict[str, str] = {}
+    found = {}
+    for host in hosts:
+        node = site.nodes[host]
+        if node.name not in site.clusters[node.cluster].up:
+            continue
+        first = first_of.setdefault(node.cluster, host)
+        if first != host:
+            found[host] = first
+    return found
+
+
+def tries(run: Run, planned: Plan) -> list[Try]:
+    """Return what has to be tried before the first step, because it could fail half-way, and was not tried yet."""
+    can_ask_dsm = not any(without_runner([CANARY], run.site))
+    is_due: dict[Try, bool] = {
+        "firewall": "firewall" not in run.given.tried and bool(firewalls_to_renew(run, planned)),
+        "join": untried_join(run, planned) is not None,
+        "copies": _copies_are_needed(run, planned),
+        "canary": can_ask_dsm and _canary_will_be_written(run, planned),
+        "secrets": _secrets_are_needed(run, planned),
+        "service": can_ask_dsm and _clients_have_to_be_found(run, planned),
+    }
+    return [name for name, due in is_due.items() if due]
+
+
+def service_was_silent(run: Run, planned: Plan) -> bool:
+    """Return whether clients wait for a redirection, and no host got a connection to the service name.
+
+    The try ``service`` then waits no longer than those hosts did. Before a wipe, it takes all the time.
+    """
+    if run.goal.kind != "open" or _has(planned, RESET):
+        return False
+    of_service = [endpoint for endpoint in endpoints_in(run.reports) if endpoint["service"]]
+    answers = [answer for endpoint in of_service for answer in endpoint["answers"].values()]
+    return bool(answers) and not any(answer["connected"] for answer in answers)
+
+
+def with_impossible_tries(run: Run, planned: Plan) -> Plan:
+    """Return the plan, refused if it relies on a try for which no host can send requests to DSM."""
+    impossible = list(without_runner([CANARY], run.site))
+    if not impossible or not (_canary_will_be_written(run, planned) or _clients_have_to_be_found(run, planned)):
+        return planned
+    said = {refusal.token for refusal in planned.refusals}
+    new = [refusal for refusal in impossible if refusal.token not in said]
+    return planned._replace(refusals=(*new, *planned.refusals))
+
+
+def untried_join(run: Run, planned: Plan) -> Step | None:
+    """Return the first join of a plan that its host has not checked yet, and can check now."""
+    steps = (*planned.steps, *planned.later)
+    # A host reaches no member of production until its isolation is lifted.
+    not_now = {step.host for step in steps if step.kind is LIFT_ISOLATION}
+    for step in steps:
+        is_join = step.kind in (JOIN, JOIN_AS_GUEST) and bool(step.cluster)
+        if is_join and step.host not in not_now and step.host not in run.reports["cluster_join"]:
+            return step
+    return None
+
+
+def _copies_are_needed(run: Run, planned: Plan) -> bool:
+    """Return whether the database has to tell where its data is: for a move, or before a running member leaves."""
+    if run.reports.get("cluster_copies"):
+        return False
+    first = planned.steps[0] if planned.steps else None
+    running_member_leaves = (
+        first is not None and first.kind is REMOVE and first.node in run.site.clusters[first.cluster].up
+    )
+    return (running_member_leaves or run.goal.kind in ("move", "replace")) and bool(run.production()["member"])
+
+
+def _canary_will_be_written(run: Run, planned: Plan) -> bool:
+    """Return whether a backup or a rehearsal relies on the canary of production, and nobody has tried it."""
+    relies_on_it = _has(planned, BACK_UP) or (run.goal.kind == "rehearse" and _has(planned, CREATE))
+    canaries = run.reports.get("canary", {})
+    # A move writes values anyway, to find its clients.
+    was_tried = any(result.get("checked") for result in canaries.values()) or (run.goal.kind == "move" and canaries)
+    return relies_on_it and run.given.has_api_key and not was_tried and bool(run.production()["address"])
+
+
+def _secrets_are_needed(run: Run, planned: Plan) -> bool:
+    return _has(planned, RESTORE) and run.given.restore_needs_secrets and run.goal.host not in run.reports["restore"]
+
+
+def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
+    """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
+    was_written = any(result.get("wrote") for result in run.reports.get("canary", {}).values())
+    # If the service has the address of the node, the result of the read has replaced that of the write.
+    is_known = was_written and not _wipes_after_a_long_step(run, planned)
+    if is_known or "service" in run.given.tried or not run.given.has_api_key:
+        return False
+    cluster = run.site.cluster_on(run.subject())
+    gives_up_a_production = (
+        cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
+    )
+    is_about_clients = run.goal.kind in ("open", "declare") or gives_up_a_production
+    if not is_about_clients and not any(_has(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
+        return False
+    if run.goal.kind == "move":
+        # A load balancer may still lead to the former production.
+        return run.site.is_balanced and run.site.production_with_quorum() is not None
+    # Production needs no proof, unless clients are led to it or away from it.
+    if not cluster or (run.site.is_production(cluster) and not is_about_clients):
+        return False
+    return cluster.has_quorum and not _is_too_early(cluster, planned)
+
+
+def _is_too_early(cluster: Cluster, planned: Plan) -> bool:
+    """Return whether a value cannot be written on a cluster yet, or would be outdated by the step that needs it."""
+    # No app can log in before the restore, unless people have done that by hand.
+    may_be_restored_by_hand = not cluster.is_own and cluster.stage in NOT_RESTORED
+    has_no_apps = not cluster.restored and not may_be_restored_by_hand
+    # The check of the keys needs the canary as the backup has it.
+    checks_keys_next = bool(planned.steps) and planned.steps[0].kind is CHECK_KEYS
+    keys_are_unchecked = cluster.stage in UNACCEPTED and (has_no_apps or checks_keys_next)
+    return keys_are_unchecked or _has(planned, AWAIT_START)
+
+
+def _wipes_after_a_long_step(run: Run, planned: Plan) -> bool:
+    """Return whether a recovery is to be wiped after a backup was read or taken. Clients may have come meanwhile."""
+    was_long = bool(run.goal.done) and run.goal.done[-1].kind in (VERIFY, TAKE_LAST_BACKUP)
+    return was_long and run.goal.kind in ("fail_over", "open", "abort") and _has(planned, RESET)
+
+
+def _has(planned: Plan, kind: StepKind) -> bool:
+    return any(step.kind is kind for step in (*planned.steps, *planned.later))

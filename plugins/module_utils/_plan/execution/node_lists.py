@@ -1,0 +1,144 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The nodes that the firewall of an isolated host lets through, and those that task files get. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.names import host as address_only
+from ..._base.names import spelling, spellings
+from ..facts.site_facts import current_recovery
+from ..observe.host_reports import every_address, first_address
+from ..observe.observed_appliance import recovery_address
+from ..plan_types import Plan, Step
+from ..site import NONE, RECOVERY
+from ..steps.member_steps import JOIN
+from .run_facts import Run
+
+
+class ListedNode(t.TypedDict):
+    """A node in ``dsm_step``."""
+
+    name: str  # as Kubernetes calls it
+    host: str  # as the inventory does
+    address: str
+
+
+class ForTasks(t.TypedDict):
+    """The part of ``dsm_step`` that a plan gives."""
+
+    nodes: list[ListedNode]
+    leaving: list[ListedNode]
+    virtual_address: str
+
+
+class Firewall(t.TypedDict):
+    """What ``firewall.yml`` needs."""
+
+    host: str
+    address: str
+    peers: list[str]
+    is_empty: bool
+
+
+def of_host(run: Run, host: str) -> ForTasks:
+    """Return the host that a task file isolates, or reconnects."""
+    return ForTasks(nodes=_listed(run, {run.site.nodes[host].name}), leaving=[], virtual_address="")
+
+
+def of_redirection(run: Run, step: Step) -> ForTasks:
+    """Return the nodes that get the clients, and those that lose them: other members, or the production before."""
+    cluster = run.site.cluster_on(step.host)
+    leaving = cluster.members if cluster else NONE
+    if run.goal.kind == "open":
+        former = next((one for one in run.site.accepted() if not cluster or one.cluster != cluster.name), None)
+        leaving = (former.members if former else NONE) | run.site.listed_as_production
+    return ForTasks(
+        nodes=_listed(run, step.nodes),
+        leaving=_listed(run, leaving - step.nodes),
+        virtual_address=_virtual_address(run, step.nodes),
+    )
+
+
+def _virtual_address(run: Run, nodes: frozenset[str]) -> str:
+    """Return the address of the built-in load balancer if one of these nodes is seen to hold it, else ""."""
+    hosts = [host for host, node in run.site.nodes.items() if node.name in nodes]
+    held = spellings(address for host in hosts for address in every_address(run.report(host)))
+    known = [address for host in hosts for address in (recovery_address(run.report(host)), run.service_address(host))]
+    return next((spelling(address) for address in known if address and spelling(address) in held), "")
+
+
+def of_trial(run: Run) -> ForTasks | dict[str, t.Any]:
+    """Return the redirection that a rehearsal tries, or nothing: from production to its host."""
+    node = run.site.nodes.get(run.goal.host)
+    if run.goal.kind != "rehearse" or not node or not run.site.redirects_by_tasks:
+        return {}
+    return ForTasks(
+        nodes=_listed(run, {node.name}),
+        leaving=_listed(run, run.site.production().members - {node.name}),
+        virtual_address=spelling(recovery_address(run.report(run.goal.host))),
+    )
+
+
+def _listed(run: Run, names: t.Iterable[str]) -> list[ListedNode]:
+    recorded = {str(member["name"]): first_address(member) for member in run.log.members()}
+    for _cluster, members in run.log.others():
+        recorded = {**{str(member["name"]): first_address(member) for member in members}, **recorded}
+    listed = []
+    for name in sorted(names):
+        host = run.host_called(name)
+        address = run.address(host) or recorded.get(name, "")
+        listed.append(ListedNode(name=name, host=host or name, address=address_only(address)))
+    return listed
+
+
+def firewall(run: Run, host: str) -> Firewall:
+    """Return whom the firewall of a host lets through: in a recovery, its members and the hosts that could join."""
+    site = run.site
+    node = site.nodes[host]
+    of_recovery = {node.cluster, *_growing(run)}
+    of_production = NONE.union(
+        *(accepted.members for accepted in site.accepted() if accepted.cluster not in of_recovery)
+    )
+    could_join = [other for other in site.hosts_with("") if site.nodes[other].name not in of_production]
+    members = [other for cluster in of_recovery - {""} for other in site.hosts_with(cluster)]
+    addresses = {address_only(run.address(other)) for other in (*members, *could_join) if other != host}
+    # A member that is down comes back.
+    for cluster in of_recovery & site.clusters.keys():
+        addresses |= {member["address"] for member in _listed(run, site.clusters[cluster].members - {node.name})}
+    stays_alone = run.goal.kind in ("rehearse", "test_node")
+    return Firewall(
+        host=host,
+        address=address_only(run.address(host)),
+        peers=[] if stays_alone else sorted(addresses - {""}),
+        is_empty=not node.cluster,
+    )
+
+
+def _growing(run: Run) -> list[str]:
+    """Return the recovery that the host of an expansion joins, if there is one."""
+    cluster = run.site.cluster_on(run.goal.peer) if run.goal.peer else current_recovery(run.site)
+    return [cluster.name] if cluster and run.goal.kind == "expand" else []
+
+
+def firewalls_to_renew(run: Run, planned: Plan) -> list[Firewall]:
+    """Return the firewalls of a recovery that an earlier run has isolated, and that this run has to get through.
+
+    Rules that are broken stay so, because people may have removed them to let clients in.
+    """
+    begins_to_work = bool(planned.steps) and not run.goal.done and not run.given.check_mode
+    if not begins_to_work or any(refusal.is_hard for refusal in planned.refusals):
+        return []
+    clusters = {step.cluster for step in planned.steps if step.kind is JOIN}
+    hosts = [host for host, node in run.site.nodes.items() if node.cluster in clusters]
+    if run.goal.is_failover:
+        hosts = [run.goal.host]
+    return [firewall(run, host) for host in hosts if _is_isolated_recovery(run, host)]
+
+
+def _is_isolated_recovery(run: Run, host: str) -> bool:
+    cluster = run.site.cluster_on(host)
+    return cluster is not None and cluster.purpose == RECOVERY and run.site.nodes[host].firewall == "holds"

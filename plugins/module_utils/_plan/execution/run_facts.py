@@ -1,0 +1,163 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What tasks need to know about a run besides its plan: addresses, a healthy member, the event log. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.names import alike
+from ..._cluster.event_log import EventLog
+from ..._lifecycle.guards.member_responses import address_of, is_healthy_member
+from ..observe.host_reports import ClusterView, Member, NodeReport, Reports, Result, marker_of, view_of
+from ..observe.node_identities import Host
+from ..plan_types import Goal, Step
+from ..rules.goal_rules import hosts_of_recoveries
+from ..site import NONE, Site
+
+
+class Given(t.NamedTuple):
+    """What people and the inventory say about a run, and the planner does not need."""
+
+    store: str = ""  # its host
+    attested_by: str = ""
+    accepted_by: str = ""
+    fence_attested: Result = {}
+    production: t.Sequence[Result] = ()  # endpoints that people list
+    api_port: int = 0
+    at_home: bool = False  # the hosts of the goal are at the site that production came from
+    home_commands: bool = False  # dsm_home_service_steps redirect clients to them
+    has_api_key: bool = False
+    restore_needs_secrets: bool = False
+    check_mode: bool = False
+    tried: frozenset[str] = frozenset()  # since the last step
+
+
+class HostFacts(t.TypedDict):
+    """The result ``host`` of module ``plan``."""
+
+    node: str
+    address: str
+    release: str
+    run_id: str
+    requested: str
+
+
+class ProductionFacts(t.TypedDict):
+    """The result ``production`` of module ``plan``."""
+
+    hosts: list[str]
+    member: str  # a healthy one, which the next values come from
+    address: str
+    version: str
+    nodes: list[Member]
+    described: ClusterView
+
+
+class Run:
+    """The observation of a run, with the reports that it was made from."""
+
+    def __init__(self, goal: Goal, site: Site, hosts: t.Iterable[Host], reports: Reports, given: Given) -> None:
+        self.goal = goal
+        self.site = site
+        self.reports = reports
+        self.given = given
+        self.ledger = reports["ledger"].get(given.store) or {}
+        self.log = EventLog(self.ledger.get("folded"))
+        self._hosts = {host.name: host for host in hosts}
+
+    def report(self, host: str) -> NodeReport:
+        """Return what a host has reported, or nothing if it is silent."""
+        return self.reports["cluster_info"].get(host, NodeReport())
+
+    def address(self, host: str) -> str:
+        """Return the address of a host in the cluster's network, or ""."""
+        if host not in self._hosts:
+            return ""
+        return self._hosts[host].address or address_of(self.report(host))
+
+    def service_address(self, host: str) -> str:
+        """Return ``dsm_service_address`` as a host has it, or ""."""
+        return self._hosts[host].service_address if host in self._hosts else ""
+
+    def host_of(self, step: Step) -> str:
+        """Return the host in the inventory that a step is about, or "". A step may name a node instead."""
+        if step.subject in self.site.nodes:
+            return step.subject
+        return next((host for host, node in self.site.nodes.items() if node.name == step.subject), "")
+
+    def host_called(self, node: str) -> str:
+        """Return the host in the inventory that has the name of a node, also if it is silent, or ""."""
+        responding = (host for host, other in self.site.nodes.items() if other.name == node)
+        silent = (name for name, host in self._hosts.items() if alike(host.node or name, node))
+        return next(responding, "") or next(silent, "")
+
+    def cluster_of(self, step: Step) -> str:
+        """Return the cluster that a step names, else the one on its host, else ""."""
+        if step.cluster in self.site.clusters:
+            return step.cluster
+        host = self.host_of(step)
+        return self.site.nodes[host].cluster if host else ""
+
+    def subject(self) -> str:
+        """Return the host of the goal. A cancellation that names none is about the first one with a recovery."""
+        if self.goal.host or self.goal.kind != "abort":
+            return self.goal.host
+        return next(iter(hosts_of_recoveries(self.site)), "")
+
+    def host(self) -> HostFacts:
+        """Return the facts about that host."""
+        name = self.subject()
+        node = self.site.nodes.get(name)
+        address = self._hosts[name].address if name in self._hosts else ""
+        marker = marker_of(self.report(name))
+        # An interrupted recovery goes on with its record, so that its time is counted from the beginning.
+        goes_on = marker.get("purpose") == "recovery" and not self.goal.start_over
+        return HostFacts(
+            node=node.name if node else name,
+            address=self.production()["address"] if self.goal.kind == "move" else address,
+            release=node.release if node else "",
+            run_id=str(marker.get("run_id") or "") if goes_on else "",
+            requested=self._requested_backup(),
+        )
+
+    def _requested_backup(self) -> str:
+        """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
+        if not self.goal.is_failover:
+            return ""
+        if named := self.site.backup_with(self.goal.choice.content):
+            return named.name
+        return f"before:{self.goal.choice.before_time}" if self.goal.choice.before_time else ""
+
+    def production(self) -> ProductionFacts:
+        """Return the hosts of production, and how a healthy member describes it."""
+        cluster = self.site.production_cluster()
+        members = cluster.permanent_members if cluster else NONE
+        with_its_state = self.site.hosts_with(cluster.name) if cluster else []
+        hosts = [host for host in with_its_state if self.site.nodes[host].name in members]
+        healthy = self.healthy_member(hosts)
+        view = view_of(self.report(healthy))
+        return ProductionFacts(
+            hosts=hosts,
+            member=healthy,
+            address=self.address(healthy),
+            version=str(view.get("version") or ""),
+            nodes=[member for member in view.get("nodes") or () if member["name"] in members],
+            described=view,
+        )
+
+    def healthy_member(self, hosts: t.Iterable[str]) -> str:
+        """Return the first of these hosts that reports a quorum, or ""."""
+        return next((host for host in hosts if is_healthy_member(self.report(host))), "")
+
+    def event_log(self) -> dict[str, str]:
+        """Return the options of module ``ledger`` that name the event log, or none if nothing is to be recorded."""
+        if not self.ledger or self.ledger.get("unwritable") or self.goal.kind == "test_node":
+            return {}
+        if self.ledger["known"]:
+            return {"cluster_id": self.ledger["cluster_id"]}
+        # On the first day, there is no event log yet.
+        production = self.site.production().cluster
+        return {"fingerprint": production} if production else {}

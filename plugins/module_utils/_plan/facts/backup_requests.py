@@ -1,0 +1,143 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads which backup people request, their names, and times as people and records write them. Pure."""
+
+from __future__ import annotations
+
+import datetime
+import itertools
+import re
+import typing as t
+
+from ..._base.errors import Refused, refuse_unless_accepted
+from ..._base.output.playbook_commands import YOUR_NAME, is_placeholder, option
+from ..._base.reasons import Reason, Reasons
+from ..._store.backups.manifest import BACKUP_ID
+from ..observe.host_reports import Result
+from ..plan_types import NEWEST, BackupChoice
+from ..planner_input import PlannerInput
+from ..site import Backup, Site
+
+_BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
+_TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
+#: How to write a time. An example would be valid, and select the wrong backups if somebody pasted it.
+TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
+
+
+def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
+    """Return which backups people want.
+
+    :param wanted: ``latest``, the ID of a backup, or ``before:`` and a time
+    :param catalogue: ``backups`` as ``backup_info`` returns them
+    :raises Refused: the request is not understood, or neither the store nor a recovery has such a backup
+    """
+    refuse_unless_accepted(wish_problems(wanted), (), "Nothing was planned.")
+    name = wanted.strip()
+    if moment := _moment(wanted):
+        too_late = _from_on(moment.timestamp(), site.backups)
+        return BackupChoice(too_late=too_late, before_time=f"{moment:%Y-%m-%dT%H:%M:%SZ}")
+    if name.lower() in ("", "latest"):
+        return NEWEST
+    if content := contents(catalogue).get(name):
+        return BackupChoice(content=content)
+    # If the store is silent, the plan says that.
+    if site.store is None or any(cluster.content == name for cluster in site.clusters.values()):
+        return BackupChoice(content=name)
+    raise Refused(
+        f"The store has no backup {name}.",
+        "BACKUP_UNKNOWN",
+        "Choose one that module backup_info lists, or write latest.",
+    )
+
+
+def _from_on(moment: float, oldest_first: t.Sequence[Backup]) -> frozenset[int]:
+    """Return the first backup that may have what was written from a moment on, and all that are newer than it."""
+    later = itertools.dropwhile(lambda backup: not backup.taken or backup.taken.is_before(moment), oldest_first)
+    return frozenset(backup.number for backup in later)
+
+
+def contents(catalogue: t.Iterable[Result]) -> dict[str, str]:
+    """Return the content of each published backup by its ID. One that was fetched again has two IDs."""
+    return {str(entry["id"]): str(entry["digest"]) for entry in catalogue if entry["published"]}
+
+
+def asked_for(wanted: str) -> list[str]:
+    """Return a sentence that says which time was understood, because people write it in many ways."""
+    moment = _moment(wanted)
+    return [f"Backups from before {moment:%Y-%m-%dT%H:%M:%SZ} were requested."] if moment else []
+
+
+def asks_for_older(wanted: str) -> bool:
+    """Return whether a text has the form of a request for anything but the newest backup."""
+    return bool(_BEFORE.match(wanted.strip()) or BACKUP_ID.match(wanted.strip()))
+
+
+def wish_problems(wanted: str) -> list[Reason]:
+    """Return why a request is neither ``latest``, nor the ID of a backup, nor ``before:`` and a time."""
+    before = _BEFORE.match(wanted.strip())
+    if before and not utc(before.group(1)):
+        return Reasons.of(
+            "BACKUP_TIME_INVALID",
+            f"'{before.group(1).strip()}' is not a time with a time zone, so it is not clear which backups are older",
+            f"write the time in UTC, with a Z at its end: -e dsm_backup_id=before:{TIME_FORM}",
+        )
+    if before or wanted.strip().lower() in ("", "latest") or BACKUP_ID.match(wanted.strip()):
+        return []
+    return Reasons.of(
+        "BACKUP_ID_INVALID",
+        f"dsm_backup_id is '{wanted.strip()}', which is not a backup",
+        "write latest, the ID of a backup as list_backups shows it, or before: and a time in UTC",
+    )
+
+
+def request_problems(goal: str, seen: PlannerInput) -> list[Reason]:
+    """Return what is wrong with the names and times that a goal relies on.
+
+    :param seen: the option of module ``plan``
+    """
+    if goal in ("ship", "status"):
+        return []
+    people = seen["people"]
+    rotated_at = seen["times"][0]
+    # A preparation would take a node for prepared that lacks the new master key.
+    found = rotation_problems(rotated_at) if goal == "prepare" else []
+    for variable, name in (("dsm_accepted_by", people["accepted"]), ("dsm_attested_by", people["attested"])):
+        if is_placeholder(name):
+            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {option(variable, YOUR_NAME)}"
+            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
+    if is_placeholder(fenced_by := str(people["fenced"].get("by") or "")):
+        why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
+        found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
+    return found
+
+
+def rotation_problems(rotated_at: str) -> list[Reason]:
+    """Return why the time of the last rotation of the master key cannot be used."""
+    if not rotated_at or utc(rotated_at) is not None:
+        return []
+    return Reasons.of(
+        "ROTATION_TIME_INVALID",
+        f"dsm_master_key_rotated_at is '{rotated_at}', which is not a time with a time zone",
+        f"write the time in UTC, with a Z at its end: {TIME_FORM}",
+    )
+
+
+def utc(text: str) -> datetime.datetime | None:
+    """Convert a time with ``Z`` or an offset to UTC; None for anything else, because the time zone would be a guess."""
+    match = _TIME.match(text.strip())
+    if match is None:
+        return None
+    day, minute, seconds, zone = match.groups()
+    zone = "+00:00" if zone in "Zz" else f"{zone[:3]}:{zone[-2:]}"
+    try:
+        moment = datetime.datetime.fromisoformat(f"{day}T{minute}{(seconds or ':00')[:3]}{zone}")
+        return moment.astimezone(datetime.timezone.utc)
+    except (ValueError, OverflowError):
+        return None
+
+
+def _moment(wanted: str) -> datetime.datetime | None:
+    before = _BEFORE.match(wanted.strip())
+    return utc(before.group(1)) if before else None

@@ -1,0 +1,37 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The hosts that run the commands of the site and send requests to DSM, and which of them are silent. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..observe.host_reports import Reports
+from ..site import CANARY, SilentRunner
+from .node_regions import AWAY_STEPS
+
+#: What the host in each of these variables runs. Each is ``dsm_control_host``, unless it is set.
+RUNS = {
+    "dsm_isolate_host": ("dsm_isolate_argv", "dsm_unisolate_argv"),
+    "dsm_open_service_host": (AWAY_STEPS,),
+    "dsm_api_host": (CANARY,),
+}
+CONTROL_HOST = "dsm_control_host"
+
+
+def silent_runners(given: t.Mapping[str, str], reports: Reports, stores: t.Iterable[str]) -> tuple[SilentRunner, ...]:
+    """Return those that were asked in this run, and have never responded.
+
+    :param given: the variables of :data:`RUNS` and :data:`CONTROL_HOST` that are set
+    :param stores: the store and the second stores, which outlive production
+    """
+    silent = reports["silent"].keys() - reports["health_info"].keys()
+    substitute = next((store for store in stores if store not in silent), "")
+    found = []
+    for own_variable, runs in RUNS.items():
+        variable = own_variable if own_variable in given else CONTROL_HOST
+        if given.get(variable) in silent:
+            found.append(SilentRunner(given[variable], variable, runs, substitute))
+    return tuple(found)

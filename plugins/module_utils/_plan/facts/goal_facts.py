@@ -1,0 +1,147 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Questions about what a person has asked for, which goals and rules both ask. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.quorum import is_majority
+from ..plan_types import Goal
+from ..site import NONE, NOT_RESTORED, RECOVERING, RECOVERY, Cluster, Site, Stage
+from .client_facts import Use, use_by_clients, why_in_use, why_reachable
+from .site_facts import can_serve_again, has_last_backup, is_former_production, was_taken_back
+
+
+def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
+    """Return whether the command says to wipe a cluster that this collection created: it cancels or starts over."""
+    is_on_host = goal.host in site.nodes and site.nodes[goal.host].cluster == cluster.name
+    if goal.kind == "abort":
+        if cluster.stage in RECOVERING:
+            return is_on_host or not goal.host
+        # A cancellation that was interrupted has made the replaced cluster production again.
+        is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back(cluster, site))
+        return cluster.stage is Stage.REHEARSAL or (bool(cluster.purpose) and is_named_production)
+    if goal.is_failover and goal.start_over and is_on_host:
+        return cluster.purpose == RECOVERY and (cluster.stage in RECOVERING or site.is_production(cluster))
+    return False
+
+
+def is_said_not_to_open(goal: Goal, cluster: Cluster) -> bool:
+    """Return whether a person says that the master key is why DSM does not start after a restore. No run can tell."""
+    return cluster.stage is Stage.RESTORING and goal.accepts_for("KEY_DID_NOT_OPEN", cluster.name)
+
+
+def is_said_to_be_restored(goal: Goal, cluster: Cluster) -> bool:
+    """Return whether the operator confirms that a recovery was restored by hand."""
+    return cluster.stage in NOT_RESTORED and goal.accepts_for("HALF_DONE", cluster.name)
+
+
+def why_it_needs_a_token(goal: Goal, host: str, site: Site) -> str:
+    """Return why clients can have written to the recovery that the wipe of a host would end, or "".
+
+    It is also empty if no word of a person can allow that wipe, or if this run has begun it.
+    """
+    cluster = site.cluster_on(host)
+    if not cluster or not cluster.purpose or cluster.name in goal.wiped:
+        return ""
+    has_met_clients = cluster.was_opened or use_by_clients(cluster, site) is Use.YES
+    if cluster.is_own and not has_met_clients:
+        return ""
+    if cluster.stage is Stage.REHEARSAL:
+        # Scheduled jobs clean up rehearsals, and cannot ask for a token without a reason.
+        may_have_data = bool(cluster.content) or cluster.has_failed
+        return why_in_use(cluster, site) if may_have_data else ""
+    if cluster.has_failed and not cluster.restored_on and cluster.stage in RECOVERING:
+        return ""  # Its creation has failed, and DSM does not work there.
+    return why_reachable(cluster, site) if _can_be_allowed(goal, host, cluster, site) else ""
+
+
+def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> bool:
+    """Return whether a person can allow this goal to wipe a host of a recovery."""
+    is_replaced = goal.is_failover and recovery.stage in RECOVERING
+    is_member = site.nodes[host].name in recovery.members
+    is_stranded = is_member and site.is_production(recovery) and not recovery.has_quorum
+    return is_given_up(goal, recovery, site) or is_replaced or is_stranded
+
+
+def host_to_name(goal: Goal, host: str, site: Site) -> str:
+    """Return the host by which people know the cluster on a host: the one that they have confirmed, if it has it."""
+    return goal.host if site.cluster_on(goal.host) == site.cluster_on(host) else host
+
+
+def can_take_last_backup(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster can make a backup, and the store can keep it. It takes none of other clusters."""
+    descends_from_production = cluster.stage in (Stage.RESTORED, Stage.ACCEPTED)
+    return (
+        descends_from_production and cluster.has_quorum and site.can_record and "dsm_backup_now_argv" not in site.unset
+    )
+
+
+def has_tried_last_backup(goal: Goal, cluster: Cluster) -> bool:
+    return any(step.cluster == cluster.name for step in goal.last_backups)
+
+
+def is_saved(goal: Goal, cluster: Cluster, site: Site) -> bool:
+    """Return whether the store has all that clients wrote to a cluster.
+
+    The last backup of an earlier run only counts if the cluster cannot have served since.
+    """
+    if not can_serve_again(cluster, site, goal.dead_nodes):
+        return has_last_backup(cluster, site)
+    tries = [step for step in goal.last_backups if step.cluster == cluster.name]
+    return any(has_last_backup(cluster, site, after=step.after_backup) for step in tries)
+
+
+def is_former_member(host: str, goal: Goal, site: Site) -> bool:
+    """Return whether a host is a member of a former production, unless this run gives that up."""
+    cluster = site.cluster_on(host)
+    if not cluster or site.nodes[host].name not in cluster.members:
+        return False
+    return is_former_production(cluster, site) and not is_given_up(goal, cluster, site)
+
+
+def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
+    """Return whether a host is such a member, and the store may lack what clients wrote there last."""
+    cluster = site.cluster_on(host)
+    return cluster is not None and is_former_member(host, goal, site) and not is_saved(goal, cluster, site)
+
+
+class Sides(t.NamedTuple):
+    """The present members of a production that moves."""
+
+    staying: frozenset[str] = NONE
+    leaving: frozenset[str] = NONE
+
+    @property
+    def are_equal(self) -> bool:
+        """Whether both sites have as many members, so that losing either one stops writes."""
+        return 0 < len(self.staying) == len(self.leaving)
+
+    @property
+    def new_site_has_majority(self) -> bool:
+        return is_majority(len(self.staying), len(self.staying) + len(self.leaving))
+
+
+def sides(goal: Goal, site: Site) -> Sides:
+    """Return which members stay and which leave. Both are empty unless a production with a quorum moves."""
+    production = site.production_with_quorum() if goal.kind == "move" else None
+    if not production:
+        return Sides()
+    return sides_of(goal.hosts, production.members, site)
+
+
+def sides_of(hosts: t.Iterable[str], members: frozenset[str], site: Site) -> Sides:
+    """Return which of these members stay and which leave in a move to these hosts."""
+    wanted = {site.nodes[host].name if host in site.nodes else host for host in hosts}
+    return Sides(staying=members & wanted, leaving=members - wanted)
+
+
+def may_leave(goal: Goal, node: str, site: Site) -> bool:
+    """Return whether a person has named a node as one that leaves, by any of its names."""
+    if goal.may_leave is None:
+        return True
+    hosts = [host for host, other in site.nodes.items() if other.name == node]
+    return not goal.may_leave.isdisjoint([node, *hosts])

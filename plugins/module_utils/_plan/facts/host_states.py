@@ -1,0 +1,240 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a host is used for, and what each playbook would do with it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.output.playbook_commands import YOUR_NAME, command
+from ..goals.standby_goals import why_unprepared
+from ..messages import plan_wording
+from ..messages.data_loss import how_often_to_prepare
+from ..messages.remedies import Action, Remedy, in_words
+from ..observe.host_reports import Reports
+from ..observe.node_identities import reported_release
+from ..plan_types import Goal, GoalKind, Plan, Refusal
+from ..planner import expected_after, plan
+from ..site import CANARY, REHEARSAL, UNACCEPTED, Site
+from ..steps.host_steps import RESET
+from . import recovery_config
+from .backup_choice import best
+from .site_facts import current_recovery, serves_clients
+from .site_overview import is_led_to, is_left_behind
+
+Data = t.Dict[str, t.Any]
+
+PREPARING = "preparing"
+RECOVERY = "recovery"
+DRILL = "drill"
+REMOVED = "removed"
+REFUSE = "refuse"
+_KINDS = {
+    "production": "a member of production",
+    PREPARING: "a member of production while it is being prepared",
+    "retired": "a host of the former production",
+    "serving": "the recovered production",
+    RECOVERY: "a recovery that is not open to clients yet",
+    DRILL: "the remains of a rehearsal",
+    REMOVED: "removed from production, not wiped yet",
+    "stranded": "a node of production, whose other nodes do not respond",
+    "standby": "a DR node with a backup that it can open",
+    "empty": "empty, and no backup is known that it can decrypt",
+    "unknown": "it does not respond",
+}
+#: Reasons that say nothing against a failover before the disaster: a person says then that production is off, and a
+#: backup waits at the delivery host between any two shipments.
+_USUAL = frozenset({"IS_IT_OFF", "NEWER_BACKUP"})
+_PLAYBOOKS: dict[GoalKind, str] = {
+    "prepare": "prepare_dr_node",
+    "rehearse": "rehearse",
+    "fail_over": "fail_over",
+    "expand": "expand_cluster",
+}
+
+
+def state(goal: Goal, site: Site, reports: Reports) -> Data:
+    """Return the state of the host of a goal, as role ``node_state`` has it."""
+    node = site.nodes.get(goal.host)
+    name = node.name if node else goal.host
+    cluster = site.cluster_on(goal.host)
+    kind = _kind(goal.host, site)
+    why = _why(kind, goal.host, site)
+    plans = {wanted: plan(goal._replace(kind=wanted), site) for wanted in _PLAYBOOKS}
+    found = _of_its_disk(goal, site, reports) if node else {"silence": _silence(goal.host, reports)}
+    outcomes = _outcomes(plans, site)
+    if cluster and is_left_behind(cluster, site):
+        found["wipe"] = command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
+        outcomes = [f"To wipe it: {found['wipe']}"]
+    return {
+        "node": name,
+        "kind": kind,
+        "why": why,
+        **found,
+        "lost": _takeover(goal, site, name),
+        "actions": {wanted: _action(kind, bool(cluster), planned) for wanted, planned in plans.items()},
+        "reasons": {wanted: _reasons_about_the_host(planned) for wanted, planned in plans.items()},
+        "lines": [f"{name}: {why}", *outcomes, *how_often_to_prepare(site, goal.host)],
+    }
+
+
+def _of_its_disk(goal: Goal, site: Site, reports: Reports) -> Data:
+    node = site.nodes[goal.host]
+    cluster = site.cluster_on(goal.host)
+    restored = site.backup_with(cluster.restored) if cluster else None
+    return {
+        "fingerprint": node.cluster,
+        "platform_id": node.machine,
+        "version": reported_release(reports["cluster_info"][goal.host]),
+        "restored": restored.name if restored else "",
+        "proved": bool(cluster and cluster.keys_proved),
+        "unprepared": "" if cluster else why_unprepared(goal, site),
+        "did_not_open": [backup.name for backup in site.backups if node.seal_target.is_in(backup.failed_on)],
+        **_of_its_config(goal.host, site),
+    }
+
+
+def _of_its_config(host: str, site: Site) -> Data:
+    """Return what is wrong with the file from which a recovery would be created there. This key is private."""
+    reason = recovery_config.shortcoming(host, site)
+    if not reason:
+        return {}
+    return {"recovery_config": {**reason.as_dict(), "by_hand": not site.nodes[host].configs.address}}
+
+
+def _silence(host: str, reports: Reports) -> str:
+    """Return the first line of the reason why a host has not reported."""
+    if host not in reports["silent"]:
+        return "it was not queried"
+    why = reports["silent"][host].get("msg") or "no answer over SSH"
+    return str(why).strip().split("\n", 1)[0]
+
+
+def _outcomes(plans: t.Mapping[GoalKind, Plan], site: Site) -> list[str]:
+    """Return what each playbook would do. ``expand_cluster`` is only of interest if there is a recovery."""
+    shown = [wanted for wanted in plans if wanted != "expand" or current_recovery(site)]
+    return [plan_wording.outcome(_PLAYBOOKS[wanted], plans[wanted]) for wanted in shown]
+
+
+def _kind(host: str, site: Site) -> str:
+    node = site.nodes.get(host)
+    cluster = site.cluster_on(host)
+    if not node:
+        return "unknown"
+    if not cluster:
+        return "standby" if best(site, node) else "empty"
+    if cluster.stage in UNACCEPTED:
+        return DRILL if cluster.purpose == REHEARSAL else RECOVERY
+    if not site.is_production(cluster):
+        return "retired"
+    if node.name not in cluster.members:
+        return REMOVED
+    if node.name in cluster.guests:
+        return PREPARING
+    if not cluster.has_quorum and len(cluster.members) == 1:
+        return "stranded"
+    return "serving" if cluster.purpose else "production"
+
+
+def _why(kind: str, host: str, site: Site) -> str:
+    """Return in words what a host is used for. Only the service name tells that clients use it."""
+    cluster = site.cluster_on(host)
+    if not cluster:
+        return _KINDS[kind]
+    is_led = is_led_to(cluster.members, site)
+    if is_left_behind(cluster, site):
+        return "an abandoned recovery, made for a production that was replaced since"
+    if kind == RECOVERY and is_led:
+        return "a recovery that the service name points to, not yet accepted as production"
+    if kind == "retired" and is_led:
+        return f"{_KINDS[kind]}, which the service name points to"
+    if kind == "serving" and site.nodes[host].isolated:
+        return f"{_KINDS[kind]}, but still isolated from clients"
+    if kind == "serving" and is_led and serves_clients(cluster, site):
+        return f"{_KINDS[kind]}, which serves clients"
+    if kind == "serving" and not is_led and not site.service_is_assumed:
+        return "recorded as production, but the service name does not point there"
+    return _KINDS[kind]
+
+
+def _reasons_about_the_host(planned: Plan) -> list[Data]:
+    """Return the reasons that are about the host as it is now, and not about backups or variables."""
+    refusals = [refusal for refusal in planned.refusals if not refusal.step or refusal.step.kind is RESET]
+    return [plan_wording.reason(refusal).as_dict() for refusal in refusals]
+
+
+def _action(kind: str, has_a_cluster: bool, planned: Plan) -> str:
+    if _reasons_about_the_host(planned):
+        return REFUSE
+    if not planned.steps:
+        return "nothing"
+    if planned.steps[0].kind is RESET:
+        return {DRILL: "wipe", "retired": "retire"}.get(kind, "reset")
+    return "resume" if has_a_cluster else "go"
+
+
+# -- if production were lost now ---------------------------------------------------------------------------------------
+
+
+def _takeover(goal: Goal, site: Site, name: str) -> Data:
+    """Plan the way from the restore to served clients, as if production were lost now.
+
+    :returns: the ``reasons`` against it, those against the ``joins`` of other nodes afterwards, and ``lines``
+    """
+    members = site.production().members
+    lost = _without(site, members)
+    cluster = site.cluster_on(goal.host)
+    once_wiped = ""
+    if cluster and name in members:
+        why = f"{name} is a member of production, and would be lost with it"
+        planned = Plan((), (Refusal("NODE_IN_USE", name, why, Remedy(Action.OTHER_HOST, goal.host)),))
+    else:
+        if cluster and (site.is_production(cluster) or is_left_behind(cluster, site)):
+            # The kind of the host says what is left there. Its wipe is no step on this way.
+            lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
+            once_wiped = ", once it is wiped"
+        planned = plan(goal._replace(kind="open", accepted_by_person=True, accept=goal.accept | _USUAL), lost)
+        planned = planned._replace(refusals=tuple(_ahead_of_time(refusal, site) for refusal in planned.refusals))
+    is_possible = not any(refusal.is_hard for refusal in planned.refusals)
+    return {
+        "reasons": [_reason(refusal) for refusal in planned.refusals],
+        "joins": _against_joins(goal.host, expected_after(planned.steps, lost)) if is_possible else {},
+        "lines": [
+            f"If production were lost now, {name} would take over like this{once_wiped}:",
+            *plan_wording.lines(planned, site),
+        ],
+    }
+
+
+def _without(site: Site, nodes: frozenset[str]) -> Site:
+    """Return the observation as it would be if these nodes, and all others of their clusters, lost their power."""
+    lost = {node.cluster for node in site.nodes.values() if node.name in nodes} - {""}
+    return site._replace(
+        nodes={host: node for host, node in site.nodes.items() if node.cluster not in lost},
+        clusters={name: cluster for name, cluster in site.clusters.items() if name not in lost},
+        api_responds=site.api_responds - nodes,
+        service_answers=False,
+        served_elsewhere=False,
+    )
+
+
+def _ahead_of_time(refusal: Refusal, site: Site) -> Refusal:
+    """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
+    if refusal.code == "CONFIG_MISSING" and site.production_with_quorum():
+        return refusal._replace(remedy=Remedy(Action.PREPARE, refusal.about))
+    if refusal.code != "CANARY_NOT_PROVED" or not site.canary_problems:
+        return refusal
+    return refusal._replace(remedy=in_words(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip()))
+
+
+def _against_joins(peer: str, site: Site) -> dict[str, list[Data]]:
+    """Return why the other nodes could not join the cluster on a host, by their names."""
+    plans = {node.name: plan(Goal("expand", host, peer), site) for host, node in site.nodes.items() if host != peer}
+    return {name: list(map(_reason, planned.refusals)) for name, planned in plans.items() if planned.refusals}
+
+
+def _reason(refusal: Refusal) -> Data:
+    """Return a refusal as data. With a ``harm``, a person can take it on, if only by name."""
+    return {**plan_wording.reason(refusal).as_dict(), "harm": refusal.risk or ""}

@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Whether the keys on a node exist elsewhere, too. What is in doubt counts as the last copy. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..plan_types import Goal, Plan, joined
+from ..site import UNACCEPTED, Backup, Cluster, Site, Stage
+from ..steps.host_steps import RESET
+from .client_facts import why_reachable
+
+#: Names in the staging directory of a node
+_ANY_BACKUP = r"\d{8}-\d{8}T\d{6}Z"
+_UNFINISHED = rf"\.{_ANY_BACKUP}"
+
+
+def find_last_backup(goal: Goal, cluster: Cluster, site: Site) -> str:
+    """Return the ID of the last backup that this run has taken of a cluster, or "". An earlier one may lack keys."""
+    tries = [step for step in goal.last_backups if step.cluster == cluster.name]
+    for backup in reversed(_list_good_backups(site)):
+        is_of_this_run = any(backup.number > step.after_backup for step in tries)
+        if backup.is_last and backup.cluster == cluster.name and is_of_this_run:
+            return backup.name
+    return ""
+
+
+def has_nothing_new(cluster: Cluster, site: Site) -> bool:
+    """Return whether no client can have reached a cluster, and the store still has the backup of a recovery."""
+    if cluster.stage not in UNACCEPTED or why_reachable(cluster, site):
+        return False
+    if cluster.stage is Stage.REHEARSAL or not cluster.content:
+        return True
+    return any(backup.content == cluster.content for backup in _list_good_backups(site))
+
+
+def is_copy_spare(last_backup: str, site: Site) -> bool:
+    """Return whether an expired copy of a database may go: production works, and its last backup is still there."""
+    return site.production_with_quorum() is not None and (not last_backup or _is_stored(last_backup, site))
+
+
+def match_spare_backups(staged: t.Mapping[str, t.Any], wiped: Cluster | None, site: Site) -> list[str]:
+    """Return regular expressions for the names of the staged backups that a wipe may delete.
+
+    :param staged: the note of the backup that was copied to the host last; empty if there is none
+    """
+    production = site.production_with_quorum()
+    survivor = production.name if production and production != wiped else None
+    if staged and staged["cluster"] != survivor and not _is_stored(staged["copy"]["id"], site):
+        return [_UNFINISHED]
+    if survivor:
+        return [_UNFINISHED, _ANY_BACKUP]
+    return [_UNFINISHED, re.escape(staged["copy"]["id"])] if staged else [_UNFINISHED]
+
+
+def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
+    """Return the warning for a site without SGX that is about to wipe members of a cluster with keys of its own."""
+    wiped = {step.host for step in planned.steps if step.kind is RESET}
+    hosts: set[str] = set()
+    for cluster in site.clusters.values():
+        its_hosts = set(site.hosts_with(cluster.name))
+        lives_on = cluster == site.production_with_quorum() and (goal.kind == "move" or bool(its_hosts - wiped))
+        if not lives_on and not has_nothing_new(cluster, site):
+            hosts |= its_hosts & wiped
+    if not hosts:
+        return ""
+    return (
+        f"The copy of the database of {joined(hosts)} only decrypts with the Kubernetes secrets of its cluster, which "
+        "the wipe deletes. If they have changed since you put them aside, do that first (docs/backups.md, 'Sites "
+        "without SGX')."
+    )
+
+
+def _list_good_backups(site: Site) -> list[Backup]:
+    stored = site.store.backups if site.store else ()
+    return [backup for backup in stored if backup.verified and not backup.suspect]
+
+
+def _is_stored(name: str, site: Site) -> bool:
+    return any(backup.name == name for backup in _list_good_backups(site))

@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What is known about the files on a node from which a cluster can be created. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.reasons import Reason
+from ..._base.settings.appliance import named
+from ..._cluster.config.config_addresses import bare, in_place_of
+from ..._lifecycle.guards.virtual_address import CODE
+from ..._lifecycle.survey import config_outline
+from ..._lifecycle.survey.config_outline import Outline
+
+_SETTING = named("recovery_address")
+_BY_HAND = f"make the file by hand, and name it in {named('recovery_config_path')} (docs/appliance.md)"
+
+
+class NodeConfigs(t.NamedTuple):
+    """The ``config.yaml`` of a node, and the file that it has for a recovery."""
+
+    of_node: Outline = ()
+    of_recovery: Outline = ()
+    recovery_path: str = ""  # empty if a recovery uses the config.yaml of the node
+    address: str = ""  # that runs put into that file. Empty if people make it
+    address_owner: str = ""  # the host that has this address already
+    virtual: frozenset[str] = frozenset()  # addresses of no node, which clients use or only members hold
+
+    def virtual_in(self, source: Outline) -> list[str]:
+        """Return the virtual addresses of production in a file."""
+        return sorted(self.virtual & config_outline.addresses_of(source))
+
+    def objection(self, source: Outline, name: str) -> Reason | None:
+        """Return why the file of the recovery cannot be derived from another one.
+
+        :param name: what people call that one
+        """
+        new = bare(self.address)
+        found = self.virtual_in(source)
+        choose = f"set {_SETTING} to a free address at the site of this host"
+        if new in self.virtual:
+            return Reason(CODE, f"{_SETTING} is {new}, which production uses", choose)
+        if self.address_owner:
+            return Reason(CODE, f"{_SETTING} is {new}, which is an address of {self.address_owner}", choose)
+        if not found:
+            why = (
+                f"the virtual address that {_SETTING} is to replace cannot be found: {name} has neither the service "
+                "address nor one that only a member holds"
+            )
+            remedy = (
+                f"check dsm_service_address, and that all members respond. If the file has no virtual address, remove "
+                f"{_SETTING}. Otherwise {_BY_HAND}"
+            )
+            return Reason(CODE, why, remedy)
+        if len(found) > 1:
+            why = f"{name} has the virtual addresses {' and '.join(found)}, and {_SETTING} can replace only one"
+            return Reason(CODE, why, _BY_HAND)
+        if (":" in new) != (":" in found[0]):
+            why = f"{_SETTING} is {new}, and cannot replace {found[0]} in {name}: one is IPv4 and the other IPv6"
+            return Reason(CODE, why, f"set {_SETTING} to an address of the same kind, or {_BY_HAND}")
+        return None
+
+    def to_replace(self, source: Outline) -> str:
+        """Return the address that a derivation replaces. If people have accepted an objection, it replaces none."""
+        return "" if self.objection(source, "") else self.virtual_in(source)[0]
+
+    def differences(self, source: Outline) -> list[str]:
+        """Return the sections in which the file of the recovery is not what it should be, given production's."""
+        return config_outline.differing(self.of_recovery, source, lambda own, other: self._is_meant(own, other, source))
+
+    def _is_meant(self, own: str, of_production: str, source: Outline) -> bool:
+        """Return whether the file of the recovery rightly has one address where production's has another."""
+        virtual = self.virtual_in(source)
+        # The member that holds the virtual address may be silent.
+        may_be_virtual = bare(of_production) in virtual or not virtual
+        return may_be_virtual and (not self.address or own == in_place_of(of_production, self.address))
+
+    @property
+    def lacks_address(self) -> bool:
+        """Whether the file of the recovery should be derived, and is missing or does not have the wanted address."""
+        return bool(self.address) and bare(self.address) not in config_outline.addresses_of(self.of_recovery)

@@ -1,0 +1,48 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Tells whether nodes are at home or out of region, which decides which commands redirect clients to them. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.reasons import Reason
+from ..._base.settings.site_task_files import follow_the_nodes
+from ..._cluster.event_log import EventLog
+
+#: The commands that redirect clients to the DR site, and those that redirect them home
+AWAY_STEPS, HOME_STEPS = "dsm_open_service_steps", "dsm_home_service_steps"
+
+
+def is_at_home(goal: str, hosts: t.Iterable[str], home_nodes: t.Collection[str], log: EventLog) -> bool:
+    """Return whether the hosts that a goal names are at home.
+
+    :param home_nodes: the group that the inventory has while production is away
+    """
+    if home_nodes:
+        return any(name in home_nodes for name in hosts)
+    if goal != "replace":
+        return False
+    # A node that replaces another one is where production is.
+    production = log.generation(log.production)
+    return bool(production.get("home", not production.get("backup")))
+
+
+def against_away_steps(host: str, steps: t.Mapping[str, t.Any]) -> list[Reason]:
+    """Return why the commands for the DR site cannot stand in for those that lead to a host at home.
+
+    :param steps: the value of ``dsm_open_service_steps`` for each host
+    """
+    if follow_the_nodes(steps.get(host)) or any(other != steps[host] for other in steps.values()):
+        return []
+    return [
+        Reason(
+            "REDIRECTS_AWAY",
+            f"it is at home, {HOME_STEPS} is not set, and {AWAY_STEPS} is the same for both sites, so that it "
+            "would send clients to the DR site",
+            f"set {HOME_STEPS} to the commands that redirect clients to the nodes at home",
+            hard=False,
+        )
+    ]

@@ -1,0 +1,171 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What has to follow production when it moves, as far as the controller sees it. Pure.
+
+The store adds what it knows, and makes a list of both (``_readiness/protection.py``).
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.event_log import EventLog
+from ..._lifecycle.guards.member_responses import address_of
+from ..observe.host_reports import Member, NodeReport, Result, first_address, members_in
+from ..observe.node_identities import Host
+from ..rules.setup_rules import how_to_enable_backups
+from ..site import RECOVERY, Cluster, Site
+from .site_facts import lacks_last_backup
+
+Data = t.Dict[str, t.Any]
+
+
+class Inventory(t.NamedTuple):
+    """Groups of the inventory, and what is wrong with it."""
+
+    nodes: t.Sequence[str] = ()
+    dr_nodes: t.Sequence[str] = ()
+    home_nodes: t.Sequence[str] = ()
+    stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
+    watchers: t.Sequence[str] = ()
+    destination_problems: t.Sequence[Result] = ()  # of the backups of a restored cluster, as reasons
+    recovery_directories: t.Sequence[str] = ()  # on the store, to which a restored cluster would deliver
+    recovery_destination: str = ""  # the account, host and directory that it would deliver to
+    recovery_pulls: t.Sequence[str] = ()  # the same for its sources on other hosts than the store
+    redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
+
+
+class Surroundings:
+    """Production, and what is set up around it.
+
+    :param reports: results of ``cluster_info`` by host
+    """
+
+    def __init__(self, site: Site, hosts: t.Iterable[Host], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
+        self._site = site
+        self._reports = reports
+        self._log = log
+        self._hosts = {host.name: host for host in hosts}
+        self._production = site.production_with_quorum()
+
+    def as_result(self, inventory: Inventory, watched_before: Data | None) -> Data:
+        """Return the value ``around`` of module ``plan``.
+
+        :param watched_before: what :meth:`watched` returned before the last step, None before the first one
+        """
+        watched = self.watched()
+        return {
+            "facts": self.facts(inventory),
+            "standby": self.standby(inventory),
+            "watchers": self.watchers(inventory),
+            "watched": watched,
+            "watcher_is_behind": bool(watched) and watched_before not in (None, watched),
+        }
+
+    def watched(self) -> Data:
+        """Return the ``endpoints`` that the quorum watcher asks, and those of ``replaced`` productions.
+
+        It is empty unless production works, because only a majority can list the members.
+        """
+        if not self._production:
+            return {}
+        members = self._members()
+        replaced = [
+            {"name": self._host_of(str(node["name"])), "address": first_address(node), "cluster": cluster}
+            for cluster, nodes in self._log.others()
+            for node in nodes
+            if self._log.is_retired(cluster) and node["name"] not in self._site.nodes_without(cluster)
+        ]
+        return {
+            "endpoints": [{"name": name, "address": self._address(name, node)} for name, node in members.items()],
+            "replaced": [endpoint for endpoint in replaced if endpoint["address"] and endpoint["name"] not in members],
+        }
+
+    def watchers(self, inventory: Inventory) -> list[str]:
+        """Return the hosts that may have a quorum watcher, without a store that is known to be silent."""
+        silent = [] if self._site.store else list(inventory.stores)[:1]
+        return [name for name in inventory.watchers if name not in silent] if self._production else []
+
+    def facts(self, inventory: Inventory) -> Data:
+        """Return the option ``surroundings`` of module ``report_readiness``. It is empty unless production works."""
+        if not self._production:
+            return {}
+        members = self._members()
+        labels = {name: str(node.get("datacenter") or "") for name, node in members.items()}
+        wanted = {name: self._hosts[name].datacenter if name in self._hosts else "" for name in members}
+        former = [
+            cluster
+            for cluster in self._site.clusters.values()
+            if cluster.has_quorum and lacks_last_backup(cluster, self._site)
+        ]
+        return {
+            "members": list(members),
+            "listed": list(inventory.nodes),
+            "labels": labels,
+            "datacenters": wanted,
+            "stores": dict(inventory.stores),
+            "has_shipped_all": self._site.unshipped == (),
+            "delivers": self._production.makes_backups,
+            "is_configured": self._is_configured(members),
+            "to_enable_backups": self._to_enable_backups(self._production),
+            "destination_problems": list(inventory.destination_problems),
+            # Without the store, a second one makes the report.
+            "recovery_directories": list(inventory.recovery_directories) if self._site.store else [],
+            "recovery_destination": inventory.recovery_destination,
+            "recovery_pulls": list(inventory.recovery_pulls),
+            "redirections": list(inventory.redirections),
+            "unsaved": sorted(name for cluster in former for name in cluster.up),
+        }
+
+    def standby(self, inventory: Inventory) -> list[Data]:
+        """Return the option ``standby`` of module ``report_readiness``, before the inventory has followed a move."""
+        members = self._members()
+        nodes = self._site.nodes
+        have_left = [name for name in inventory.nodes if name in nodes and not nodes[name].cluster]
+        roles = {
+            **dict.fromkeys((*inventory.home_nodes, *inventory.nodes), "former"),
+            **dict.fromkeys((*inventory.dr_nodes, *have_left), "dr"),
+        }
+        return [
+            {"name": nodes[name].name if name in nodes else name, "role": role}
+            for name, role in roles.items()
+            if name not in members
+        ]
+
+    def _to_enable_backups(self, production: Cluster) -> str:
+        """Return what people have to do if production is a recovery whose backups were left out, or an empty text."""
+        hosts = self._site.hosts_with(production.name)
+        if production.purpose != RECOVERY or production.makes_backups or not hosts:
+            return ""
+        host = production.restored_on if production.restored_on in hosts else hosts[0]
+        return how_to_enable_backups(host, self._site)
+
+    def _members(self) -> dict[str, Result]:
+        """Return the members as Kubernetes lists them, by their names in the inventory."""
+        production = self._production
+        if not production:
+            return {}
+        listed: dict[str, Member] = {}
+        for host in self._site.hosts_with(production.name):
+            listed.update({str(member["name"]): member for member in members_in(self._reports[host])})
+        return {self._host_of(name): listed.get(name, {}) for name in sorted(production.permanent_members)}
+
+    def _host_of(self, node: str) -> str:
+        responding = (name for name, other in self._site.nodes.items() if other.name == node)
+        silent = (name for name, host in self._hosts.items() if host.node == node)
+        return next(responding, "") or next(silent, node)
+
+    def _address(self, host: str, node: Result) -> str:
+        declared = self._hosts[host].address if host in self._hosts else ""
+        return declared or first_address(node) or address_of(self._reports.get(host, {}))
+
+    def _is_configured(self, members: t.Iterable[str]) -> bool:
+        """Return whether the config.yaml of a member is what the cluster runs with."""
+        hosts = (name for name in members if name in self._reports and self._site.cluster_on(name) == self._production)
+        schedules = [self._reports[name].get("schedule") for name in hosts]
+        return any(
+            schedule and schedule["configured"] and schedule["applied"] and not schedule.get("inherited")
+            for schedule in schedules
+        )

@@ -1,0 +1,167 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Questions about a site that goals and rules both ask: whom clients use, and what became of a cluster. Pure."""
+
+from __future__ import annotations
+
+from ..._cluster.quorum import is_majority
+from ..site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, Site, Stage
+from .backup_choice import newest_first
+
+# -- clients -----------------------------------------------------------------------------------------------------------
+
+
+def reached_by_clients(cluster: Cluster, site: Site) -> frozenset[str]:
+    """Return the members that clients reach through the service name, if their cluster has a quorum."""
+    if not cluster.has_quorum:
+        return NONE
+    isolated = {node.name for node in site.nodes.values() if node.isolated}
+    return (site.service & cluster.up) - isolated
+
+
+def serves_clients(cluster: Cluster, site: Site) -> bool:
+    """Return whether clients use this cluster and no other."""
+    return site.service <= cluster.members and bool(reached_by_clients(cluster, site))
+
+
+def any_cluster_serves_clients(site: Site) -> bool:
+    return any(serves_clients(cluster, site) for cluster in site.clusters.values())
+
+
+def writing_out_of_reach(site: Site) -> frozenset[str]:
+    """Return the members of production whose API says that writes work, while this run can log in to none.
+
+    What the store reaches is not down: only the connection of the controller may be.
+    """
+    if site.production_cluster():
+        return NONE
+    responding_hosts = {node.name for node in site.nodes.values()}
+    return (site.production().members & site.api_writes) - responding_hosts
+
+
+def production_works(site: Site) -> bool:
+    """Return whether its nodes or its API say that production can write."""
+    return bool(site.production_with_quorum() or writing_out_of_reach(site))
+
+
+def is_production_silent(site: Site) -> bool:
+    """Return whether the records name a production, and neither SSH nor the API of any member responds."""
+    members = site.production().members
+    return bool(members) and not site.production_cluster() and members.isdisjoint(site.api_responds)
+
+
+def list_guests(site: Site) -> list[str]:
+    """Return the hosts that have joined a working production to be prepared, and have not left it again."""
+    production = site.production_with_quorum()
+    if not production:
+        return []
+    return [host for host in site.hosts_with(production.name) if site.nodes[host].name in production.guests]
+
+
+# -- recoveries --------------------------------------------------------------------------------------------------------
+
+
+def current_recovery(site: Site) -> Cluster | None:
+    """Return the cluster that grows after a failover: a recovery that is under way, else one that became production.
+
+    Of several recoveries, it is the one that clients use, else the one with the newest data.
+    """
+    restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
+    usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
+    contents = [backup.content for backup in newest_first(site)]
+
+    def rank(cluster: Cluster) -> tuple[bool, bool, bool, int]:
+        # A backup that this store does not know may be the newest.
+        age = contents.index(cluster.restored) if cluster.restored in contents else -1
+        return cluster.stage is Stage.ACCEPTED, not serves_clients(cluster, site), not cluster.has_quorum, age
+
+    return min(usable, key=rank, default=None)
+
+
+def is_recovery_with_data(cluster: Cluster) -> bool:
+    """Return whether a run has restored a recovery, or a person has made it production after a restore by hand."""
+    return cluster.purpose == RECOVERY and cluster.stage in (Stage.RESTORED, Stage.ACCEPTED)
+
+
+def is_starting_recovery(cluster: Cluster) -> bool:
+    """Return whether a cluster is a restored recovery without a quorum, which may get one by itself soon."""
+    return is_recovery_with_data(cluster) and cluster.state in (STARTING, UNKNOWN)
+
+
+def is_abandoned(recovery: Cluster, site: Site) -> bool:
+    """Return whether another cluster has become production since a recovery was restored, and clients do not use it."""
+    if not is_recovery_with_data(recovery) or site.is_production(recovery) or serves_clients(recovery, site):
+        return False
+    # Any recovery replaces the first production at least.
+    return max(recovery.generation, recovery.replaces, 1) < site.production().generation
+
+
+def was_taken_back(recovery: Cluster, site: Site) -> bool:
+    """Return whether a recovery was accepted, and the cluster that it replaced has become production again."""
+    return recovery.stage is Stage.ACCEPTED and recovery.replaces == site.production().generation
+
+
+def replaced_by(recovery: Cluster, site: Site) -> Cluster | None:
+    """Return the production that a recovery was restored for, if that has a quorum."""
+    for cluster in site.clusters.values():
+        was_replaced = bool(cluster.generation) and cluster.generation == recovery.replaces
+        if was_replaced and cluster.has_quorum and cluster != recovery:
+            return cluster
+    return None
+
+
+# -- former productions ------------------------------------------------------------------------------------------------
+
+
+def is_former_production(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster was production until another one replaced it."""
+    return 0 < cluster.generation < site.production().generation
+
+
+def has_last_backup(cluster: Cluster, site: Site, after: int = 0) -> bool:
+    """Return whether the store has a verified last backup of a cluster.
+
+    :param after: only a backup with a higher number counts
+    """
+    own = [backup for backup in site.backups if backup.cluster == cluster.name and backup.number > after]
+    return any(backup.is_last and backup.verified for backup in own)
+
+
+def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster is a former production, and no run has saved it yet."""
+    return is_former_production(cluster, site) and not has_last_backup(cluster, site)
+
+
+def all_members(cluster: Cluster, site: Site) -> frozenset[str]:
+    """Return the members of a cluster with those that the event log has. Without a quorum, it cannot list them."""
+    recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
+    return cluster.members.union(*recorded)
+
+
+def can_serve_again(cluster: Cluster, site: Site, dead: frozenset[str] = NONE) -> bool:
+    """Return whether enough members may still have the data of a cluster to form a majority."""
+    members = all_members(cluster, site)
+    return is_majority(len(members - dead - site.nodes_without(cluster.name)), len(members))
+
+
+# -- the store ---------------------------------------------------------------------------------------------------------
+
+
+def running_clusters(site: Site) -> list[str]:
+    """Return the clusters that may be delivering backups."""
+    return [cluster.name for cluster in site.clusters.values() if cluster.state != NO_MAJORITY]
+
+
+def store_takes_backups(site: Site) -> bool:
+    """Return whether the store can be written, and is no empty directory where its disk should be."""
+    return site.store is not None and site.can_record and bool(site.store.accepted or site.store.backups)
+
+
+def store_knows_members(site: Site) -> bool:
+    """Return whether the event log has the present production with its present members."""
+    production = site.production()
+    return (
+        site.store is not None and production in site.store.accepted and not site.store.has_missed(production.cluster)
+    )

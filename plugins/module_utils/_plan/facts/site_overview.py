@@ -1,0 +1,258 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What the planner sees of production, of the clusters beside it, and of unfinished work, for :mod:`advice`. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.event_log import EventLog
+from ..messages import kept_copies_report, move_wording
+from ..observe.host_reports import Reports, Result, endpoints_in
+from ..observe.node_identities import Host, Identities
+from ..plan_types import Goal, Plan
+from ..planner import plan
+from ..rules.goal_rules import hosts_of_recoveries
+from ..site import NONE, RECOVERING, RECOVERY, Cluster, Site, Stage
+from ..steps.host_steps import LIFT_ISOLATION
+from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
+from .replica_count import ENOUGH
+from .site_facts import (
+    current_recovery,
+    is_abandoned,
+    is_production_silent,
+    list_guests,
+    production_works,
+    was_taken_back,
+)
+
+#: Kinds of clusters, besides a restored recovery that nobody has accepted
+PRODUCTION = "production"
+RECOVERED = "recovered"  # a recovery that became production
+REPLACED = "replaced"
+ABANDONED = "abandoned"
+BEGUN = "begun"  # a recovery that has no data yet
+CALLED_OFF = "called off"  # a recovery that is left on some hosts
+
+
+class Seen(t.NamedTuple):
+    """A cluster."""
+
+    name: str = ""  # its fingerprint
+    kind: str = PRODUCTION
+    hosts: t.Mapping[str, str] = {}  # names and addresses
+    works: bool = False
+    led: bool = False  # the service name is known to lead there
+    requested: str = ""  # the backup that its unfinished failover was asked for
+    is_isolated: bool = False  # all of its hosts
+    was_chosen: bool = False  # a person asked for its backup, to go back in time
+
+    @property
+    def names(self) -> str:
+        return ", ".join(self.hosts)
+
+    @property
+    def named(self) -> str:
+        return ", ".join(f"{name} ({address})" for name, address in self.hosts.items())
+
+
+class Overview(t.NamedTuple):
+    """The whole site. Hosts have the names of the inventory."""
+
+    production: Seen
+    generation: int  # of production
+    others: t.Sequence[Seen]  # of several recoveries, the one to go on with comes first
+    isolated: t.Sequence[Seen]  # each is an empty host that a run has isolated
+    service: t.Sequence[str]  # the addresses of the service name
+    assumed: bool  # nothing shows where it leads
+    undone: t.Mapping[str, str]  # the steps that an opening has left, in words, each with its name
+    move: str  # how a move goes on that is half done
+    moving_to: t.Sequence[str]  # its hosts
+    can_join: t.Sequence[str]  # hosts that a recovered production needs, because it is too small
+    correction: str  # what to do if clients use something else than production
+    store: bool  # it responds
+    restarted: t.Sequence[str]  # hosts of a lost production on which a recovery was begun
+    kept: t.Sequence[str]  # lines about the copies of wiped databases
+    may_join: t.Sequence[str] = ()  # silent hosts, while a recovered production is too small
+    guests: t.Sequence[str] = ()  # hosts whose preparation has left them in production
+    emptied: t.Sequence[str] = ()  # hosts that production lists, and that have lost its data
+    is_silent: bool = False  # production was asked, and no member responds
+    last_delivery: str = ""  # when the newest backup was taken, if that is too long ago and no other one waits
+
+    def as_result(self) -> dict[str, t.Any]:
+        """Return it as a module can."""
+        return {
+            **self._asdict(),
+            "production": self.production._asdict(),
+            "others": [other._asdict() for other in self.others],
+            "isolated": [host._asdict() for host in self.isolated],
+        }
+
+    @classmethod
+    def from_result(cls, result: Result) -> Overview:
+        return cls(**result)._replace(
+            production=Seen(**result["production"]),
+            others=[Seen(**other) for other in result["others"]],
+            isolated=[Seen(**host) for host in result["isolated"]],
+        )
+
+
+def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Overview:
+    """Describe the whole site."""
+    production = site.production()
+    others = [other for other in site.clusters.values() if _kind(other, site)]
+    others.sort(key=lambda other: (other != current_recovery(site), other.stage is not Stage.RESTORED))
+    elsewhere = [refusal for refusal in plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"]
+    restarted = [host for host in hosts_of_recoveries(site) if site.nodes[host].name in production.members]
+    return Overview(
+        production=_production(site, hosts, reports),
+        generation=production.generation,
+        others=[_other(other, site, hosts) for other in others],
+        isolated=_isolated(site),
+        service=sorted({str(endpoint["address"]) for endpoint in endpoints_in(reports) if endpoint["service"]}),
+        assumed=site.service_is_assumed,
+        undone=_undone(site),
+        move=move_wording.way_on(site),
+        moving_to=list(site.move.hosts) if site.move else [],
+        can_join=_can_join(site),
+        may_join=sorted(site.silent) if _is_too_small(site) else [],
+        guests=list_guests(site),
+        emptied=_list_emptied_members(site),
+        is_silent=is_production_silent(site) and bool(site.silent),
+        last_delivery=_find_last_delivery(site),
+        correction=elsewhere[0].remedy.text if elsewhere else "",
+        store=site.store is not None,
+        restarted=[] if site.production_cluster() else restarted,
+        kept=kept_copies_report.lines(reports["cluster_info"]),
+    )
+
+
+def is_led_to(nodes: frozenset[str], site: Site) -> bool:
+    """Return whether the service name is known to lead to one of these nodes."""
+    return not site.service_is_assumed and not site.service.isdisjoint(nodes)
+
+
+def is_left_behind(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster is an abandoned recovery. It stays one if the service name leads there by mistake."""
+    return cluster.stage is Stage.RESTORED and is_abandoned(cluster, site._replace(service=NONE))
+
+
+# -- clusters ----------------------------------------------------------------------------------------------------------
+
+
+def _production(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Seen:
+    production = site.production()
+    cluster = site.production_cluster()
+    known = Identities(hosts, reports["cluster_info"], EventLog(None))
+    members = [host for host in hosts if known.name(host.node, host.name, host.address) in production.members]
+    return Seen(
+        name=production.cluster,
+        kind=RECOVERED if cluster and cluster.purpose else PRODUCTION,
+        hosts={host.name: host.address for host in members},
+        works=production_works(site),
+        led=is_led_to(production.members, site),
+    )
+
+
+def _kind(cluster: Cluster, site: Site) -> str:
+    """Return what a cluster beside production is, or "" if it is production, a rehearsal or somebody else's."""
+    if site.is_production(cluster):
+        return ""
+    if _is_being_called_off(cluster, site):
+        return CALLED_OFF
+    if cluster.stage is Stage.RESTORED:
+        return ABANDONED if is_left_behind(cluster, site) else RECOVERY
+    if cluster.stage in RECOVERING:
+        return BEGUN
+    return REPLACED if cluster.generation else ""
+
+
+def _is_being_called_off(cluster: Cluster, site: Site) -> bool:
+    """Return whether a recovery has given way to a production that works, and clients are not known to use it."""
+    has_given_way = cluster.is_called_off or (cluster.purpose == RECOVERY and was_taken_back(cluster, site))
+    return has_given_way and production_works(site) and not is_led_to(cluster.members, site)
+
+
+def _other(cluster: Cluster, site: Site, hosts: t.Sequence[Host]) -> Seen:
+    own_hosts = [host for host in hosts if site.cluster_on(host.name) == cluster]
+    recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
+    requests = [site.nodes[host.name].requested_backup for host in own_hosts]
+    return Seen(
+        name=cluster.name,
+        kind=_kind(cluster, site),
+        # A host that the inventory lacks was asked by its address.
+        hosts={host.name: host.address or host.name for host in own_hosts},
+        works=cluster.has_quorum,
+        led=is_led_to(cluster.members.union(*recorded) - site.production().members, site),
+        requested=next(filter(None, requests), ""),
+        is_isolated=all(site.nodes[host.name].is_cut_off for host in own_hosts),
+        was_chosen=cluster.backup_was_chosen and not cluster.is_old,
+    )
+
+
+# -- unfinished work ---------------------------------------------------------------------------------------------------
+
+
+def _isolated(site: Site) -> list[Seen]:
+    """Return the hosts on which a recovery ended before it had a cluster, or a wipe before the isolation was lifted."""
+    return [
+        Seen(kind=BEGUN, hosts={host: ""}, requested=node.requested_backup)
+        for host, node in site.nodes.items()
+        if node.isolated and not node.cluster
+    ]
+
+
+def _undone(site: Site) -> dict[str, str]:
+    """Return the steps that are left of the failover to production, in words, each with its name."""
+    production = site.production_with_quorum()
+    if not production or not production.purpose:
+        return {}
+    hosts = [host for host in site.hosts_with(production.name) if site.nodes[host].name in production.up]
+    steps = plan(Goal("open", hosts[0], may_restore=False), site).steps if hosts else ()
+    # Only a backup in the store shows that a cluster makes them.
+    visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if site.backups else (LIFT_ISOLATION, REDIRECT)
+    return {step.summary(site): step.kind.name for step in steps if step.kind in visible}
+
+
+def _list_emptied_members(site: Site) -> list[str]:
+    """Return the members of production that were installed again, or whose hardware was exchanged."""
+    production = site.production_with_quorum()
+    if not production:
+        return []
+    empty = {host: node for host, node in site.nodes.items() if not node.cluster and not node.is_joining}
+    return [host for host, node in empty.items() if node.name in production.permanent_members - production.up]
+
+
+def _find_last_delivery(site: Site) -> str:
+    """Return the time of production's newest backup if DSM has stopped delivering, or ""."""
+    production = site.production_with_quorum()
+    if not production or site.unshipped != ():
+        return ""
+    backups = [backup for backup in site.backups if backup.cluster == production.name]
+    has_stopped = bool(backups) and all(backup.is_old for backup in backups)
+    return backups[-1].taken_text if has_stopped else ""
+
+
+def _is_too_small(site: Site) -> bool:
+    """Return whether a recovered production has yet to grow."""
+    production = site.production_with_quorum()
+    if not production or production != current_recovery(site):
+        return False
+    joining = {node.name for node in site.nodes.values() if node.is_joining}
+    return len(production.permanent_members - joining - production.unrecorded) < ENOUGH
+
+
+def _can_join(site: Site) -> list[str]:
+    """Return the hosts that ``expand_cluster`` would add to a recovered production that is too small."""
+    production = site.production_with_quorum()
+    if not production or not _is_too_small(site):
+        return []
+    candidates = [host for host, node in site.nodes.items() if node.name not in production.guests]
+    plans = {host: plan(Goal("expand", host), site) for host in candidates}
+    return [host for host, planned in plans.items() if planned.steps and not _has_hard_refusal(planned)]
+
+
+def _has_hard_refusal(planned: Plan) -> bool:
+    return any(refusal.is_hard for refusal in planned.refusals)

@@ -1,0 +1,50 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The copies of wiped databases that hosts have reported, for people and for the task that deletes them. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..facts.last_copies import is_copy_spare
+from ..observe.host_reports import NodeReport, Result
+from ..site import Site
+
+
+def lines(reports: t.Mapping[str, NodeReport]) -> list[str]:
+    """Return a line for each copy."""
+    return [_line(host, copy) for host in sorted(reports) for copy in reports[host].get("kept_copies") or ()]
+
+
+def _line(host: str, copy: Result) -> str:
+    if not copy["made_at"]:
+        return f"{host} keeps a wiped database whose manifest is damaged, until you delete it: {copy['path']}"
+    facts = "; ".join([f"{copy['bytes']} bytes", *copy["notes"]])
+    what = f"the database that was wiped on {copy['made_at'][:10]} ({facts})"
+    if not copy["until"]:
+        return f"{host} keeps {what} until you delete it, as it may have keys that exist nowhere else: {copy['path']}"
+    if copy["expired"] and copy["last_backup"]:
+        return f"{host} still has {what}. You may delete it if backup {copy['last_backup']} is intact: {copy['path']}"
+    if copy["expired"]:
+        return f"{host} still has {what}. It has expired, so you may delete it: {copy['path']}"
+    return f"{host} keeps {what} until {copy['until'][:10]}: {copy['path']}"
+
+
+def expired(
+    reports: t.Mapping[str, NodeReport], hosts: t.Container[str], today: str, site: Site
+) -> list[dict[str, str]]:
+    """Return ``host`` and ``path`` of the copies on these hosts that are spare, and expired by two clocks.
+
+    :param today: the date by the clock of the controller
+    """
+    return [
+        {"host": host, "path": copy["path"]}
+        for host in sorted(reports)
+        for copy in reports[host].get("kept_copies") or ()
+        if host in hosts
+        and copy["expired"]
+        and copy["until"][:10] <= today
+        and is_copy_spare(copy["last_backup"], site)
+    ]

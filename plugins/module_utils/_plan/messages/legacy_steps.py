@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Steps as results have always shown them to the playbooks of users: ``do``, ``on`` and ``what``. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..plan_types import Step, joined
+
+#: The value of ``do`` for the steps that have another name in the code
+_DO = {
+    "await_quorum": "wait",
+    "await_start": "await",
+    "check_keys": "prove",
+    "check_service": "probe",
+    "copy_config": "configure",
+    "enable_backups": "deliver",
+    "join_as_guest": "visit",
+    "keep_member": "adopt",
+    "lift_isolation": "connect",
+    "lower_copies": "lower",
+    "raise_copies": "replicate",
+    "record_members": "enrol",
+}
+
+
+def released_name(step: Step) -> str:
+    return _DO.get(step.kind.name, step.kind.name)
+
+
+def as_released(step: Step) -> dict[str, t.Any]:
+    """Return a step with its ``name``, and with ``do``, ``on`` and ``what``."""
+    on = step.subject or joined(step.nodes)
+    what: str | int = step.cluster or step.datacenter or step.purpose or step.source or joined(step.nodes)
+    if step.kind.name in ("restore", "verify", "prune", "accept"):
+        what = step.backup or step.generation
+    return {"name": step.kind.name, "do": released_name(step), "on": on, "what": what}

@@ -1,0 +1,126 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads from the results of ``cluster_info`` where an appliance is not as ``dsm_appliance`` says. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base import names
+from ..._base.output.playbook_commands import prepare
+from ..._base.reasons import Reason
+from ..._base.settings.appliance import named
+from ..._lifecycle.guards import virtual_address
+from ..._lifecycle.survey import config_outline
+from ..facts.node_configs import NodeConfigs
+from .host_reports import Endpoint, HostIdentity, NodeReport, Result, marker_of
+from .node_identities import Host, Identities
+
+
+def misfits(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
+    """Return what all members of a cluster have found. What only some of them see is a failure, not a setting."""
+    found = [report.get("misfits") or () for report in members if report.get("cluster")]
+    common = [Reason.from_dict(fields) for fields in next(iter(found), ())]
+    for of_member in found:
+        codes = {fields["code"] for fields in of_member}
+        common = [reason for reason in common if reason.code in codes]
+    return tuple(common)
+
+
+def config_problems(
+    host: Host, reports: t.Mapping[str, NodeReport], endpoints: t.Iterable[Endpoint], known: Identities
+) -> tuple[Reason, ...]:
+    """Return what speaks against the file from which a cluster would be created on a host.
+
+    :param endpoints: as ``health_info`` returns them, with those of the service name
+    """
+    config = reports[host.name].get("create_config")
+    if not config:
+        return ()
+    if config["is_own"] and not config["readable"]:
+        remedy = f"put the config.yaml of the recovery there, or correct {named('recovery_config_path')}"
+        if recovery_address(reports[host.name]):
+            remedy = (
+                f"put production's config.yaml at {host.config_path} there, from which the run makes it. "
+                f"While production runs: {prepare(host.name)}"
+            )
+        return (Reason("CONFIG_MISSING", f"there is no {config['path']}", remedy),)
+    # A host without a file gets a copy from another one.
+    copied = (report.get("create_config") or {} for report in reports.values())
+    source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)
+    # A trial on the host is wiped before the next cluster is created there, and gives its addresses back.
+    staying = [report for report in reports.values() if not _are_of_one_trial(report, reports[host.name])]
+    members = [report for report in staying if _is_member(report)]
+    others = [report for report in staying if not _is_member(report)]
+    virtual = _virtual(host, endpoints, _held(members) - _held(others), known)
+    return tuple(virtual_address.reasons(config["path"], source["addresses"], virtual, ()))
+
+
+def configs(
+    host: Host, reports: t.Mapping[str, NodeReport], endpoints: t.Iterable[Endpoint], known: Identities
+) -> NodeConfigs:
+    """Return what a host has reported about its files, and what is known about the addresses for its recovery."""
+    config = reports[host.name].get("create_config") or {}
+    found = NodeConfigs(of_node=config_outline.from_result(config.get("of_node") or ()))
+    if not config.get("is_own"):
+        return found
+    address = recovery_address(reports[host.name])
+    members = [report for report in reports.values() if _is_member(report) and not _has_a_trial(report)]
+    others = [report for report in reports.values() if report not in members]
+    return found._replace(
+        of_recovery=config_outline.from_result(config.get("of_recovery") or ()),
+        recovery_path=config["path"],
+        address=address,
+        address_owner=host.recovery_address_owner or _owner(address, reports, known),
+        virtual=_virtual(host, endpoints, _held(members) - _held(others), known),
+    )
+
+
+def recovery_address(report: Result) -> str:
+    """Return the address that runs put into the file for a recovery on a host, or an empty text."""
+    return str((report.get("create_config") or {}).get("recovery_address") or "")
+
+
+def owner_among(addresses: t.Iterable[tuple[str, str]], report: Result) -> str:
+    """Return which of these hosts, each with an address, has the address for a recovery on the host of a report."""
+    wanted = names.address(recovery_address(report))
+    return next((host for host, address in addresses if wanted and names.address(address) == wanted), "")
+
+
+def _virtual(host: Host, endpoints: t.Iterable[Endpoint], held: frozenset[str], known: Identities) -> frozenset[str]:
+    """Return the addresses that may be the virtual one.
+
+    :param held: by members only. The service name may lead to a proxy, and a bridge has its address on all hosts.
+    """
+    service = [host.service_address, *(str(endpoint["address"]) for endpoint in endpoints if endpoint.get("service"))]
+    return names.spellings(address for address in (*service, *held) if address and not known.knows(address))
+
+
+def _owner(address: str, reports: t.Mapping[str, NodeReport], known: Identities) -> str:
+    """Return the node that has an address. A trial rightly holds that of the recovery."""
+    if not address:
+        return ""
+    if known.knows(address):
+        return known.name(address)
+    lasting = {host: report for host, report in reports.items() if not _has_a_trial(report)}
+    return next((host for host, report in lasting.items() if names.spelling(address) in _held([report])), "")
+
+
+def _held(reports: t.Iterable[NodeReport]) -> frozenset[str]:
+    identities = (report.get("host") or HostIdentity() for report in reports)
+    return names.spellings(address for identity in identities for address in identity.get("addresses") or ())
+
+
+def _is_member(report: NodeReport) -> bool:
+    return report.get("membership") == "member"
+
+
+def _has_a_trial(report: NodeReport) -> bool:
+    """Return whether a host has a cluster that this collection has created, and that has not become production."""
+    return bool(marker_of(report)) and not report.get("generation")
+
+
+def _are_of_one_trial(report: NodeReport, other: NodeReport) -> bool:
+    return _has_a_trial(other) and report.get("fingerprint") == other.get("fingerprint")

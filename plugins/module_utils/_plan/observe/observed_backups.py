@@ -1,0 +1,297 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Turns the catalogue of the store, and deliveries that the store lacks, into backups of a :class:`Site`. Pure."""
+
+from __future__ import annotations
+
+import datetime
+import posixpath
+import typing as t
+
+from ..._base.output.playbook_commands import command
+from ..._base.reasons import Reason, passed_on
+from ..._cluster.event_log import EventLog
+from ..._cluster.log_records import AttemptRecord, SealRecord
+from ..._store.backups import backup_time
+from ..._store.backups.backup_time import Taken
+from ..._store.backups.suspects import IN_DOUBT
+from ..facts.backup_requests import utc
+from ..site import LAST_BACKUP, NO_TARGETS, THREE_DAYS, Backup, SealTarget
+from .host_reports import Result
+from .node_identities import Identities
+
+Targets = t.FrozenSet[SealTarget]
+VERDICTS = {"ok": True, "failed": False}
+#: What ``backup_ship`` says about a delivery host that it can read
+_NO_PROBLEM = ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY", "SUSPECT")
+
+
+class Times(t.NamedTuple):
+    """Times in UTC, and seconds."""
+
+    rotated_at: str = ""  # when production got its present master key, "" if never
+    now: str = ""
+    max_age: float = THREE_DAYS  # that people allow for the newest backup
+    target_data_loss: float = THREE_DAYS
+
+
+NO_TIMES = Times()
+
+
+def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, times: Times) -> tuple[Backup, ...]:
+    """Return the published backups, oldest first.
+
+    :param catalogue: ``backups`` as ``backup_info`` returns them
+    """
+    published = _distinct(catalogue)
+    makers = _makers(sorted(published, key=_sequence))
+    rotated = utc(times.rotated_at)
+    now = utc(times.now)
+    seals = _Seals(known, log, f"{rotated:%Y-%m-%dT%H:%M:%SZ}" if rotated else "")
+    found = []
+    for entry in published:
+        taken = backup_time.of_described(entry)
+        key_rotations = key_rotations_at(makers[entry["id"]], taken, log, rotated)
+        sealed_for, may_open_on = seals.of_next(entry, key_rotations, log.exchanged_after(taken.text if taken else ""))
+        backup = Backup(
+            number=int(entry["sequence"]),
+            cluster=makers[entry["id"]],
+            release=_release(entry),
+            sealed_for=sealed_for,
+            may_open_on=may_open_on,
+            opened_on=_tried_on(entry, log.proofs, known),
+            failed_on=_tried_on(entry, log.failed_attempts, known),
+            verified=VERDICTS.get(entry["verdict"]),
+            content=str(entry["digest"]),
+            key_rotations=key_rotations,
+            size=int(entry["bytes"]),
+            taken=taken,
+            is_old=bool(taken and now and taken.age(now.timestamp()) > times.max_age),
+            name=str(entry["id"]),
+            is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
+            suspect=_suspect(entry),
+            is_in_doubt=any(why.get("code") == IN_DOUBT for why in entry.get("suspect") or ()),
+        )
+        found.append(backup)
+    return tuple(_mark_divergent(found, log))
+
+
+def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:
+    """Mark what replaced clusters have made beside production. Clients may have used them, until people saved them."""
+    replaced_at = utc(str(log.generation(log.production).get("accepted_at") or ""))
+    settled = {log.production, *(backup.cluster for backup in backups if backup.is_last)}
+    for backup in backups:
+        came_later = replaced_at and backup.taken and backup.taken.latest > replaced_at.timestamp()
+        yield backup._replace(is_divergent=True) if came_later and backup.cluster not in settled else backup
+
+
+def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup, ...] | None:
+    """Return deliveries that the store lacks, or None if none is known and no delivery host responds.
+
+    They are sealed for the members that a run recorded when it started a backup, if they arrived after that.
+
+    :param result: of ``backup_ship`` in check mode, which also fails if there is no delivery yet
+    """
+    listing = result.get("details") or result
+    left = [_read_waiting(entry) for entry in listing.get("waiting") or ()]
+    if not listing.get("at_sources") and not left:
+        # The host has responded if the store doubts whose backups it has.
+        return () if result.get("error_code") == "SHARED_DIRECTORY" else None
+    started = log.last_backup_start
+    since = utc(str(started.get("snapshot_started") or ""))
+    members = frozenset(map(known.seal_target, known.names(started.get("members") or ())))
+    found = []
+    for entry in listing.get("backups") or ():
+        if entry["already"]:
+            continue
+        taken = backup_time.of_described(entry)
+        came_after = bool(since and taken and not taken.may_be_before(since.timestamp()))
+        delivery = Backup(
+            number=0,
+            cluster=str(entry["fingerprint"]),
+            sealed_for=members if came_after else NO_TARGETS,
+            size=int(entry["bytes"]),
+            taken=taken,
+            suspect=_suspect(entry),
+        )
+        found.append(delivery)
+    return (*found, *left)
+
+
+def _read_waiting(entry: Result) -> Backup:
+    """Return a delivery that shipping refuses, or has seen at a source that is silent now."""
+    return Backup(
+        number=0,
+        cluster=str(entry["fingerprint"]),
+        size=int(entry["bytes"]),
+        taken=backup_time.of_described(entry),
+        suspect="it was seen at its source, and could not be shipped",
+        can_be_fetched=bool(entry["can_be_fetched"]),
+    )
+
+
+def delivery_problems(result: Result) -> tuple[Reason, ...]:
+    """Return why the store cannot read the delivery host. One without a finished backup is no problem."""
+    if not result.get("failed"):
+        return ()
+    reasons = passed_on(result, "the store says", "STORE_NOT_READY", f"ship the backups: {command('ship_backups')}")
+    return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
+
+
+def key_rotations_at(cluster: str, taken: Taken | None, log: EventLog, rotated: datetime.datetime | None) -> int:
+    """Return 1 if a cluster had the rotated master key at a time, else 0.
+
+    A cluster that became production after the rotation has the master key of the backup that it was restored from.
+    """
+    if rotated is None or taken is None or taken.is_before(rotated.timestamp()):
+        return 0
+    record = log.generation(cluster)
+    accepted = utc(str(record.get("accepted_at") or ""))
+    source = str(record.get("backup") or "")
+    if not source or accepted is None or accepted < rotated:
+        return 1
+    shipped = log.backups.get(source) or {}
+    return int(not backup_time.of_record(source, shipped).is_before(rotated.timestamp()))
+
+
+def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
+    """Return the published backups, oldest first, each with the ``ids`` of all its copies.
+
+    A backup that was fetched again keeps the time and the facts of its first copy. Its best copy is used.
+    """
+    by_content: dict[str, list[Result]] = {}
+    for entry in sorted((entry for entry in catalogue if entry["published"]), key=_sequence):
+        by_content.setdefault(str(entry["digest"]), []).append(entry)
+    found: list[Result] = []
+    for copies in by_content.values():
+        best = max(reversed(copies), key=lambda entry: (entry["verdict"] != "failed", entry["verdict"] == "ok"))
+        merged = {
+            **copies[0],
+            **(copies[0].get("first_published") or {}),
+            "id": best["id"],
+            "verdict": best["verdict"],
+            "pin": next((entry["pin"] for entry in copies if entry.get("pin")), None),
+            "ids": [str(entry["id"]) for entry in copies],
+        }
+        found.append(merged)
+    position = backup_time.positions(map(backup_time.arrival_of, found))
+    return sorted(found, key=lambda entry: position[_sequence(entry)])
+
+
+def _sequence(entry: Result) -> int:
+    return int(entry["sequence"])
+
+
+def _release(entry: Result) -> str:
+    return str(entry.get("version") or "")
+
+
+def _suspect(entry: Result) -> str:
+    return ", and ".join(why["message"] for why in entry.get("suspect") or ())
+
+
+def _makers(published: t.Sequence[Result]) -> dict[str, str]:
+    """Return the cluster that made each backup, by its ID. ``published``: in the order of their arrival.
+
+    The store records who was production when a backup was shipped. Until a new production delivers to a directory of
+    its own, the backups in the directory of the former production count as made by the former one.
+    """
+    first_user: dict[tuple[str, str], str] = {}
+    has_own_directory_since: dict[str, int] = {}
+    directories = [_directory(entry) for entry in published]
+    for entry, directory in zip(published, directories):
+        recorded = str(entry["fingerprint"])
+        if first_user.setdefault(directory, recorded) == recorded:
+            has_own_directory_since.setdefault(recorded, _sequence(entry))
+    makers = {}
+    for entry, directory in zip(published, directories):
+        recorded = str(entry["fingerprint"])
+        came_before = _sequence(entry) < has_own_directory_since.get(recorded, 0)
+        makers[str(entry["id"])] = first_user[directory] if came_before else recorded
+    return makers
+
+
+def _directory(entry: Result) -> tuple[str, str]:
+    """Return the host and the directory that a backup was delivered to."""
+    source = entry.get("source") or {}
+    return str(source.get("host") or ""), posixpath.dirname(str(source.get("path") or ""))
+
+
+class _Seals:
+    """Goes through backups from the oldest to the newest, and finds whose sealed copies of the master key they have.
+
+    :param rotated_at: when the master key was rotated, "" if never. Only the members of that time got the new one.
+    """
+
+    def __init__(self, known: Identities, log: EventLog, rotated_at: str) -> None:
+        self._known = known
+        self._left_before_rotation = log.left_before(rotated_at) if rotated_at else []
+        left_since_rotation = log.left_since(rotated_at) if rotated_at else []
+        self._unprepared_leavers = [node for node in left_since_rotation if not log.joined(node)]
+        self._so_far: dict[int, Targets] = {}
+        self._last_facts: object = None
+        self._sure = NO_TARGETS
+
+    def of_next(self, entry: Result, key_rotations: int, exchanged: t.Sequence[str]) -> tuple[Targets, Targets]:
+        """Return where the next backup surely opens, and where it may open.
+
+        :param exchanged: the nodes whose machine may have been exchanged since the backup was taken
+        """
+        kinds = [_certainty(pair, _release(entry)) for pair in entry.get("pairs") or ()]
+        facts = (key_rotations, _release(entry), entry.get("members"), entry.get("sealed_for"), kinds, exchanged)
+        # Thousands of backups in a row have the same answer.
+        if facts != self._last_facts:
+            self._last_facts = facts
+            self._sure = self._recorded(entry, ("golden", "proved")) | self._unrecorded_members(entry, exchanged)
+            presumed = self._recorded(entry, ("presumed",), self._left_before_rotation if key_rotations else ())
+            if key_rotations:
+                presumed |= self._members_at_rotation()
+            # Sealed copies stay in the database until the master key is rotated, so later backups have them, too.
+            self._so_far[key_rotations] = self._so_far.get(key_rotations, NO_TARGETS) | self._sure | presumed
+        return self._sure, self._so_far[key_rotations]
+
+    def _members_at_rotation(self) -> Targets:
+        """Return the nodes that left after the rotation, and were never prepared as DR nodes.
+
+        They got the new key, but a manifest lists them only while they are members.
+        """
+        machines = {self._known.seal_target_as_member(node, "").machine for node in self._unprepared_leavers}
+        with_former_key = self._so_far.get(0, NO_TARGETS)
+        return frozenset(target for target in with_former_key if target.machine in machines)
+
+    def _recorded(self, entry: Result, kinds: t.Container[str], without: t.Iterable[str] = ()) -> Targets:
+        """Return the nodes that the manifest of a backup names, if their certainty is one of ``kinds``."""
+        pairs = [pair for pair in entry.get("pairs") or () if _certainty(pair, _release(entry)) in kinds]
+        nodes = {str(pair["node"]) for pair in pairs} - set(without)
+        records = {str(record["node"]): record for record in entry.get("sealed_for") or ()}
+        return frozenset(_target(record, entry, self._known) for node, record in records.items() if node in nodes)
+
+    def _unrecorded_members(self, entry: Result, exchanged: t.Iterable[str]) -> Targets:
+        """Return the members that joined without this collection. Nothing records their machine of that time.
+
+        A later machine with the name of a member does not have its copy of the master key.
+        """
+        recorded = {self._known.name(str(record["node"])) for record in entry.get("sealed_for") or ()}
+        members = self._known.names(entry.get("members") or ()) - recorded - set(map(self._known.name, exchanged))
+        return frozenset(self._known.seal_target_as_member(name, _release(entry)) for name in members)
+
+
+def _certainty(pair: Result, release: str) -> str:
+    """Return how sure it is that a node opens a backup. A member has the release of its cluster."""
+    doubts = {reason["code"] for reason in pair.get("reasons") or ()}
+    if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"}:
+        return "golden"
+    return str(pair["kind"])
+
+
+def _tried_on(entry: Result, records: t.Iterable[AttemptRecord], known: Identities) -> Targets:
+    """Return the nodes that records of the event log name for a backup: where it opened, or where it did not."""
+    return frozenset(_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
+
+
+def _target(record: AttemptRecord | SealRecord, entry: Result, known: Identities) -> SealTarget:
+    """Return the node of a record. Without a release of its own, it had that of the backup."""
+    machine = str(record.get("platform_id") or "")
+    return known.seal_target(str(record["node"]), machine, str(record.get("version") or _release(entry)))

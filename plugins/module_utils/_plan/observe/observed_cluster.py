@@ -1,0 +1,379 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Describes one cluster, from the reports of the hosts that have it and from the event log. Pure."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+
+from ..._base.names import spellings
+from ..._cluster.event_log import EventLog
+from ..._cluster.quorum import is_majority
+from ..._lifecycle import restore_rules
+from ..._lifecycle.guards.member_responses import is_healthy_member, moving
+from ..._store.backups import backup_time
+from ..._store.backups.backup_time import Taken
+from ..._store.backups.manifest import BACKUP_ID
+from ..facts.backup_requests import utc
+from ..facts.replica_count import Copies, Keyspace
+from ..site import (
+    NO_MAJORITY,
+    NONE,
+    RECOVERY,
+    REHEARSAL,
+    SERVING,
+    STARTING,
+    UNKNOWN,
+    UNKNOWN_CLUSTER,
+    UNKNOWN_ORIGIN,
+    Backup,
+    Cluster,
+    ClusterState,
+    Purpose,
+    Waiver,
+)
+from . import observed_appliance
+from .host_reports import ClusterView, Endpoint, Journal, Marker, NodeReport, Result, journal_of, members_in, view_of
+from .node_identities import Identities
+from .observed_backups import Times, key_rotations_at
+from .observed_service import READS
+
+#: Stands for the backup of a recovery if nothing that responds names it
+UNKNOWN_BACKUP = "(unknown)"
+
+
+class ThisRun(t.NamedTuple):
+    """What tells the clusters of this run from those of others."""
+
+    process: str = ""  # as the marker of a cluster has it
+    found: t.Collection[str] | None = None  # the fingerprint that each host had when it first reported, "" if none
+
+
+NO_RUN = ThisRun()
+
+
+class Sources(t.NamedTuple):
+    """What a run knows besides the reports of the hosts of one cluster."""
+
+    reports: t.Mapping[str, NodeReport]  # of all hosts
+    known: Identities
+    log: EventLog
+    ledger: Result  # empty if the store is silent
+    generations: t.Mapping[str, int]  # of the clusters that became production, as the event log has them
+    endpoints: t.Sequence[Endpoint]
+    backups: t.Sequence[Backup]
+    contents: t.Mapping[str, str]  # of backups, by their IDs
+    copies: Result
+    times: Times
+    this_run: ThisRun
+
+    def recorded_guests(self, cluster: str) -> frozenset[str]:
+        """Return the nodes that joined a cluster only to be prepared. Earlier joins were to another one."""
+        generation = self.log.generation(cluster)
+        is_successor = generation.get("backup") or generation.get("since", 0) == generation.get("sequence")
+        since = generation["sequence"] if is_successor else 0
+        recent = [guest for guest in self.log.guests if self.log.joined(guest).get("sequence", since) >= since]
+        return frozenset(map(self.known.name, recent))
+
+
+class _Restore(t.NamedTuple):
+    """How far the restore into a cluster has come. Backups are named by their IDs."""
+
+    restored: str = ""
+    restoring: str = ""
+    has_failed: bool = False
+
+
+class ObservedCluster:
+    """One cluster.
+
+    :param reports: of the hosts that have its state on their disk
+    """
+
+    def __init__(self, name: str, reports: t.Mapping[str, NodeReport], sources: Sources) -> None:
+        self._name = name
+        self._reports = reports
+        self._sources = sources
+        self._known = sources.known
+        self._log = sources.log
+        self._of_members = {host: report for host, report in reports.items() if report["membership"] == "member"}
+        self._responding = frozenset(map(self._known.of_host, reports))
+        # Only a quorum can tell who belongs to the cluster.
+        healthy = [report for report in self._of_members.values() if is_healthy_member(report)]
+        self._view: ClusterView | None = view_of(healthy[0]) if healthy else None
+        self._markers = [report["marker"] or Marker() for report in reports.values() if _has_marker(report, name)]
+        self._marker = self._markers[0] if self._markers else Marker()
+        restorers = (host for host, report in reports.items() if journal_of(report).get("fingerprint") == name)
+        self._restored_on = next(restorers, "")
+        self._journal: Journal = journal_of(reports.get(self._restored_on, NodeReport()))
+
+    def described(self) -> Cluster:
+        """Return the cluster as the planner sees it."""
+        cluster = self._with_quorum(self._view) if self._view else self._without_quorum()
+        restore = self._restore()
+        return cluster._replace(
+            generation=self._generation(),
+            key_rotations=self._key_rotations(),
+            purpose=self._purpose(),
+            restored=self._content(restore.restored),
+            restoring=self._content(restore.restoring),
+            restored_on=self._restored_on,
+            restore_is_unrecorded=bool(restore.restored) and not self._log.restored(self._name),
+            has_failed=restore.has_failed,
+            replaces=self._replaced_generation() or int(self._journal.get("replaces") or 0),
+            keys_proved=self._log.is_proved(self._name) or bool(self._journal.get("proved")),
+            backup_was_chosen=bool(self._journal.get("chosen")),
+            noted_origin=self._origin(restore.restored or self._journal.get("candidate") or ""),
+            passed_over=self._passed_over(),
+            waiver=self._waiver(),
+            is_old=self._is_old(),
+            is_own=self._is_own(),
+            is_of_another_run=self._has_appeared() and not self._is_own(),
+            was_opened=any(marker.get("opened") for marker in self._markers),
+            is_called_off=self._log.is_called_off(self._name),
+            makes_backups=self._makes_backups(),
+            backup_config_problem=self._backup_config_problem(),
+            certificate_problem=self._certificate_problem(),
+            copies=self._copies(),
+            misfits=observed_appliance.misfits(self._of_members.values()),
+        )
+
+    # -- members ------------------------------------------------------------------------------------------------------
+    def _with_quorum(self, view: ClusterView) -> Cluster:
+        """Return the members as a healthy one lists them."""
+        listed = view.get("nodes") or []
+        members = {self._known.name(str(member["name"])): member for member in listed}
+        recorded_guests = self._recorded_guests()
+        guests = set()
+        for name, member in members.items():
+            # A node without a label may have joined before there were any.
+            if member.get("guest") or (member.get("guest") is None and name in recorded_guests):
+                guests.add(name)
+        return Cluster(
+            self._name,
+            members=frozenset(members),
+            up=frozenset(name for name, member in members.items() if member["up"]),
+            state=SERVING,
+            release=self._release(self._responding.intersection(members) or self._responding),
+            guests=frozenset(guests),
+            datacenters=frozenset(str(member.get("datacenter") or "") for member in members.values()),
+            changing=frozenset(map(self._known.name, moving(view))),
+            unrecorded=frozenset(members) - self._recorded_members() if self._can_record_members() else NONE,
+            listed=self._known.names(listed),
+        )
+
+    def _without_quorum(self) -> Cluster:
+        """Return the hosts with its data as its members. Each may have the last copy, even if nothing runs there."""
+        members = self._responding - self._removed()
+        listed = NONE.union(*(self._known.names(members_in(report)) for report in self._of_members.values()))
+        is_recorded = self._name in (self._log.production, self._log.newest)
+        expected = listed or (self._recorded_members() if is_recorded else NONE)
+        state, why = _state(members, expected, self._certificate_problem())
+        endpoints = [endpoint for endpoint in self._sources.endpoints if endpoint["name"] in self._of_members]
+        return Cluster(
+            self._name,
+            members=members,
+            up=members,
+            state=state,
+            why=why,
+            serves_reads=any(endpoint["state"] in READS for endpoint in endpoints),
+            release=self._release(self._responding),
+            guests=members & self._recorded_guests(),
+            missing=expected - self._responding,
+            listed=listed,
+        )
+
+    def _removed(self) -> frozenset[str]:
+        """Return the nodes that were removed from production, as both they and the event log say."""
+        if self._name != self._log.production:
+            return NONE
+        left = [
+            self._known.of_host(host) for host, report in self._reports.items() if report["membership"] == "leftover"
+        ]
+        return frozenset(node for node in left if self._log.has_left(spellings([node])))
+
+    def _recorded_members(self) -> frozenset[str]:
+        return self._known.names(self._log.members(self._name if self._name == self._log.newest else None))
+
+    def _can_record_members(self) -> bool:
+        """Return whether the event log follows the members of this cluster as its newest recovery."""
+        is_newest_recovery = self._name == self._log.newest and bool(self._log.restored(self._name))
+        return is_newest_recovery and not self._sources.ledger.get("unwritable")
+
+    def _recorded_guests(self) -> frozenset[str]:
+        # A node that was a guest of production is a member of the cluster that was created on it.
+        if self._marker and self._name not in self._sources.generations:
+            return NONE
+        return self._sources.recorded_guests(self._name)
+
+    def _release(self, nodes: t.Iterable[str]) -> str:
+        releases = (self._known.seal_target(node).release for node in sorted(nodes))
+        return next(filter(None, releases), "")
+
+    def _certificate_problem(self) -> str:
+        """Return why the certificate of a member cannot be verified, or ""."""
+        for report in self._of_members.values():
+            answer = _health(report, "quorum")
+            if answer.get("failure") == "tls":
+                return str(answer.get("why") or "unknown")
+        return ""
+
+    def _copies(self) -> Copies | None:
+        """Return where the data is, if the database has told all of that."""
+        copies = self._sources.copies
+        if copies.get("cluster") != self._name or not copies["datacenters"] or not copies["keyspaces"]:
+            return None
+        if any(None in keyspace.values() for keyspace in copies["keyspaces"].values()):
+            return None
+        datacenters = {self._known.name(node): own for node, own in copies["datacenters"].items() if own}
+        keyspaces = [
+            Keyspace(name, keyspace["replication"], frozenset(map(self._known.name, keyspace["holders"])))
+            for name, keyspace in copies["keyspaces"].items()
+        ]
+        return Copies(datacenters, tuple(keyspaces))
+
+    # -- where it comes from ------------------------------------------------------------------------------------------
+    def _generation(self) -> int:
+        """Return the number that it got when it became production, or 0."""
+        if generation := self._generation_of(self._name, self._reports.values()):
+            return generation
+        # Without the store, it is at least the second one if clients were redirected to it.
+        return 2 if self._marker.get("opened") and not self._sources.ledger else 0
+
+    def _replaced_generation(self) -> int:
+        """Return the generation of the production for which it was created, or 0."""
+        name = self._marker.get("production_fingerprint")
+        if not name:
+            return 0
+        reports = [report for report in self._sources.reports.values() if report.get("fingerprint") == name]
+        return self._generation_of(name, reports)
+
+    def _generation_of(self, cluster: str, reports: t.Iterable[NodeReport]) -> int:
+        """Return the generation of a cluster as its nodes are labelled, else as the event log says, else 0."""
+        labelled = max((int(report.get("generation") or 0) for report in reports), default=0)
+        return labelled or self._sources.generations.get(cluster, 0)
+
+    def _key_rotations(self) -> int:
+        """Return 1 if it is production, and has the master key of the rotation that people have noted."""
+        if self._name != self._log.production:
+            return 0
+        rotated = utc(self._sources.times.rotated_at)
+        return key_rotations_at(self._name, Taken.at(math.inf), self._log, rotated)
+
+    def _purpose(self) -> Purpose | None:
+        """Return why this collection created it, as its nodes or the event log say."""
+        noted = self._marker.get("purpose")
+        is_rehearsal = noted == "drill" if noted else self._log.is_drill(self._name)
+        if is_rehearsal is None:
+            return None
+        # A recovery that was cancelled is worth no more than a rehearsal.
+        return REHEARSAL if is_rehearsal or self._log.is_called_off(self._name) else RECOVERY
+
+    def _restore(self) -> _Restore:
+        if recorded := self._log.restored(self._name):
+            return _Restore(restored=recorded)
+        state = self._journal.get("state")
+        # The run that restored it may have stopped waiting before DSM had started.
+        if state == restore_rules.RESTORED or (state == restore_rules.DONE and self._view):
+            return _Restore(restored=self._journal["candidate"])
+        if state == restore_rules.FAILED:
+            return _Restore(has_failed=True)
+        if self._journal:
+            return _Restore(restoring=self._journal["candidate"])
+        # Only the node on which a recovery was created knows whether it is still empty.
+        if self._markers and all(map(_has_joined, self._markers)):
+            return _Restore(restored=UNKNOWN_BACKUP)
+        is_half_created = bool(self._marker) and self._marker.get("fingerprint") is None and not self._view
+        return _Restore(has_failed=is_half_created)
+
+    def _content(self, backup: str) -> str:
+        """Return the content of a backup. If this store does not have it, its ID stands for it."""
+        return self._sources.contents.get(backup, backup)
+
+    def _origin(self, backup_id: str) -> Backup:
+        """Return a backup as far as its ID describes it. This store may not have it."""
+        if not BACKUP_ID.match(backup_id):
+            return UNKNOWN_ORIGIN
+        taken = backup_time.of_record(backup_id, self._log.backups.get(backup_id) or {})
+        return UNKNOWN_ORIGIN._replace(content=self._content(backup_id), name=backup_id, taken=taken)
+
+    def _passed_over(self) -> tuple[Backup, ...]:
+        newest_known = self._journal.get("newest_known")
+        return (Backup(number=0, cluster="", taken=Taken.at(newest_known)),) if newest_known else ()
+
+    def _waiver(self) -> Waiver:
+        """Return what the person gave up who chose its backup."""
+        last_good = utc(self._journal.get("before") or "")
+        since = last_good.timestamp() if last_good else -math.inf
+        # A recovery that has been left for a day may be from another emergency.
+        if last_good and not self._is_old():
+            return Waiver(since, until=math.inf)
+        newest_known = self._journal.get("newest_known")
+        return Waiver(since, until=newest_known) if self._journal.get("chosen") and newest_known else Waiver(since)
+
+    def _is_own(self) -> bool:
+        process = self._sources.this_run.process
+        return bool(process) and self._marker.get("process") == process
+
+    def _has_appeared(self) -> bool:
+        """Return whether no host had it when this run began. That cannot be told of one without a fingerprint."""
+        found = self._sources.this_run.found
+        return found is not None and self._name not in found and not self._name.startswith(UNKNOWN_CLUSTER)
+
+    def _is_old(self) -> bool:
+        """Return whether it was created more than a day ago."""
+        created = utc(str(self._marker.get("created_at") or ""))
+        now = utc(self._sources.times.now)
+        return created is not None and now is not None and (now - created).days >= 1
+
+    # -- backups ------------------------------------------------------------------------------------------------------
+    def _has_config(self) -> bool:
+        return any(report.get("schedule") for report in self._reports.values())
+
+    def _backup_config_problem(self) -> str:
+        """Return why no config.yaml of its hosts delivers a backup. It is empty if one does, or none has the file."""
+        schedules = [schedule for report in self._reports.values() if (schedule := report.get("schedule"))]
+        configured = [schedule for schedule in schedules if schedule["configured"]]
+        if not schedules or any(schedule["applied"] for schedule in configured):
+            return ""
+        return "BACKUP_NOT_APPLIED" if configured else "BACKUP_NOT_CONFIGURED"
+
+    def _makes_backups(self) -> bool:
+        has_delivered = any(backup.cluster == self._name for backup in self._sources.backups)
+        is_configured = self._has_config() and not self._backup_config_problem()
+        if self._marker:
+            # A recovery has the config.yaml of production, so a backup has to prove it. That alone is not enough:
+            # the lost production may have delivered one more, which counts as that of the recovery.
+            return has_delivered and is_configured
+        return is_configured if self._has_config() else has_delivered
+
+
+def _state(responding: frozenset[str], expected: frozenset[str], certificate_problem: str) -> tuple[ClusterState, str]:
+    """Return the state of a cluster of which no member reports a quorum, and what was seen."""
+    if certificate_problem:
+        return UNKNOWN, f"its API certificate is not trusted: {certificate_problem}"
+    if not expected:
+        return UNKNOWN, "its control plane does not respond"
+    present = len(responding & expected)
+    if is_majority(present, len(expected)):
+        return STARTING, "its hosts respond, and DSM reports no quorum there"
+    return NO_MAJORITY, f"only {present} of its {len(expected)} members respond"
+
+
+def _has_marker(report: NodeReport, cluster: str) -> bool:
+    """Return whether this collection created a cluster on a host, began to, or added the host to it."""
+    marker = report.get("marker")
+    return marker is not None and bool(marker) and marker.get("fingerprint") in (None, cluster)
+
+
+def _has_joined(marker: Marker) -> bool:
+    """Return whether a node has joined a cluster that this collection created on another one."""
+    return marker.get("created_on") not in (None, marker.get("host"))
+
+
+def _health(report: NodeReport, check: str) -> Result:
+    """Return the answer of a member to one of its own health checks."""
+    return (view_of(report).get("health") or {}).get(check) or {}

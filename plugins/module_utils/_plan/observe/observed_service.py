@@ -1,0 +1,157 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds out which nodes respond, and which ones clients reach through the service name. Pure.
+
+The service name leads to a node, or to an address of none, such as that of a load balancer. A load balancer is not a
+node: that it responds says nothing about the cluster that was behind it.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..site import NONE, Site, Stage
+from .host_reports import Endpoint, Result
+from .node_identities import Identities
+
+#: States of an endpoint that answers read requests.
+READS = frozenset(("full", "degraded", "read_only"))
+#: States of one that also writes.
+WRITES = frozenset(("full", "degraded"))
+
+
+class ServiceName:
+    """What a run has seen of the service name.
+
+    :param endpoints: as ``health_info`` returns them, from all hosts that were asked
+    :param canaries: results of ``canary``, by the address or name that it was sent to
+    """
+
+    def __init__(self, endpoints: t.Sequence[Endpoint], canaries: t.Mapping[str, Result], known: Identities) -> None:
+        self._canaries = canaries
+        self._known = known
+        self._endpoints = endpoints
+        self._of_service = [endpoint for endpoint in endpoints if endpoint["service"]]
+        self._spellings = {str(endpoint["address"]) for endpoint in self._of_service}
+        self._spellings |= {str(endpoint["name"]) for endpoint in self._of_service}
+
+    def added_to(self, site: Site, redirected: frozenset[str]) -> Site:
+        """Return an observation with the nodes that respond, and those that clients use.
+
+        :param redirected: clusters whose nodes have noted that clients were redirected to them
+        """
+        resolved = frozenset(
+            self._known.name(str(endpoint["address"])) for endpoint in self._of_service if self._is_node(endpoint)
+        )
+        writers, elsewhere = self._writers()
+        proved = next((cluster.up for cluster in site.clusters.values() if writers & cluster.up), writers)
+        is_direct = bool(resolved) and (not proved or resolved <= proved)
+        assumed = not is_direct and not proved and not self._was_looked_for()
+        if is_direct:
+            service = resolved
+        elif assumed:
+            service = self._assumed(site, redirected)
+        else:
+            service = proved
+        return site._replace(
+            api_responds=responding(self._endpoints, self._known),
+            api_writes=responding((one for one in self._endpoints if one["state"] in WRITES), self._known),
+            service=service,
+            is_balanced=not is_direct,
+            service_is_assumed=assumed,
+            service_answers=any(_may_serve(endpoint) for endpoint in self._of_service if not self._is_node(endpoint)),
+            balancer_has_no_node=self._has_no_node(),
+            served_elsewhere=elsewhere,
+            took_canary=self._took_canary(),
+        )
+
+    def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
+        """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
+        recorded = _by_the_records(site, redirected)
+        would_serve = any(cluster.has_quorum and recorded & cluster.up for cluster in site.clusters.values())
+        return NONE if self._has_no_node() and would_serve else recorded
+
+    def _has_no_node(self) -> bool:
+        """Return whether something responds under the service name, and only to say that it is down."""
+        is_down = any(endpoint["state"] == "down" for endpoint in self._of_service)
+        return is_down and not any(map(_may_serve, self._of_service))
+
+    def _is_node(self, endpoint: Endpoint) -> bool:
+        return self._known.knows(str(endpoint["address"]))
+
+    def _took_canary(self) -> frozenset[str]:
+        written = [address for address, result in self._canaries.items() if result["wrote"] and result.get("writing")]
+        return frozenset(map(self._known.name, written))
+
+    def _was_looked_for(self) -> bool:
+        """Return whether the run has written a value on a host, and looked for it as clients do."""
+        was_read = not self._spellings.isdisjoint(self._canaries)
+        return was_read and any(result["wrote"] for result in self._canaries.values())
+
+    def _writers(self) -> tuple[frozenset[str], bool]:
+        """Return the node whose new canary value clients read, and whether they read another cluster's.
+
+        Production and a cluster that was restored from its backup have the same keys. Only a new value tells which
+        one responds.
+        """
+        readings = (result.get("writing") for address, result in self._canaries.items() if address in self._spellings)
+        read = next(filter(None, readings), "")
+        written = {address: result["writings"] for address, result in self._canaries.items() if result["writings"]}
+        if not read or not written:
+            return NONE, False
+        same = frozenset(self._known.name(address) for address, values in written.items() if read in values)
+        return same, not same
+
+
+def responding(endpoints: t.Iterable[Endpoint], known: Identities) -> frozenset[str]:
+    """Return the nodes whose API accepts connections at their own address."""
+    found = set()
+    for endpoint in filter(_is_connected, endpoints):
+        if not endpoint["service"]:
+            found.add(known.of_host(str(endpoint["name"])))
+        elif known.knows(str(endpoint["address"])):
+            found.add(known.name(str(endpoint["address"])))
+    return frozenset(found)
+
+
+def silent_to(from_store: t.Sequence[Endpoint], from_all: t.Sequence[Endpoint], known: Identities) -> frozenset[str]:
+    """Return the nodes whose API port answers others, and not the store.
+
+    Silence alone shows nothing: the store may reach no API at all. So another node has to answer it, if only to refuse.
+    """
+
+    def answering(endpoints: t.Sequence[Endpoint]) -> frozenset[str]:
+        of_nodes = (endpoint for endpoint in endpoints if not endpoint["service"])
+        return frozenset(known.of_host(str(endpoint["name"])) for endpoint in of_nodes if _has_answered(endpoint))
+
+    answering_the_store = answering(from_store)
+    return answering(from_all) - answering_the_store if answering_the_store else NONE
+
+
+def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
+    """Return the nodes that clients were led to last: those of a recovery that was opened, else of production."""
+    production = site.production()
+    for cluster in site.clusters.values():
+        if cluster.name in redirected and cluster.stage is Stage.RESTORED and cluster.replaces >= production.generation:
+            return cluster.members
+    living = site.clusters.get(production.cluster)
+    if living and living.purpose and living.name not in redirected:
+        return NONE
+    # A host that has another cluster by now does not inherit the clients.
+    return production.members - site.nodes_without(production.cluster)
+
+
+def _is_connected(endpoint: Endpoint) -> bool:
+    return any(answer["connected"] for answer in endpoint["answers"].values())
+
+
+def _has_answered(endpoint: Endpoint) -> bool:
+    return any(answer["connected"] or answer["failure"] == "refused" for answer in endpoint["answers"].values())
+
+
+def _may_serve(endpoint: Endpoint) -> bool:
+    """Return whether an endpoint serves requests, or hides that behind a certificate that is not trusted."""
+    answers = endpoint["answers"].values()
+    return endpoint["state"] in READS or any(
+        answer.get("status") == 204 or answer["failure"] == "tls" for answer in answers
+    )

@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Asks the planner which backups must stay, when only the store can be observed, as from a timer. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.parsers.json_documents import Problem
+from ..._cluster.event_log import EventLog
+from ..._store.backups.backup_status import Entry
+from ..._store.backups.node_compatibility import describe
+from ..._store.ledger.ledger_state import Folded
+from ..facts.backup_choice import needed_backups, newest_first
+from ..site import Accepted, Backup, SealTarget, Site, Store
+from .node_identities import Identities
+from .observed_backups import VERDICTS, Times, stored
+
+_NEWEST = Problem("NEWEST", "the newest that a recovery would try")
+_UNKNOWN = Problem("UNKNOWN_CLUSTER", "its cluster was never accepted as production: accept it, or release the backup")
+
+
+def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[str, list[Problem]]:
+    """Return the reasons to keep backups, by their IDs.
+
+    The planner is asked twice: about the store as a recovery would see it, and about the records alone, in case its
+    conclusions from one backup to the next are wrong. A person can release what only the first answer keeps.
+
+    :param entries: oldest first; of equal backups, the best copy comes last
+    """
+    site = for_recovery(entries, state, rotated_at)
+    known = {backup.name for backup in newest_first(site)}
+    found = {backup.name: [_UNKNOWN] for backup in site.backups if backup.name not in known}
+    found.update(_reasons(site))
+    released = {entry.id for entry in entries if entry.notes.released}
+    return {**{name: why for name, why in found.items() if name not in released}, **_reasons(as_recorded(entries))}
+
+
+def for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
+    """Return the site as a recovery would see it if only the store responded. ``entries``: as for :func:`needed`."""
+    log = EventLog(state.as_dict())
+    # Equal backups count as one, which is as old as the first of them.
+    last_copy_first = sorted(entries, key=lambda entry: (entry.first, entry.id), reverse=True)
+    first = {entry.content: entry for entry in last_copy_first}
+    catalogue = [
+        dict(
+            describe(entry.manifest, entry.pairs),
+            **first[content].arrival,
+            taken=first[content].taken,
+            published=True,
+            verdict=entry.verdict,
+            suspect=(),
+        )
+        for content, entry in {entry.content: entry for entry in entries}.items()
+        if content and entry.manifest
+    ]
+    backups = stored(catalogue, log, Identities((), {}, log), Times(rotated_at))
+    records = [record for record in state.generations if record["accepted"]]
+    accepted = tuple(Accepted(record["generation"], record["fingerprint"]) for record in records)
+    return Site({}, {}, Store(backups, accepted))
+
+
+def as_recorded(entries: t.Sequence[Entry]) -> Site:
+    """Return a site where each backup opens on the nodes that its own manifest or event names."""
+    backups = []
+    for number, entry in enumerate(entries):
+        sure = frozenset(SealTarget(pair.node) for pair in entry.pairs if pair.kind in ("proved", "golden"))
+        may = frozenset(SealTarget(pair.node) for pair in entry.pairs if pair.kind == "presumed")
+        backups.append(
+            Backup(number, "", sealed_for=sure, may_open_on=may, verified=VERDICTS.get(entry.verdict), name=entry.id)
+        )
+    return Site({}, {}, Store(tuple(backups)))
+
+
+def _reasons(site: Site) -> dict[str, list[Problem]]:
+    machines: dict[str, set[str]] = {}
+    for backup, target in needed_backups(site):
+        machines.setdefault(backup.name, set()).update([target.machine] if target else [])
+    return {
+        name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can decrypt") if those else _NEWEST]
+        for name, those in machines.items()
+    }

@@ -1,0 +1,302 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Builds the record of a drill or of a recovery, step by step. Pure.
+
+The record is correct even if the run dies: until the end, it says that the run was aborted at the last step.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.parsers.json_documents import utc_seconds, utc_text
+from .._report.formatting import duration, when
+from .._report.heading import is_rehearsal, is_restored_unchecked
+from .._store.backups.freshness import age, is_in_the_future
+from .._store.ledger.events import Event
+from .recovery_time import against_target
+
+Drill = t.Mapping[str, t.Any]
+
+SCENARIOS = ("rehearsal", "failover", "region_lost", "unreachable", "corrupted")
+PASSED, FAILED, ABORTED = "passed", "failed", "aborted"
+#: What time is spent on.
+SPENT = ("vendor", "waiting", "people", "own")
+#: step -> what its time is spent on, and what it means if it fails
+STEPS = {
+    "verify": ("own", "the backup could not be verified"),
+    "copy": ("own", "the backup could not be copied to the node"),
+    "create": ("vendor", "no cluster could be created"),
+    "restore": ("vendor", "the restore failed, or could not be checked"),
+    "start": ("waiting", "DSM did not start after the restore"),
+    "prove": ("own", "the keys could not be shown to work"),
+    "compare": ("own", "only an older backup could be restored, which loses more data than the target"),
+    "clean up": ("vendor", "the node could not be cleaned up"),
+}
+#: The step that ends a recovery. Later steps of a drill do not count for the recovery time.
+LAST = "prove"
+#: Name of the step for the time between two runs of one recovery, which people spend on decisions.
+PAUSE = "pause"
+_RUNNING = "the run ended here, or has not ended yet"
+_CLOCK_WENT_BACK = "the clock of the store went back during this step"
+_CHANGES = {"datacenter": "data centre", "version": "release"}
+
+
+def begin(drill_id: str, scenario: str, now: float, earlier: Drill | None, **facts: t.Any) -> dict[str, t.Any]:
+    """Begin a new record, or continue that of an earlier run.
+
+    :param facts: ``cluster``, ``node``, ``operator``, ``job``, ``versions``, ``nodes``, ``objects``, ``targets`` (of
+        the data loss and of the recovery time, in s)
+    """
+    if earlier is not None:
+        drill = {**earlier, "result": ABORTED, "ended": None, "steps": [dict(entry) for entry in earlier["steps"]]}
+        if drill["steps"]:
+            last = drill["steps"][-1]
+            pause = now - utc_seconds(last["began"]) - last["seconds"]
+            drill["steps"].append(_step(PAUSE, now - max(0.0, pause), "people", max(0.0, pause), "ok"))
+        return _summarised(drill)
+    loss, time = facts["targets"]
+    return _summarised(
+        {
+            "format": 1,
+            "kind": "drill",
+            "id": drill_id,
+            "scenario": scenario,
+            "result": ABORTED,
+            "sentence": "",
+            "began": utc_text(now),
+            "ended": None,
+            "operator": facts["operator"],
+            "job": facts["job"],
+            "cluster": facts["cluster"],
+            "backup": {"id": None, "taken_at": None, "bytes": None},
+            "node": facts["node"],
+            "versions": facts["versions"],
+            "data_loss": {"seconds": None, "target": loss, "met": None},
+            "recovery_time": {"seconds": None, "target": time, "met": None},
+            "spent": dict.fromkeys(SPENT, 0.0),
+            "steps": [],
+            "proved": [],
+            "not_proved": [],
+            "objects": None,
+            "objects_before": facts["objects"],
+            "nodes_before": facts["nodes"],
+            "nodes_after": [],
+            "differences": [],
+        }
+    )
+
+
+def step(drill: Drill, name: str, now: float, backup: Drill | None = None, message: str = "") -> dict[str, t.Any]:
+    """End the previous step and begin the next one.
+
+    :param backup: the backup that is restored, once it is known
+    :param message: why the previous step failed, if another attempt follows
+    """
+    found = _closed(drill, now, "failed" if message else "ok", message)
+    if backup is not None:
+        found["backup"] = dict(backup)
+        if backup["taken_at"]:
+            lost = age(utc_seconds(backup["taken_at"]), utc_seconds(found["began"]))
+            found["data_loss"] = against_target(lost, found["data_loss"]["target"])
+    found["steps"].append(_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
+    return _summarised(found)
+
+
+def fail(drill: Drill, now: float, message: str) -> dict[str, t.Any]:
+    """Return the record with its current step failed."""
+    return _summarised(_closed(drill, now, "failed", message or "no reason was given"))
+
+
+def end(
+    drill: Drill,
+    now: float,
+    *,
+    proved: t.Sequence[str] = (),
+    not_proved: t.Sequence[str] = (),
+    nodes: t.Sequence[t.Mapping[str, t.Any]] = (),
+    problem: str = "",
+    objects: int | None = None,
+    version: str = "",
+) -> dict[str, t.Any]:
+    """Record the result: passed if every step succeeded, something was proved, and production did not change.
+
+    :param nodes: production after a drill; empty where it could not or need not be compared
+    :param problem: what went wrong after the last step
+    :param objects: security objects in the restored cluster that the app of the canary sees
+    :param version: DSM release of the node, which may be known only once it has a cluster
+    """
+    failed_step = _failed(drill)
+    if failed_step and failed_step["message"] != _RUNNING:
+        # That step has recorded the cause. The cleaning up that followed it did not fail.
+        problem = ""
+    record = _closed(drill, now, "failed" if problem else "ok", problem)
+    record["differences"] = differences(record["nodes_before"], nodes) if nodes else []
+    all_steps_succeeded = not _failed(record) and not problem
+    passed = all_steps_succeeded and bool(proved) and not record["differences"]
+
+    unproved = [*not_proved, *_not_measured(record, production_was_compared=bool(nodes))]
+    if not proved:
+        was_refused = problem and not record["steps"]
+        unproved.insert(0, f"nothing was proved: {problem if was_refused else 'no canary keys were checked'}")
+    proofs = list(proved)
+    if objects is not None:
+        proofs.append(_counted(objects, record["objects_before"]))
+    record.update(
+        result=PASSED if passed else FAILED,
+        ended=utc_text(now),
+        proved=proofs,
+        objects=objects,
+        versions={**record["versions"], "node": version or record["versions"].get("node", "")},
+        not_proved=unproved,
+        nodes_after=list(nodes),
+    )
+    seconds = _recovery_seconds(record["steps"])
+    if seconds is not None:
+        record["recovery_time"] = against_target(seconds, record["recovery_time"]["target"])
+    return _summarised(record)
+
+
+def with_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
+    """Return the record of a recovery with who has made its cluster production, if the event log has that."""
+    restored = None
+    for event in events:
+        cluster = event.data.get("fingerprint")
+        if event.kind in ("trial_created", "restored") and event.subject == drill["node"]:
+            restored = cluster
+        elif event.kind == "accepted" and cluster == restored and event.time >= drill["began"]:
+            return {**drill, "approved": {"by": str(event.data.get("by") or ""), "at": event.time}}
+    return dict(drill)
+
+
+def _not_measured(drill: Drill, production_was_compared: bool) -> list[str]:
+    """Return what a drill does not prove because it could not be measured."""
+    unproved = []
+    if drill["nodes_before"] and not production_was_compared:
+        unproved.append("that production is unchanged")
+    if drill["backup"]["taken_at"] and drill["data_loss"]["seconds"] is None:
+        unproved.append("the data loss: the clock of the store is behind the time of the backup")
+    if _clock_went_back(drill["steps"]):
+        unproved.append("the recovery time: the clock of the store went back")
+    return unproved
+
+
+def _clock_went_back(steps: t.Sequence[Drill]) -> bool:
+    """Return whether the duration of a step is unknown, because it ended before it began."""
+    return any(entry["message"] == _CLOCK_WENT_BACK for entry in steps)
+
+
+def _recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
+    """Return the time until the keys were last proved, without waiting for people; None if that is unknown."""
+    proofs = [index for index, entry in enumerate(steps) if entry["name"] == LAST and entry["result"] == "ok"]
+    if not proofs or _clock_went_back(steps):
+        return None
+    until_proof = steps[: proofs[-1] + 1]
+    seconds: float = sum(entry["seconds"] for entry in until_proof if entry["spent_on"] != "people")
+    return round(seconds)
+
+
+def nodes_of(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:
+    """Return the data of production that is compared: nodes with their data centre, release and ``config.yaml``.
+
+    :param configs: results of module ``stat`` for that file, in a loop over inventory hosts
+    """
+    hashes = {
+        str(stat["checksum"]) for stat in (result.get("stat") or {} for result in configs) if stat.get("checksum")
+    }
+    return [
+        {
+            "name": str(member.get("name")),
+            "datacenter": str(member.get("datacenter") or ""),
+            "version": str(cluster.get("version") or ""),
+            "config": ",".join(sorted(hashes)),
+        }
+        for member in sorted(cluster.get("nodes") or (), key=lambda node: str(node.get("name")))
+    ]
+
+
+def differences(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str]:
+    """Return how production changed, in sentences."""
+    old = {node["name"]: node for node in before}
+    new = {node["name"]: node for node in after}
+    found = [f"{name} is no member any more" for name in old if name not in new]
+    found += [f"{name} is a new member" for name in new if name not in old]
+    for name in old:
+        for key, what in _CHANGES.items():
+            was = old[name].get(key)
+            now = new.get(name, old[name]).get(key)
+            if was != now:
+                found.append(f"{name}: its {what} changed from {was} to {now}")
+    if {node.get("config") for node in old.values()} != {node.get("config") for node in new.values()} and new:
+        found.append("config.yaml changed")
+    return found
+
+
+def _counted(objects: int, before: int | None) -> str:
+    """Return a sentence about how many security objects were restored, and how many production had before."""
+    sentence = f"the canary app sees {objects} security objects"
+    return sentence if before is None else f"{sentence}; production had {before}"
+
+
+def _step(name: str, now: float, spent_on: str, seconds: float, result: str, message: str = "") -> dict[str, t.Any]:
+    return {
+        "name": name,
+        "began": utc_text(now),
+        "seconds": round(seconds, 1),
+        "spent_on": spent_on,
+        "result": result,
+        "message": message,
+    }
+
+
+def _closed(drill: Drill, now: float, result: str, message: str) -> dict[str, t.Any]:
+    """Return a copy of the record with its open step ended. A step that already failed stays failed."""
+    found = {**drill, "steps": [dict(entry) for entry in drill["steps"]]}
+    last = found["steps"][-1] if found["steps"] else None
+    if last is not None and last["message"] == _RUNNING:
+        began = utc_seconds(last["began"])
+        message = message or (_CLOCK_WENT_BACK if is_in_the_future(began, now) else "")
+        last.update(seconds=round(max(0.0, now - began), 1), result=result, message=message)
+    return found
+
+
+def _failed(drill: Drill) -> Drill | None:
+    """Return the first step that failed and did not succeed in a later attempt."""
+    steps = drill["steps"]
+    for number, attempt in enumerate(steps):
+        # After an interruption, any later step counts: a run goes on only once that step has reached its aim.
+        was_interrupted = attempt["message"] == _RUNNING
+        # The wait for DSM only follows a restore that is complete, also if its own run has stopped waiting.
+        proving = (attempt["name"], "start") if attempt["name"] == "restore" else (attempt["name"],)
+        later = [other["result"] for other in steps[number + 1 :] if was_interrupted or other["name"] in proving]
+        if attempt["result"] == "failed" and "ok" not in later:
+            return t.cast(Drill, attempt)
+    return None
+
+
+def _summarised(drill: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return a copy of the record with the totals of the time spent, and a sentence about the result."""
+    spent = dict.fromkeys(SPENT, 0.0)
+    for entry in drill["steps"]:
+        spent[entry["spent_on"]] = round(spent[entry["spent_on"]] + entry["seconds"], 1)
+    failed = _failed(drill)
+    where = drill["node"]
+    taken = when(drill["backup"]["taken_at"])
+    if drill["result"] == PASSED:
+        seconds = drill["recovery_time"]["seconds"]
+        took = "an unknown time" if seconds is None else duration(seconds)
+        sentence = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
+        if not is_rehearsal(drill):
+            sentence = f"Restored on {where}: the backup of {taken}, in {took}. Its keys work."
+    elif is_restored_unchecked(drill):
+        sentence = f"Restored on {where}: the backup of {taken}. Its keys were not checked."
+    elif drill["result"] == FAILED:
+        has_begun = drill["steps"] and drill["steps"][-1]["name"] != PAUSE
+        why = "; ".join(drill["differences"]) or ("nothing was proved" if has_begun else "it could not begin")
+        sentence = f"Failed on {where}: {STEPS[failed['name']][1] if failed else why}."
+    else:
+        stopped = f"at '{failed['name']}'" if failed else "before its first step"
+        sentence = f"Aborted on {where} {stopped}."
+    return {**drill, "spent": spent, "sentence": sentence}

@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Readiness as OpenMetrics text. Pure.
+
+Times for alarms are absolute, so that an alarm also fires when the file is no longer written.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.parsers.json_documents import utc_seconds
+from .._report.heading import DEFAULT_DATA_LOSS
+from .._store import metrics_text
+
+Report = t.Mapping[str, t.Any]
+
+PREFIX = "kmsops_dsm_readiness_"
+HELP = {
+    "level": "Whether production could be recovered now: 0 ready, 1 at risk, 2 not ready.",
+    "backup_taken_timestamp_seconds": "Time of the backup that a recovery would use. Later writes would be lost.",
+    "data_loss_target_seconds": "Recovery point objective (RPO), three days unless it is set.",
+    "recovery_time_low_seconds": "Lower estimate of the recovery time, from passed rehearsals and recoveries.",
+    "recovery_time_high_seconds": "Upper estimate of the recovery time.",
+    "recovery_time_target_seconds": "Recovery time objective (RTO).",
+    "last_passed_drill_timestamp_seconds": "When the last passed rehearsal or recovery began.",
+    "next_change_timestamp_seconds": "When the next check will fail if nothing is done.",
+    "written_timestamp_seconds": "When this was written.",
+}
+_LEVELS = {"ready": 0, "at_risk": 1, "not_ready": 2}
+
+
+def render(reports: t.Iterable[Report]) -> str:
+    """Return the text for all clusters."""
+    return metrics_text.gauges(PREFIX, HELP, {report["cluster"]["id"]: _values(report) for report in reports})
+
+
+def _values(report: Report) -> dict[str, float]:
+    """Return the values of a report; unknown ones are left out, never zero."""
+    passed = [drill["began"] for drill in report["drills"] if drill["result"] == "passed"]
+    moments = {
+        "backup_taken_timestamp_seconds": report["recovery"]["taken_at"],
+        "last_passed_drill_timestamp_seconds": max(passed, default=None),
+        "next_change_timestamp_seconds": report["next"][0]["at"] if report["next"] else None,
+        "written_timestamp_seconds": report["made_at"],
+    }
+    numbers = {
+        "data_loss_target_seconds": report["data_loss"]["target"] or DEFAULT_DATA_LOSS,
+        "recovery_time_low_seconds": report["recovery_time"]["low"],
+        "recovery_time_high_seconds": report["recovery_time"]["high"],
+        "recovery_time_target_seconds": report["recovery_time"]["target"],
+    }
+    found = {name: utc_seconds(moment) for name, moment in moments.items() if moment is not None}
+    found.update({name: float(number) for name, number in numbers.items() if number is not None})
+    return {"level": _LEVELS[report["verdict"]], **found}

@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The data that a readiness report is based on, and the facts that it consists of. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass, field
+
+from .._base.parsers.json_documents import Problem
+from .._cluster.event_log import EventLog
+from .._cluster.log_records import (
+    FoldedLog,
+)
+from .._report.heading import DEFAULT_DATA_LOSS
+
+Result = t.Mapping[str, t.Any]
+
+GOOD, AT_RISK, BAD = "good", "at_risk", "bad"
+OBSERVED, PROVED, ATTESTED, UNKNOWN = "observed", "proved", "attested", "unknown"
+VERDICTS = {GOOD: "ready", AT_RISK: "at_risk", BAD: "not_ready"}
+#: What came of trying something that a failover needs
+WORKED, FAILED, UNTRIED = "worked", "failed", "untried"
+#: States from the best to the worst.
+ORDER = tuple(VERDICTS)
+
+
+class StandBy(t.NamedTuple):
+    """A host that is not a member of production, such as a DR node or a spare."""
+
+    name: str
+    role: str
+    datacenter: str = ""
+    #: result of :func:`node_state.node_state`; empty if the host did not respond, and ``silence`` says why
+    state: Result = {}
+    silence: str = ""
+
+
+@dataclass(frozen=True)
+class Situation:
+    """All that is known about one cluster, with times as UTC text, except for ``now`` (s).
+
+    :param folded: the state that the events amount to; ``log`` has the number of ``events``, ``head`` and ``problems``
+    :param backups: as module ``backup_info`` returns them, oldest first
+    :param production: the cluster as reported by a healthy member, empty if none responds; ``silence`` says why
+    :param late: problems of the newest backup according to the schedule
+    :param missing: variables without which a recovery stops -> vendor article that has the value
+    :param attested: statements of people: ``code`` and ``subject`` of a fact, ``by`` and ``at``
+    :param rotated_at: when the master key was last rotated, if the operator has set it
+    :param recovery_kit: when the newest recovery kit was built (s); 0 if no kit is left, None if there never was one
+    :param recovery_kit_days: its maximum age; 0 if no kit is needed, None if that depends on whether there ever was one
+    :param behind: how far the clock of the store is behind that of the controller (s), which ``now`` is from then
+    :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
+    :param surroundings: what is set up around production, as :mod:`readiness_facts` describes it
+    :param missing_directories: those on the store to which a restored cluster would deliver, if they do not exist
+    :param store_path: the directory of the store; ``unwritable`` says why nothing can be written there, or is empty
+    """
+
+    now: float = 0.0
+    cluster_id: str = ""
+    name: str = ""
+    folded: FoldedLog = field(default_factory=FoldedLog)
+    log: Result = field(default_factory=dict)
+    backups: t.Sequence[Result] = ()
+    standby: t.Sequence[StandBy] = ()
+    production: Result = field(default_factory=dict)
+    silence: str = ""
+    drills: t.Sequence[Result] = ()
+    late: t.Sequence[Problem] = ()
+    missing: t.Mapping[str, str] = field(default_factory=dict)
+    attested: t.Sequence[Result] = ()
+    rotated_at: str = ""
+    schedule: str = ""
+    grace: float = 3600.0
+    data_loss_target: int | None = None
+    recovery_time_target: int | None = None
+    recovery_kit: float | None = None
+    recovery_kit_days: int | None = None
+    behind: float = 0.0
+    inventory: bool = True
+    surroundings: Result = field(default_factory=dict)
+    missing_directories: t.Sequence[str] = ()
+    store_path: str = ""
+    unwritable: str = ""
+
+    @property
+    def event_log(self) -> EventLog:
+        """The event log, for queries."""
+        return EventLog(self.folded)
+
+    @property
+    def allowed_loss(self) -> int:
+        """Time whose data may be lost (s)."""
+        return self.data_loss_target or DEFAULT_DATA_LOSS
+
+    def state_of_loss(self, seconds: float) -> str:
+        """Return the state for a data loss. Up to twice the allowed time is only a risk: the next backup ends it."""
+        if seconds <= self.allowed_loss:
+            return GOOD
+        return AT_RISK if seconds <= 2 * self.allowed_loss else BAD
+
+
+class Fact(t.NamedTuple):
+    """One fact that the verdict depends on; ``until`` is when a good fact turns bad if nothing is done."""
+
+    code: str
+    subject: str
+    state: str
+    source: str
+    message: str
+    remedy: str = ""
+    since: str | None = None
+    until: str | None = None
+    #: the problem from ``until`` on
+    then: str = ""

@@ -1,0 +1,148 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Sections of a report about time: until clients were served, the steps of a drill, and what comes next. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.parsers.json_documents import utc_text
+from .charts import bars, icon
+from .formatting import Record, duration, moment, number, record, records, seconds_of, text
+from .html_parts import rest, section
+from .markup import Html, join, tag
+
+SPENT = {
+    "vendor": "DSM commands",
+    "own": "Copying and checking",
+    "people": "Waiting for people",
+    "waiting": "Waiting for DSM",
+}
+#: Whose time it was until clients were served
+SHARES = {"vendor": "DSM", "site": "Your commands", "own": "The playbook"}
+_WHAT_COUNTS = (
+    "DSM: creating the cluster, restoring the backup, and starting. "
+    "Your commands: isolation, redirection, and the wait for the service name or load balancer. "
+    "The playbook: all the rest, with the wait for lost hosts. Verifying and copying the backup count here, "
+    "although they depend on its size and on your network."
+)
+_BETWEEN_RUNS = (
+    "between runs are nobody's share: people decided, other playbooks ran, or a run ended without recording its time."
+)
+#: If there are more steps, only the failed and the longest ones are shown.
+MOST_STEPS = 40
+
+
+def time_to_serve(document: Record) -> Html | None:
+    """Show how long a recovery took until clients were served, and whose time that was."""
+    served = record(document.get("served"))
+    if not served:
+        return None
+    shares = {kind: number(served.get(kind)) or 0.0 for kind in SHARES}
+    took = duration(served.get("seconds"))
+    if served.get("complete") is False:
+        took = f"At least {took}"
+    pause = number(served.get("between_runs"))
+    return section(
+        "Until clients were served",
+        _shares(shares, SHARES, always=SHARES),
+        tag("p", f"{duration(pause)} {_BETWEEN_RUNS}", class_="soft small") if pause else None,
+        tag("p", _WHAT_COUNTS, class_="soft small"),
+        intro=join(tag("strong", took), ". A run saw them served on ", moment(served.get("at")), "."),
+        class_="together",
+    )
+
+
+def time_spent(document: Record) -> Html | None:
+    """Show the duration of the drill and of each step."""
+    spent = {kind: number(record(document.get("spent")).get(kind)) or 0.0 for kind in SPENT}
+    steps = records(document.get("steps"))
+    total = sum(spent.values())
+    if not total and not steps:
+        return None
+    intro = None
+    if total:
+        intro = f"{duration(total)} in all, {duration(spent['waiting'])} of it waiting for DSM."
+    shares = _shares(spent, SPENT, always=["waiting"]) if total else None
+    if record(document.get("served")):
+        # A step includes the checks around it, so its shares would contradict those that were measured.
+        shares = None
+        intro = "The steps until the keys worked, each with the checks around it."
+        steps = [{**step, "spent_on": "people" if step.get("spent_on") == "people" else "step"} for step in steps]
+    return section("Timeline", shares, _steps(steps, document), intro=intro)
+
+
+def _shares(spent: dict[str, float], names: dict[str, str], always: t.Container[str]) -> Html:
+    """Draw the shares as one bar. Its key has those that took time, and those that are named ``always``."""
+    total = sum(seconds for seconds in spent.values() if seconds > 0)
+    parts = []
+    at = 0.0
+    for kind, seconds in spent.items():
+        if seconds > 0:
+            parts.append((at, seconds / total, kind))
+            at += seconds / total
+    key = [
+        tag("li", tag("span", class_=f"swatch {kind}"), tag("span", names[kind], " ", tag("strong", duration(seconds))))
+        for kind, seconds in spent.items()
+        if seconds > 0 or kind in always
+    ]
+    return join(bars(parts), tag("ul", key, class_="key"))
+
+
+def _steps(steps: list[Record], document: Record) -> Html | None:
+    if not steps:
+        return None
+    begins = seconds_of(document.get("began"))
+    placed = []
+    at = begins or 0.0
+    for step in steps:
+        began = seconds_of(step.get("began"))
+        # A beginning is recorded in whole seconds, so it can seem to lie within the step before.
+        start = at if began is None or 0 < at - began < 2 else began
+        length = max(number(step.get("seconds")) or 0.0, 0.0)
+        placed.append((start, length, step))
+        at = start + length
+    first = min(start for start, _length, _step in placed)
+    total = max(max(start + length for start, length, _step in placed) - first, 1.0)
+    weighed = sorted(
+        range(len(placed)), key=lambda index: (placed[index][2].get("result") != "failed", -placed[index][1])
+    )
+    shown = [placed[index] for index in sorted(weighed[:MOST_STEPS])]
+    lines = [_step((start - first) / total, length / total, step) for start, length, step in shown]
+    ends = [moment(utc_text(seconds)) for seconds in (first, first + total)] if begins is not None else []
+    axis = tag("p", *ends, class_="axis soft small") if ends else None
+    return join(axis, tag("ol", lines, class_="steps"), rest(len(shown), len(placed), "short steps"))
+
+
+def _step(start: float, length: float, step: Record) -> Html:
+    result = text(step.get("result"))
+    kind = text(step.get("spent_on"))
+    state = {"ok": "good", "failed": "bad", "skipped": "skipped"}.get(result, "unknown")
+    took = "skipped" if result == "skipped" else duration(step.get("seconds"))
+    name = text(step.get("name"), "unnamed step")
+    message = text(step.get("message"))
+    return tag(
+        "li",
+        tag("span", tag("span", icon(state), class_=state), " ", "check keys" if name == "prove" else name),
+        bars([] if result == "skipped" else [(start, length, kind if kind in (*SPENT, "step") else "own")]),
+        tag("span", took, class_="took"),
+        tag("p", message, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if message else None,
+    )
+
+
+def coming(document: Record) -> Html | None:
+    """Show the next events that happen if nothing is done."""
+    events = sorted(records(document.get("next")), key=lambda event: seconds_of(event.get("at")) or 0.0)
+    if not events:
+        return None
+    lines = [
+        tag("li", moment(event.get("at")), tag("span", text(event.get("message")))) for event in events[:MOST_STEPS]
+    ]
+    return section(
+        "What comes next",
+        tag("ol", lines, class_="dates"),
+        rest(len(lines), len(events), "dates"),
+        intro="What changes if nothing is done.",
+    )

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Loads private keys in every format that ``ssh`` accepts: OpenSSH, PKCS#8 and traditional PEM, encrypted or not.
+
+paramiko cannot read PKCS#8, so cryptography reads the key and converts it to OpenSSH format, in memory only. For an
+encrypted key, cryptography cannot tell damage from a wrong passphrase, so its length is checked first.
+"""
+
+from __future__ import annotations
+
+import copy
+import io
+import os
+import shlex
+import typing as t
+
+from .._base.errors import Refused
+from .._base.filesystem import text_encoding
+from .._base.parsers import certificate, pem
+
+_USUAL = "Use a private key of type Ed25519, ECDSA or RSA ('ssh-keygen -t ed25519')."
+_AGAIN = "Copy the whole file again from its source; 'ssh-keygen -y -f KEY' shows whether it is right."
+_OWN = b"openssh-key-v1\0"
+_PUBLIC = ("is a public key", "Use the private key, which usually has the same name without .pub.")
+#: Files that are often mistaken for a private key: how they begin, what they are, and what to do.
+_MISTAKEN = {
+    "PuTTY-User-Key-File": ("is a key of PuTTY", "Convert it: 'puttygen KEY -O private-openssh -o NEW'."),
+    "ssh-": _PUBLIC,
+    "ecdsa-": _PUBLIC,
+    "---- BEGIN SSH2 PUBLIC KEY": _PUBLIC,
+}
+
+
+def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
+    """Load the private key in a file as a key object of ``library`` (paramiko).
+
+    Raises :class:`Refused` (KEY_UNREADABLE, KEY_PERMISSIONS, PASSPHRASE).
+    """
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives import serialization
+
+    quoted = shlex.quote(path)
+
+    def refusal(what: str, remedy: str, code: str = "KEY_UNREADABLE") -> Refused:
+        return Refused(f"The key {path} {what}.", code, remedy)
+
+    try:
+        with open(path, "rb") as file:
+            mode = os.fstat(file.fileno()).st_mode & 0o7777
+            text = text_encoding.decode(file.read())
+        if mode & 0o077:
+            remedy = f"chmod 0600 {quoted}, and consider creating a new key."
+            raise refusal(f"has mode {mode:04o}: others may read it", remedy, "KEY_PERMISSIONS")
+        found = next(pem.blocks(text, "PRIVATE KEY"))
+    except OSError as error:
+        raise refusal(f"cannot be read: {error.strerror}", "Check key_file on the store.") from None
+    except pem.Damaged as error:
+        mistaken = (explanation for begin, explanation in _MISTAKEN.items() if text.lstrip().startswith(begin))
+        raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
+    if not _is_complete(found):
+        raise refusal(f"is damaged: a part is missing from the block that begins in line {found.line}", _AGAIN)
+
+    # OpenSSH's own format looks like PEM, but needs another loader.
+    own = found.content.startswith(_OWN)
+    load = serialization.load_ssh_private_key if own else serialization.load_pem_private_key
+    encrypted = not found.content.startswith(_OWN + b"\0\0\0\4none") if own else "ENCRYPTED" in found.text
+    if encrypted and not passphrase:
+        remedy = "Set passphrase, or load the key into an agent and omit key_file."
+        raise refusal("is encrypted and no passphrase was given", remedy, "PASSPHRASE")
+    if passphrase and not encrypted:
+        remedy = f"Omit passphrase, or check key_file. To encrypt this key: `ssh-keygen -p -f {quoted}`."
+        raise refusal("is not encrypted, but a passphrase was given", remedy, "PASSPHRASE")
+    try:
+        key: t.Any = load(found.text.encode("ascii"), passphrase.encode("utf-8") or None)
+    except UnsupportedAlgorithm:
+        remedy = f"Encrypt it with a common cipher: `ssh-keygen -p -Z aes256-ctr -f {quoted}`."
+        raise refusal("uses an algorithm that is not supported", remedy) from None
+    except (ValueError, TypeError):
+        if encrypted:
+            remedy = f"Check passphrase with `ssh-keygen -y -f {quoted}`. If none works, copy the whole file again."
+            raise refusal("cannot be opened with the passphrase that was given", remedy, "PASSPHRASE") from None
+        raise refusal("is damaged: its content is not a valid key", _AGAIN) from None
+
+    try:
+        public = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+        kind = {b"ssh-ed": library.Ed25519Key, b"ssh-rs": library.RSAKey, b"ecdsa-": library.ECDSAKey}[public[:6]]
+        form = serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
+        taken = kind.from_private_key(io.StringIO(key.private_bytes(*form).decode("ascii")))
+    except (ValueError, KeyError, UnsupportedAlgorithm):
+        raise refusal("is of a type that cannot be used for SSH", _USUAL) from None
+    return taken
+
+
+def with_certificate(key: t.Any, path: str) -> list[t.Any]:
+    """Return what to offer at a login: the key with the certificate beside it, if that can be read, then the key
+    alone."""
+    certified = copy.copy(key)
+    try:
+        certified.load_certificate(f"{path}-cert.pub")
+    except Exception:  # paramiko raises nearly anything for a damaged file
+        return [key]
+    return [certified, key]
+
+
+def _is_complete(key: pem.Block) -> bool:
+    """Return whether a key has the length that it declares.
+
+    Traditional encrypted PEM only has to consist of whole blocks.
+    """
+    if key.cipher:
+        return len(key.content) % (8 if "DES" in key.cipher else 16) == 0
+    if key.content.startswith(_OWN):
+        end = len(_OWN)
+        # Five fields begin with their length. The number of keys stands before the fourth.
+        for gap in (0, 0, 0, 4, 0):
+            end += gap + 4 + int.from_bytes(key.content[end + gap : end + gap + 4], "big")
+        # Ciphers with authentication (AEAD) append a tag of 16 bytes.
+        return len(key.content) - end in (0, 16)
+    try:
+        return certificate.element(key.content).end == len(key.content)
+    except ValueError:
+        return False

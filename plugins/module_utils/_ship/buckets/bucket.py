@@ -1,0 +1,209 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""A bucket of S3 or a container of Azure Blob Storage as a source. It is only listed and read.
+
+Its keys are paths, and their common beginnings directories. Unfinished uploads are not listed. The time of an object
+is the one that the server gave it. An ETag only tells versions apart, because it is no checksum.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import json
+import os
+import posixpath
+import shlex
+import typing as t
+
+from ..._base.errors import Refused
+from ..._sftp.sftp import Attributes, Piece
+from . import bucket_credentials, bucket_keys, bucket_settings
+from .bucket_access import Access, require_package
+from .bucket_keys import DIRECTORY, Entries
+from .bucket_requests import Requests
+from .bucket_settings import Bucket, Credentials
+
+#: Bytes that one connection takes at a time
+STRETCH = 64 << 20
+#: Slashes that are looked for where the path of a source has one
+MOST_SLASHES = 3
+
+
+class BucketEndpoint:
+    """A bucket, and the options of the module that reads it."""
+
+    #: Each object costs a request and its round trip, in which a connection could have fetched so many bytes.
+    cost_of_a_file = 256 << 10
+
+    def __init__(self, bucket: Bucket, options: t.Mapping[str, t.Any]) -> None:
+        self.host = self.place = self.label = bucket_settings.place(bucket)
+        self._bucket = bucket
+        self._options = options
+        self._requests: Requests | None = None
+
+    @property
+    def clock_skew(self) -> int | None:
+        return self._requests.clock_skew if self._requests else None
+
+    def connect(self) -> BucketSession:
+        if self._requests is None:
+            require_package(self._bucket)
+            timeouts = self._options["connect_timeout"], self._options["stall_timeout"]
+            self._requests = Requests(Access(self._bucket, self._credentials(), *timeouts))
+        return BucketSession(self._requests)
+
+    def _credentials(self) -> Credentials:
+        """Return the credentials from the options of the module, else from the file on the store."""
+        if bucket_settings.uses_instance_role(self._bucket) and not bucket_settings.has_proxy_user(self._bucket):
+            return {}
+        name = self._bucket["name"]
+        found = (self._options["bucket_credentials"] or {}).get(name) or self._from_file().get(name)
+        if lacking := bucket_settings.lacking(self._bucket, found):
+            raise Refused(
+                f"The store has no {' and no '.join(lacking)} for {self.label}.",
+                "BUCKET_CREDENTIALS",
+                f"Add them to dsm_bucket_credentials below {name}, and run ship_backups from a controller.",
+            )
+        credentials = bucket_credentials.cleaned(t.cast(Bucket, found))
+        if mistakes := dict(bucket_credentials.mistakes(self._bucket, credentials)):
+            raise Refused(
+                f"The credentials for {self.label} cannot be used: {', and '.join(mistakes)}.",
+                "BUCKET_CREDENTIALS",
+                f"{' '.join(mistakes.values())} Correct dsm_bucket_credentials below {name}, and run ship_backups from "
+                "a controller.",
+            )
+        return credentials
+
+    def _from_file(self) -> Bucket:
+        path = self._bucket["credentials_file"]
+        if not path or not os.path.exists(path):
+            return {}
+        with contextlib.suppress(OSError, ValueError), open(path, "rb") as file:
+            if os.fstat(file.fileno()).st_mode & 0o077:
+                remedy = f"chmod 0600 {shlex.quote(path)}, and consider new credentials."
+                raise Refused(f"Others may read the credentials in {path}.", "KEY_PERMISSIONS", remedy)
+            found = json.load(file)
+            if isinstance(found, dict):
+                return found
+        remedy = "Run ship_backups from a controller, which writes it from dsm_bucket_credentials."
+        raise Refused(f"{path} cannot be read, or is not a JSON object.", "BUCKET_CREDENTIALS", remedy)
+
+
+class BucketSession:
+    """Reads a bucket like a file system. Everything below a directory is listed at once, until :meth:`forget`.
+
+    It only needs the right to list the prefix of a directory with its slash, and to read the objects there.
+    """
+
+    def __init__(self, requests: Requests) -> None:
+        self._requests = requests
+        self._directories: dict[str, Entries] = {}
+        #: prefixes with extra slashes that the server does not list. It is not asked again.
+        self._refused: set[str] = set()
+
+    def forget(self) -> None:
+        self._directories = {}
+
+    def close(self) -> None:
+        self.forget()
+
+    def realpath(self, path: str) -> str:
+        return path
+
+    def listdir(self, path: str) -> Entries:
+        if path not in self._directories:
+            self._list_below(path, self._prefixes(path))
+        return self._directories[path]
+
+    def lstat(self, path: str) -> Attributes:
+        above, name = posixpath.split(path)
+        if above in self._directories:
+            found = next((attributes for other, attributes in self._directories[above] if other == name), None)
+        else:
+            found = self._look_up(path)
+        if found is None:
+            raise FileNotFoundError(errno.ENOENT, "there is no such object", path)
+        return found
+
+    def _look_up(self, path: str) -> Attributes | None:
+        """Return what is at a path, without listing what is beside it."""
+        keys = self._keys(path)
+        if path not in self._directories:
+            self._list_below(path, [f"{key}/" for key in keys])
+        if self._directories[path]:
+            return DIRECTORY
+        for key in keys:
+            # Without its slash, the prefix of an empty directory may be outside the rights of the store.
+            with contextlib.suppress(Refused):
+                found = self._requests.first(key)
+                if found and found.key == key:
+                    return found
+        return None
+
+    def _prefixes(self, directory: str) -> list[str]:
+        """Return how the keys in a directory may begin, the usual way first."""
+        return [""] if directory == "/" else [f"{key}/" for key in self._keys(directory)]
+
+    def _keys(self, path: str) -> list[str]:
+        """Return the keys that a path may have, the usual one first."""
+        above, name = posixpath.split(path)
+        return [longer + name for prefix in self._prefixes(above) for longer in self._with_more_slashes(prefix)]
+
+    def _with_more_slashes(self, prefix: str) -> list[str]:
+        """Return a prefix, and the same with more slashes at its end as far as keys begin like that."""
+        found = [prefix]
+        while len(found) < MOST_SLASHES and self._is_in_use(f"{found[-1]}/"):
+            found.append(f"{found[-1]}/")
+        return found
+
+    def _is_in_use(self, prefix: str) -> bool:
+        if prefix not in self._refused:
+            try:
+                return self._requests.first(prefix) is not None
+            except (Refused, FileNotFoundError):
+                self._refused.add(prefix)
+        # Credentials may be limited to a prefix that begins with a slash.
+        return prefix == "/"
+
+    def _list_below(self, top: str, prefixes: t.Sequence[str]) -> None:
+        """List a directory by all its prefixes. A refusal of the usual one counts unless another has objects."""
+        usual, *unusual = prefixes
+        objects = []
+        for prefix in unusual:
+            objects += self._unless_refused(prefix)
+        try:
+            objects = self._requests.objects(usual) + objects
+        except Refused:
+            if not objects:
+                raise
+        self._directories.update(bucket_keys.directories(top, objects))
+
+    def _unless_refused(self, prefix: str) -> list[Attributes]:
+        if not any(prefix.startswith(refused) for refused in self._refused - {"/"}):
+            try:
+                return self._requests.objects(prefix)
+            except (Refused, FileNotFoundError):
+                self._refused.add(prefix)
+        return []
+
+    def read(self, path: str, limit: int) -> bytes:
+        listed = self.lstat(path)
+        if listed.size > limit:
+            raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
+        try:
+            return b"".join(self._requests.read(path, listed, 0, listed.size))
+        except Refused as error:
+            # An archived checksum file or table of contents must not hold up what can be read.
+            if error.code == "ARCHIVED":
+                raise OSError(errno.EACCES, "is archived", path) from None
+            raise
+
+    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+        while (piece := following(STRETCH)) is not None:
+            at = piece.start
+            for data in self._requests.read(piece.path, piece.listed or self.lstat(piece.path), at, piece.end):
+                yield piece._replace(start=at, end=at + len(data)), data
+                at += len(data)

@@ -1,0 +1,130 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What S3 and Azure have in common: what is asked of them, and the route, the CAs and the time limits of a request."""
+
+from __future__ import annotations
+
+import base64
+import os
+import re
+import ssl
+import typing as t
+import urllib.request
+from dataclasses import dataclass, field
+from urllib.parse import parse_qs, quote, unquote, unquote_to_bytes, urlsplit
+
+from ..._base.errors import Refused
+from ..._base.output.playbook_commands import command, defused
+from ..._sftp.sftp import Attributes, printed
+from . import bucket_settings
+from .bucket_settings import Bucket, Credentials
+
+#: The oldest releases of the vendors' SDKs that will do. Role backup_store checks the same.
+PACKAGES = {"s3": ("boto3", (1, 42)), "azure": ("azure-storage-blob", (12, 30))}
+#: Where Debian, Red Hat and SUSE have their CAs. The SDKs would use a list of their own.
+_SYSTEM_CAS = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem")
+
+
+class Page(t.NamedTuple):
+    """A part of a listing."""
+
+    objects: list[Attributes]
+    following: str  # where the next page begins; empty after the last one
+    date: str  # the header Date of the answer
+
+
+class Service(t.Protocol):
+    """One bucket. Any thread may use it. Nothing is repeated, and an error of the server is raised as ``Rejected``."""
+
+    def page(self, prefix: str, start: str, most: int) -> Page:
+        """List at most so many objects whose keys have a prefix. ``start``: empty, or from the page before."""
+
+    def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+        """Yield bytes of the listed version of an object, as they are stored."""
+
+
+def require_package(bucket: Bucket) -> None:
+    """Refuse unless this Python has the SDK for a bucket. Raises :class:`Refused` (code NO_RCLONE)."""
+    from importlib import metadata
+
+    name, oldest = PACKAGES[bucket["type"]]
+    try:
+        installed = tuple(map(int, re.findall(r"\d+", metadata.version(name))))
+    except metadata.PackageNotFoundError:
+        installed = ()
+    if installed < oldest:
+        raise missing_package(bucket)
+
+
+def missing_package(bucket: Bucket) -> Refused:
+    name, (major, minor) = PACKAGES[bucket["type"]]
+    return Refused(
+        f"The store needs the Python package {name} {major}.{minor} or newer to read {bucket_settings.place(bucket)}.",
+        "NO_RCLONE",
+        f"This installs it on the store: {command('ship_backups')}",
+    )
+
+
+@dataclass(frozen=True)
+class Access:
+    """How the store reaches a bucket. Times are in seconds."""
+
+    bucket: Bucket
+    credentials: Credentials = field(repr=False)
+    connect_timeout: float
+    stall_timeout: float
+
+    @property
+    def label(self) -> str:
+        return bucket_settings.place(self.bucket)
+
+    @property
+    def proxy(self) -> str:
+        """The URL of the proxy with its password, from the bucket or else the environment. Empty if there is none."""
+        if self.bucket.get("proxy"):
+            return bucket_settings.proxy_with_password(self.bucket["proxy"], self.credentials.get("proxy_password", ""))
+        server = urlsplit(bucket_settings.server(self.bucket))
+        if bucket_settings.is_on_this_host(server.geturl()) or urllib.request.proxy_bypass(server.netloc):
+            return ""
+        found = urllib.request.getproxies().get(server.scheme, "")
+        return found if "://" in found or not found else f"http://{found}"
+
+    @property
+    def proxy_label(self) -> str:
+        """The proxy for messages: without user and password."""
+        return self.proxy.rpartition("@")[2].rpartition("://")[2].rstrip("/")
+
+    @property
+    def proxy_headers(self) -> dict[str, str]:
+        """The login at the proxy, in UTF-8. The SDKs would fail at other characters than ASCII or Latin-1."""
+        user, _colon, password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")
+        login = unquote_to_bytes(f"{user}:{password}".encode("utf-8", "surrogateescape"))
+        return {"Proxy-Authorization": f"Basic {base64.b64encode(login).decode()}"} if user else {}
+
+    def authorities(self) -> str | bool:
+        """Return the file with the CAs to trust, or True for those of the SDK if the system has none."""
+        own = self.bucket.get("ca_file")
+        if not own:
+            return next(filter(os.path.isfile, _SYSTEM_CAS), True)
+        try:
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(own)
+        except OSError as error:
+            why = "it has no certificate in PEM" if isinstance(error, ssl.SSLError) else error.strerror
+            remedy = "Put the CA of the endpoint there, on the store, or correct ca_file of the bucket."
+            raise Refused(f"{own} cannot be used for {self.label}: {why}.", "BUCKET_CERTIFICATE", remedy) from None
+        return str(own)
+
+    def quoted(self, text: str) -> str:
+        """Return what a server or a library has said as a part of a sentence, without secrets."""
+        signatures = parse_qs(self.credentials.get("sas_token", "")).get("sig", [])
+        proxy_password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")[2]
+        secrets = {*self.credentials.values(), *signatures, proxy_password, unquote(proxy_password)}
+        # A library that refuses a line break in a secret repeats it with an escape.
+        secrets |= {line for secret in secrets for line in secret.splitlines()}
+        spellings = {*secrets, *(quote(secret, safe) for secret in secrets for safe in ("", "/"))} - {""}
+        for secret in sorted(spellings, key=len, reverse=True):
+            text = text.replace(secret, "(hidden)")
+        without_queries = re.sub(r"\?[^\s\"]+", "", text)
+        return defused(printed(without_queries.encode("utf-8", "replace")))

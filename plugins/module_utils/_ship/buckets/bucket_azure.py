@@ -1,0 +1,145 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists and reads a container of Azure Blob Storage with azure-storage-blob. Only this module imports it."""
+
+from __future__ import annotations
+
+import contextlib
+import ssl
+import typing as t
+
+from ..._sftp.sftp import Attributes
+from . import bucket_keys, bucket_settings, instance_role
+from .bucket_access import Access, Page
+from .bucket_failures import NO_LISTING, WEB_PAGE, Rejected, is_web_page
+
+#: Bytes of one request. The SDK holds several copies of them in memory, for each connection.
+PART = 1 << 20
+#: The first version of the API with the cold tier. The newest one, which the SDK would ask for, is not everywhere.
+_API_VERSION = "2021-12-02"
+
+
+class Azure:
+    """One container."""
+
+    def __init__(self, access: Access) -> None:
+        from azure.storage.blob import ContainerClient
+
+        self._client = ContainerClient(
+            access.bucket["endpoint"],
+            access.bucket["name"],
+            _credential(access),
+            api_version=_API_VERSION,
+            session=_session(access),
+            connection_verify=access.authorities(),
+            connection_timeout=access.connect_timeout,
+            read_timeout=access.stall_timeout,
+            retry_total=0,
+            permit_redirects=False,
+            max_single_get_size=PART,
+            max_chunk_get_size=PART,
+        )
+
+    def page(self, prefix: str, start: str, most: int) -> Page:
+        answers: list[t.Any] = []
+        listing = self._client.list_blobs(
+            prefix,
+            include=["metadata"],
+            results_per_page=most,
+            raw_response_hook=lambda answer: answers.append(answer.http_response),
+        )
+        pages: t.Any = listing.by_page(start or None)
+        try:
+            with _answers():
+                blobs = list(next(pages))
+        except Exception:
+            # The SDK fails in many ways at the page of a web server.
+            if answers and answers[-1].status_code == 200:
+                raise Rejected(200, WEB_PAGE if _has_web_page(answers[-1]) else NO_LISTING) from None
+            raise
+        objects = [_object(blob) for blob in blobs if not _is_folder(blob)]
+        return Page(objects, pages.continuation_token or "", answers[-1].headers.get("Date", ""))
+
+    def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+        from azure.core import MatchConditions
+
+        with _answers():
+            download = self._client.download_blob(
+                listed.key,
+                start,
+                end - start,
+                etag=listed.etag,
+                match_condition=MatchConditions.IfNotModified,
+                # Otherwise a blob with Content-Encoding is unpacked on the way.
+                decompress=False,
+            )
+            yield from download.chunks()
+
+
+def _credential(access: Access) -> t.Any:
+    from azure.core.credentials import AzureSasCredential
+
+    if bucket_settings.uses_instance_role(access.bucket):
+        return instance_role.ManagedIdentity()
+    # The SDK would take a plain text that is no token for the key of the account.
+    return AzureSasCredential(access.credentials["sas_token"])
+
+
+def _is_folder(blob: t.Any) -> bool:
+    """Return whether a blob is a directory of a hierarchical namespace."""
+    metadata = {name.lower(): str(value).lower() for name, value in (blob.metadata or {}).items()}
+    return not blob.size and metadata.get("hdi_isfolder") == "true"
+
+
+def _object(blob: t.Any) -> Attributes:
+    mtime = int(blob.last_modified.timestamp())
+    return bucket_keys.an_object(blob.name, blob.size, mtime, blob.etag, blob.blob_tier == "Archive")
+
+
+@contextlib.contextmanager
+def _answers() -> t.Iterator[None]:
+    """Raise what the server has refused as :class:`Rejected`."""
+    from azure.core.exceptions import HttpResponseError
+
+    try:
+        yield
+    except HttpResponseError as error:
+        # The SDK has the same type for an answer that breaks off.
+        if (error.status_code or 0) < 300:
+            raise
+        if _has_web_page(error.response):
+            raise Rejected(error.status_code or 0, WEB_PAGE) from None
+        code = getattr(error, "error_code", "") or ""
+        first_line = str(error.message).partition("\n")[0]
+        raise Rejected(error.status_code or 0, getattr(code, "value", code), first_line) from None
+
+
+def _has_web_page(answer: t.Any) -> bool:
+    # The body of a download cannot always be read again.
+    with contextlib.suppress(Exception):
+        return is_web_page(answer.body())
+    return False
+
+
+def _session(access: Access) -> t.Any:
+    """Return a session of requests that takes no proxy, CA or password from the environment or from ``.netrc``."""
+    import requests
+    import requests.adapters
+
+    # From Python 3.13 on, the default context refuses private CAs that lack optional extensions.
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    adapter: t.Any = requests.adapters.HTTPAdapter()
+    adapter.poolmanager.connection_pool_kw["ssl_context"] = context
+    session = requests.Session()
+    session.trust_env = False
+    session.mount("https://", adapter)
+    session.mount("http://", adapter)
+    if proxy := access.proxy:
+        # With a login in the URL, requests would also encode it by itself.
+        proxy = f"{proxy.partition('://')[0]}://{access.proxy_label}"
+        adapter.proxy_headers = lambda _url: access.proxy_headers
+        adapter.proxy_manager_for(proxy, ssl_context=context)
+        session.proxies = dict.fromkeys(("http", "https"), proxy)
+    return session

@@ -1,0 +1,254 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Says why a request to a bucket has failed, and what helps."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import re
+import ssl
+import typing as t
+from dataclasses import dataclass
+
+from ..._base.errors import DsmError, Refused
+from ..._sftp.endpoint import changed
+from ..._sftp.sftp import ConnectionLost
+from . import bucket_credentials, bucket_settings
+from .bucket_access import Access, missing_package
+
+#: In place of a code of the server: its answer is not what S3 or Azure would send.
+NO_LISTING, OTHER_BYTES, WEB_PAGE = "no listing", "other bytes", "web page"
+REDIRECTIONS = (301, 302, 303, 307, 308)
+_HTML = re.compile(rb"<(!doctype html|html)\b", re.IGNORECASE)
+#: Codes of S3 servers that want the name of the bucket in the name of the host
+WANTS_VIRTUAL_HOST = ("SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired")
+_KEPT = "then run this again: transferred data is kept."
+_NEW_ONES = "New credentials reach the store with the next ship_backups from a controller."
+_TO_THE_STORE = "Then run ship_backups from a controller, which copies them to the store."
+
+
+@dataclass(eq=False)
+class Rejected(Exception):
+    """The answer of a server that has not done what it was asked."""
+
+    status: int
+    code: str
+    message: str = ""
+    region: str = ""  # of the bucket, if the server names it
+
+    def __str__(self) -> str:
+        head = f"HTTP {self.status} {self.code}".rstrip()
+        return f"{head}: {self.message}" if self.message else head
+
+
+def is_web_page(body: bytes) -> bool:
+    """Return whether an answer is for a browser, and so not from S3 or Azure."""
+    return bool(_HTML.search(body[:1024]))
+
+
+class _Kind(t.NamedTuple):
+    code: str
+    meaning: str
+    remedy: str
+
+
+_ARCHIVED = _Kind(
+    "ARCHIVED",
+    "is archived, and cannot be read",
+    "Restore the object in the bucket, then run this again. Let its lifecycle rule archive backups later.",
+)
+_CLOCK = _Kind("CLOCK_SKEW", "refuses the time of the store", "Correct its clock (timedatectl set-ntp true).")
+_REGION = _Kind("BUCKET_REGION", "is in another region", "Set region of the bucket, and the endpoint of that region.")
+_KEY = _Kind(
+    "BUCKET_DENIED",
+    "is encrypted with a KMS key that cannot be used",
+    "Check that this key is enabled. In S3, the credentials of the store need kms:Decrypt for it, also in the policy "
+    "of the key. In Azure, the storage account needs access to its key vault.",
+)
+_CREDENTIALS = _Kind(
+    "BUCKET_DENIED",
+    "refuses the credentials",
+    f"Check dsm_bucket_credentials, and whether they have expired. {_TO_THE_STORE}",
+)
+_NO_LIST = _Kind(
+    "BUCKET_DENIED",
+    "may not be listed with these credentials",
+    "Allow s3:ListBucket for this prefix, or use a SAS token with the permission list that has not expired, and let "
+    f"the bucket admit the address of the store. {_NEW_ONES}",
+)
+_NO_READ = _Kind(
+    "BUCKET_DENIED",
+    "is listed, but may not be read with these credentials",
+    "Allow s3:GetObject for it, and kms:Decrypt if it has a KMS key, or use a SAS token with the permission read. "
+    f"{_NEW_ONES}",
+)
+_NO_ROLE = _Kind(
+    "BUCKET_DENIED",
+    "may not be read by the managed identity of the store",
+    "Give that identity the role Storage Blob Data Reader for the container. Owner and Contributor do not include it, "
+    "and a new role can take some minutes to apply.",
+)
+_PROXY = _Kind(
+    "BUCKET_DENIED",
+    "is behind a proxy that refuses the store",
+    f"Check the user in proxy of the bucket, and proxy_password in dsm_bucket_credentials. {_TO_THE_STORE}",
+)
+_ADDRESS = _Kind(
+    "SOURCE_UNREADABLE",
+    "cannot be listed at this endpoint",
+    "Set endpoint of the bucket to the URL of the API, not to that of a web console, and check its type and name.",
+)
+_NAMED_TWICE = _Kind(
+    "SOURCE_UNREADABLE",
+    "cannot be listed at an endpoint that ends with its name",
+    "Remove that name from the end of endpoint. The store adds it to each request.",
+)
+_NETWORK = _Kind(
+    "BUCKET_DENIED",
+    "does not admit the store",
+    "Check the network rules of the storage account (firewall, virtual networks, private endpoints): they must admit "
+    "the address of the store or of its proxy. Then check the addresses and permissions of the SAS token.",
+)
+_BLOCKED = _Kind(
+    "BUCKET_DENIED",
+    "is blocked by something that answers with a web page",
+    "A firewall, proxy or gateway has answered in place of the bucket. Have it admit the store, and check endpoint and "
+    "proxy of the bucket.",
+)
+_DIVERTED = _Kind(
+    "SOURCE_UNREADABLE",
+    "cannot be read at this endpoint, which answers with a web page or a redirection",
+    "Set endpoint of the bucket to the URL of the API, not to that of a web console. If it is, a proxy or gateway "
+    "wants a login: have it admit the store without one.",
+)
+_ALTERED = _Kind(
+    "SOURCE_UNREADABLE",
+    "is not sent as it is stored",
+    "The server or a proxy unpacks it, or ignores ranges. Remove Content-Encoding from the object, or avoid the proxy.",
+)
+_OTHER = _Kind("SOURCE_UNREADABLE", "cannot be read", "Look up this code in the manual of the service.")
+
+#: By the code of the server
+_KINDS = {
+    **dict.fromkeys(("InvalidObjectState", "BlobArchived", "BlobBeingRehydrated"), _ARCHIVED),
+    **dict.fromkeys(("RequestTimeTooSkewed", "RequestExpired"), _CLOCK),
+    **dict.fromkeys(("PermanentRedirect", "AuthorizationHeaderMalformed", "InvalidRegion"), _REGION),
+    "IllegalLocationConstraintException": _REGION,
+    **dict.fromkeys(("InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken"), _CREDENTIALS),
+    **dict.fromkeys(("AuthenticationFailed", "InvalidAuthenticationInfo", "NoAuthenticationInformation"), _CREDENTIALS),
+    **dict.fromkeys((NO_LISTING, *WANTS_VIRTUAL_HOST), _ADDRESS),
+    "AuthorizationFailure": _NETWORK,
+    "AuthorizationSourceIPMismatch": _NETWORK,
+    OTHER_BYTES: _ALTERED,
+}
+_BY_STATUS = {301: _REGION, 401: _CREDENTIALS, 407: _PROXY}
+#: Amazon answers a missing right to a key with AccessDenied, and names the action.
+_ABOUT_A_KEY = re.compile(r"\bkms:Decrypt\b|\bKMS key\b|\bcustomer master key\b")
+#: Statuses for a version that no longer exists, and for a request that may succeed later
+_REPLACED, _BUSY = (412, 416), (408, 429, 500, 502, 503, 504)
+
+
+@contextlib.contextmanager
+def explained(access: Access, path: str, is_listing: bool) -> t.Iterator[None]:
+    """Raise what fails in a block as :class:`DsmError`, or as FileNotFoundError. The SDKs raise errors of any type."""
+    try:
+        yield
+    except DsmError:
+        raise
+    except ImportError:
+        raise missing_package(access.bucket) from None
+    except Rejected as answer:
+        raise _of_answer(access, path, answer, is_listing) from None
+    except Exception as error:
+        raise _of_connection(access, path, error) from None
+
+
+def _of_answer(access: Access, path: str, answer: Rejected, is_listing: bool) -> DsmError | OSError:
+    said = access.quoted(str(answer))
+    kind = _kind_by_settings(access.bucket, answer, is_listing) or _kind(answer, is_listing)
+    if kind is _OTHER and answer.status == 404:
+        return FileNotFoundError(errno.ENOENT, f"there is no such bucket or object ({said})", path)
+    if kind is _OTHER and answer.status in _REPLACED and not is_listing:
+        return changed(path, f"it was replaced: {said}")
+    if kind is _OTHER and (answer.status in _BUSY or answer.code == "RequestTimeout"):
+        remedy = f"The server or a proxy is overloaded or has a fault. Check its state, {_KEPT}"
+        return ConnectionLost(f"{access.label}{path} cannot be read now{_route(access)} ({said}).", "", remedy)
+    where = f", {access.quoted(answer.region)}" if kind is _REGION and answer.region else ""
+    expiry = bucket_credentials.expiry(access.credentials) if kind in (_CREDENTIALS, _NO_LIST, _NO_READ) else ""
+    until = f" The expiry of the SAS token is {expiry}." if expiry else ""
+    return Refused(f"{access.label}{path} {kind.meaning}{where} ({said}).{until}", kind.code, kind.remedy)
+
+
+def _kind_by_settings(bucket: bucket_settings.Bucket, answer: Rejected, is_listing: bool) -> _Kind | None:
+    """Return the cause of an answer that would mean something else with other settings."""
+    kind = _kind(answer, is_listing)
+    is_not_found = kind is _ADDRESS or (kind is _OTHER and answer.status in (400, 404))
+    if is_listing and is_not_found and bucket_settings.is_named_twice(bucket):
+        return _NAMED_TWICE
+    has_managed_identity = bucket["type"] == "azure" and bucket_settings.uses_instance_role(bucket)
+    return _NO_ROLE if has_managed_identity and kind in (_NO_LIST, _NO_READ) else None
+
+
+def _kind(answer: Rejected, is_listing: bool) -> _Kind:
+    is_about_a_key = answer.code.startswith(("KMS.", "KeyVault")) or _ABOUT_A_KEY.search(answer.message)
+    if is_about_a_key and answer.status not in _BUSY:
+        return _KEY
+    if answer.code == WEB_PAGE and answer.status in (401, 403):
+        return _BLOCKED
+    if answer.code == WEB_PAGE and answer.status < 400:
+        return _DIVERTED
+    if known := _KINDS.get(answer.code) or _BY_STATUS.get(answer.status):
+        return known
+    if answer.status in REDIRECTIONS:
+        return _REGION if answer.region else _DIVERTED
+    if answer.status == 403:
+        return _NO_LIST if is_listing else _NO_READ
+    return _OTHER
+
+
+def _of_connection(access: Access, path: str, error: BaseException) -> DsmError:
+    causes = _causes(error)
+    untrusted = next((cause for cause in causes if _is_about_a_certificate(cause)), None)
+    if untrusted:
+        why = access.quoted(getattr(untrusted, "verify_message", "") or str(untrusted))
+        return Refused(
+            f"{access.label} has a certificate that cannot be verified{_route(access)} ({why}).",
+            "BUCKET_CERTIFICATE",
+            "Set ca_file of the bucket to a file on the store with the CA of the endpoint, and use a name that its "
+            "certificate has.",
+        )
+    first = causes[-1]
+    # The text of such an error has the character, which may be from a secret.
+    said = "a character cannot be encoded" if isinstance(first, UnicodeEncodeError) else str(first)
+    why = access.quoted(getattr(first, "strerror", "") or said or type(first).__name__)
+    way = "the proxy and its password" if access.proxy else "the route and the firewall between the store and it"
+    return ConnectionLost(
+        f"{access.label}{path} cannot be read{_route(access)} ({why[:1].lower()}{why[1:]}).",
+        "",
+        f"Check endpoint of the bucket, and {way}, {_KEPT}",
+    )
+
+
+def _causes(error: BaseException) -> list[BaseException]:
+    """Return an error, the one that has led to it, and so on."""
+    found = [error]
+    while (cause := _cause(found[-1])) and cause not in found:
+        found.append(cause)
+    return found
+
+
+def _cause(error: BaseException) -> BaseException | None:
+    # The SDK of Azure has an attribute of its own.
+    return getattr(error, "inner_exception", None) or error.__cause__ or error.__context__
+
+
+def _is_about_a_certificate(error: BaseException) -> bool:
+    # urllib3 has a type of its own for a name that the certificate lacks.
+    return isinstance(error, ssl.SSLCertVerificationError) or type(error).__name__ == "CertificateError"
+
+
+def _route(access: Access) -> str:
+    return f" through the proxy {access.proxy_label}" if access.proxy else ""

@@ -1,0 +1,73 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Makes directories of the keys of a bucket.
+
+A key is any text. Uploaders double slashes, begin with one, and write empty objects that stand for folders.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import stat
+import typing as t
+
+from ..._sftp.sftp import Attributes
+
+Entries = t.List[t.Tuple[str, Attributes]]
+
+DIRECTORY = Attributes(0, stat.S_IFDIR, 0)
+#: How the keys of empty objects end that stand for folders. The second is Hadoop's.
+_FOLDER_ENDINGS = ("/", "_$folder$")
+
+
+def an_object(key: str, size: int, mtime: int, etag: str, archived: bool) -> Attributes:
+    """Return the attributes of a listed object."""
+    return Attributes(size, stat.S_IFREG, mtime, archived=archived, key=key, etag=etag)
+
+
+def names_in(key: str) -> list[str]:
+    """Return the names of the directories and of the file that a key stands for."""
+    return [name for name in key.split("/") if name not in ("", ".")]
+
+
+def path_of(key: str) -> str:
+    return "/" + "/".join(names_in(key))
+
+
+def directories(top: str, objects: t.Iterable[Attributes]) -> dict[str, Entries]:
+    """Return the sorted entries of a directory and of all below it, by path.
+
+    Different objects that get the same path are both listed, so that none hides the other.
+    """
+    found: dict[str, Entries] = {top: []}
+    depth = len(names_in(top))
+    files = [one for one in objects if len(names_in(one.key)) > depth and not _is_empty_folder(one)]
+    for file in files:
+        directory = top
+        for name in names_in(file.key)[depth:-1]:
+            below = posixpath.join(directory, name)
+            if below not in found:
+                found[below] = []
+                found[directory].append((name, DIRECTORY))
+            directory = below
+    for file in _without_copies(files):
+        path = path_of(file.key)
+        only_marks_a_directory = path in found and (not file.size or file.key.endswith("/"))
+        if not only_marks_a_directory:
+            directory, name = posixpath.split(path)
+            found[directory].append((name, file))
+    return {path: sorted(entries) for path, entries in found.items()}
+
+
+def _is_empty_folder(one: Attributes) -> bool:
+    return not one.size and one.key.endswith(_FOLDER_ENDINGS)
+
+
+def _without_copies(files: t.Iterable[Attributes]) -> t.Iterable[Attributes]:
+    """Return the first of all objects that have the same path and the same content."""
+    first: dict[tuple[str, int, str], Attributes] = {}
+    for file in files:
+        first.setdefault((path_of(file.key), file.size, file.etag or file.key), file)
+    return first.values()

@@ -1,0 +1,106 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Sends the requests to a bucket: it turns pages, limits the time, reads the server's clock and explains errors."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import email.utils
+import errno
+import threading
+import time
+import typing as t
+
+from ..._sftp.sftp import Attributes
+from .. import source_clocks
+from . import bucket_keys
+from .bucket_access import Access, Page, Service
+from .bucket_azure import Azure
+from .bucket_failures import NO_LISTING, OTHER_BYTES, Rejected, explained
+from .bucket_s3 import S3
+
+#: Objects on one page of a listing
+PAGE = 1000
+#: Limits for the listing of a source: an endless one must not fill the memory, or keep the store busy.
+MOST_OBJECTS, MOST_PAGES = 1_000_000, 10_000
+#: Seconds that a page may take at least, however short ``connect_timeout`` is
+SHORTEST_DEADLINE = 10.0
+_SERVICES: dict[str, t.Callable[[Access], Service]] = {"s3": S3, "azure": Azure}
+
+
+class Requests:
+    """All sessions with a bucket share this. Only their links repeat a request that has failed."""
+
+    def __init__(self, access: Access) -> None:
+        self._access = access
+        #: seconds that the server's clock is ahead, by its last listing
+        self.clock_skew: int | None = None
+        with explained(access, "", is_listing=True):
+            self._service = _SERVICES[access.bucket["type"]](access)
+
+    def objects(self, prefix: str) -> list[Attributes]:
+        """Return all objects whose keys have a prefix."""
+        found: list[Attributes] = []
+        start = ""
+        for _number in range(MOST_PAGES):
+            page = self._page(prefix, start, PAGE)
+            found += page.objects
+            start = page.following
+            if len(found) > MOST_OBJECTS:
+                break
+            if not start:
+                return found
+        raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects, or its listing does not end", prefix)
+
+    def first(self, prefix: str) -> Attributes | None:
+        """Return the object with the lowest key that has a prefix."""
+        page = self._page(prefix, "", 1)
+        # A page may be empty although others follow.
+        found = self.objects(prefix) if page.following and not page.objects else page.objects
+        return found[0] if found else None
+
+    def _page(self, prefix: str, start: str, most: int) -> Page:
+        deadline = max(2 * self._access.connect_timeout, SHORTEST_DEADLINE)
+        before = int(time.time())
+        with explained(self._access, bucket_keys.path_of(prefix), is_listing=True):
+            page = _within(deadline, lambda: self._service.page(prefix, start, most))
+            if start and page.following == start:
+                raise Rejected(200, NO_LISTING, "it repeats a page")
+        if date := email.utils.parsedate_tz(page.date):
+            self.clock_skew = source_clocks.difference(email.utils.mktime_tz(date), before, int(time.time()))
+        # A server that keeps files may answer a prefix with two slashes as if it had one.
+        return page._replace(objects=[one for one in page.objects if one.key.startswith(prefix)])
+
+    def read(self, path: str, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+        """Yield exactly these bytes of the listed version of an object."""
+        if start == end:
+            return
+        at = start
+        with explained(self._access, path, is_listing=False):
+            for data in self._service.read(listed, start, end):
+                at += len(data)
+                if at > end:
+                    raise Rejected(200, OTHER_BYTES, "it is longer than was asked for")
+                yield data
+            if at < end:
+                raise ConnectionError("the answer broke off")
+
+
+def _within(seconds: float, ask: t.Callable[[], Page]) -> Page:
+    """Return a page, or raise TimeoutError. The time-outs of sockets end neither a slow answer nor a name look-up."""
+    answer: concurrent.futures.Future[Page] = concurrent.futures.Future()
+
+    def work() -> None:
+        try:
+            answer.set_result(ask())
+        except Exception as error:
+            answer.set_exception(error)
+
+    worker = threading.Thread(target=work, daemon=True)
+    worker.start()
+    worker.join(seconds)
+    if not answer.done():
+        raise TimeoutError(f"no listing within {seconds:g} s")
+    return answer.result()

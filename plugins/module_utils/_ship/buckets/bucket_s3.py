@@ -1,0 +1,283 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists and reads an S3 bucket with boto3 and botocore. Only this module imports them."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import types
+import typing as t
+from datetime import datetime
+from urllib.parse import quote
+
+from ..._sftp.sftp import Attributes
+from . import bucket_keys, bucket_settings, instance_role
+from .bucket_access import Access, Page
+from .bucket_failures import NO_LISTING, OTHER_BYTES, REDIRECTIONS, WANTS_VIRTUAL_HOST, WEB_PAGE, Rejected, is_web_page
+
+#: Bytes that are written at a time, and that are read of an error
+PART, LONGEST_ERROR = 1 << 20, 64 << 10
+#: Storage classes that cannot be read at once. The archive tiers of INTELLIGENT_TIERING only show when one tries.
+_ARCHIVES = ("GLACIER", "DEEP_ARCHIVE")
+_USUAL_TIME = re.compile(r"[0-9-]{10}T[0-9:]{8}(\.[0-9]{3})?Z")
+_ERROR_CODE = re.compile(rb"<Code>(\w+)</Code>")
+_SIGNED_REGION = re.compile(rb"/([^/]+)/s3/aws4_request")
+
+
+class Address(t.NamedTuple):
+    """Where a bucket is, after boto3 has chosen the host and followed a redirection to another region."""
+
+    url: str
+    region: str
+
+
+class S3:
+    """One bucket. Its name is in the path of a request, or in the name of the host if the server needs that.
+
+    The client of boto3 lists. Objects are read where that has worked, with the signer and the connections of botocore:
+    the processor time of the client would be most of what a small object costs.
+    """
+
+    def __init__(self, access: Access) -> None:
+        from botocore.httpsession import URLLib3Session
+
+        self._access = access
+        self._name = access.bucket["name"]
+        self._endpoint = access.bucket.get("endpoint") or ""
+        self._credentials = _credentials(access)
+        self._client = self._new_client(self._endpoint, "path" if self._endpoint else "auto")
+        timeouts = access.connect_timeout, access.stall_timeout
+        self._connections = URLLib3Session(verify=access.authorities(), proxies=_proxies(access), timeout=timeouts)
+        _log_in_at_proxy(self._connections, access)
+        #: where the last listing was sent, and the last one that has worked
+        self._tried: Address | None = None
+        self._address: Address | None = None
+
+    def page(self, prefix: str, start: str, most: int) -> Page:
+        try:
+            found = self._page(self._client, prefix, start, most)
+        except Rejected as answer:
+            if not self._may_want_virtual_host(answer):
+                raise
+            found = self._page_of_virtual_host(answer, prefix, start, most)
+        self._address = self._tried
+        return found
+
+    def _may_want_virtual_host(self, answer: Rejected) -> bool:
+        if self._address or not self._endpoint:
+            return False
+        # A server may also just have the same name as its bucket, so the path is tried first.
+        names_the_bucket = bucket_settings.without_bucket(self._endpoint, self._name) != self._endpoint
+        return names_the_bucket or answer.code in WANTS_VIRTUAL_HOST
+
+    def _page_of_virtual_host(self, to_path: Rejected, prefix: str, start: str, most: int) -> Page:
+        """List with the other style of address, and keep it if that works. ``to_path``: the answer to the first."""
+        client = self._new_client(bucket_settings.without_bucket(self._endpoint, self._name), "virtual")
+        try:
+            found = self._page(client, prefix, start, most)
+        except Rejected:
+            was_misunderstood = to_path.code in ("NoSuchKey", NO_LISTING, WEB_PAGE, *WANTS_VIRTUAL_HOST)
+            if was_misunderstood:
+                raise
+            raise to_path from None
+        self._client = client
+        return found
+
+    def _page(self, client: t.Any, prefix: str, start: str, most: int) -> Page:
+        found = self._listing(client, prefix, start, most)
+        if any(one.archived for one in found.objects):
+            # Only a server with an archive is asked what is restored, and it may not know the question.
+            with contextlib.suppress(Rejected):
+                return self._listing(client, prefix, start, most, OptionalObjectAttributes=["RestoreStatus"])
+        return found
+
+    def _listing(self, client: t.Any, prefix: str, start: str, most: int, **more: object) -> Page:
+        from botocore.exceptions import ClientError
+        from botocore.parsers import ResponseParserError
+
+        marker = {"Marker": start} if start else {}
+        try:
+            # Every server has the first version of this call. Some take the second for it, and seem to have one page.
+            answer = client.list_objects(Bucket=self._name, Prefix=prefix, MaxKeys=most, **marker, **more)
+        except ResponseParserError:
+            raise Rejected(200, NO_LISTING) from None
+        except ClientError as error:
+            raise _rejected(error.response) from None
+        if "IsTruncated" not in answer:
+            raise Rejected(answer["ResponseMetadata"]["HTTPStatusCode"], NO_LISTING)
+        objects = [_object(entry) for entry in answer.get("Contents", ())]
+        following = ""
+        if answer["IsTruncated"]:
+            following = objects[-1].key if objects else answer.get("NextMarker", "")
+            if not following:
+                raise Rejected(200, NO_LISTING, "it is cut off, and does not say where it goes on")
+        return Page(objects, following, answer["ResponseMetadata"]["HTTPHeaders"].get("date", ""))
+
+    def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+        headers = {"Range": f"bytes={start}-{end - 1}"}
+        answer = self._get(listed.key, {**headers, "If-Match": listed.etag} if listed.etag else headers)
+        is_condition_refused = answer.status_code == 412
+        if is_condition_refused:
+            # Some servers refuse the very ETag that they list. That of the answer tells whether the object has changed.
+            answer.raw.close()
+            answer = self._get(listed.key, headers)
+        try:
+            if answer.status_code >= 300:
+                raise _rejected(_parsed_error(answer))
+            if is_condition_refused and not answer.headers.get("ETag"):
+                raise Rejected(412, "", "the server refuses If-Match, and sends no ETag to compare")
+            _check(answer.status_code, answer.headers, listed, start, end)
+            yield from answer.raw.stream(PART, decode_content=False)
+        finally:
+            # A connection whose answer was read to its end is back in the pool, and stays open.
+            answer.raw.close()
+
+    def _get(self, key: str, headers: t.Mapping[str, str]) -> t.Any:
+        from botocore.auth import S3SigV4Auth
+        from botocore.awsrequest import AWSRequest
+
+        address = t.cast(Address, self._address)
+        request = AWSRequest("GET", f"{address.url}/{quote(key, safe='/~')}", headers, stream_output=True)
+        S3SigV4Auth(self._credentials.get_frozen_credentials(), "s3", address.region).add_auth(request)
+        return self._connections.send(request.prepare())
+
+    def _new_client(self, endpoint: str, style: str) -> t.Any:
+        """Return a client that knows only the settings of the bucket, and not those of the user of this process."""
+        import boto3.session
+        import botocore.config
+        import botocore.session
+
+        config = botocore.config.Config(
+            connect_timeout=self._access.connect_timeout,
+            read_timeout=self._access.stall_timeout,
+            retries={"mode": "standard", "total_max_attempts": 1},
+            proxies=_proxies(self._access),
+            s3={"addressing_style": style},
+            signature_version="s3v4",
+        )
+        # This replaces the chain that would search the environment, files and metadata services.
+        only_ours = types.SimpleNamespace(load_credentials=lambda: self._credentials)
+        with _without_settings_of_aws():
+            session = botocore.session.Session()
+            session.register_component("credential_provider", only_ours)
+            session.get_component("response_parser_factory").set_parser_defaults(timestamp_parser=_time)
+            client = boto3.session.Session(botocore_session=session).client(
+                "s3",
+                region_name=bucket_settings.region(self._access.bucket),
+                endpoint_url=endpoint or None,
+                verify=self._access.authorities(),
+                config=config,
+            )
+        _log_in_at_proxy(client._endpoint.http_session, self._access)
+        client.meta.events.register("before-send.s3.ListObjects", self._note_address)
+        client.meta.events.register("response-received.s3", _reject_strangers)
+        return client
+
+    def _note_address(self, request: t.Any, **_event: object) -> None:
+        region = _SIGNED_REGION.findall(request.headers["Authorization"])[-1]
+        self._tried = Address(request.url.partition("?")[0].rstrip("/"), region.decode())
+
+
+def _reject_strangers(response_dict: t.Mapping[str, t.Any] | None, **_event: object) -> None:
+    """Reject answers that botocore misreads.
+
+    It takes a web page for HTTP 500. After a redirection without a region it asks for one, again and again.
+    """
+    if response_dict is None:
+        return
+    status, body = response_dict["status_code"], response_dict["body"]
+    if is_web_page(body):
+        raise Rejected(status, WEB_PAGE)
+    if status in REDIRECTIONS and "x-amz-bucket-region" not in response_dict["headers"] and b"<Region>" not in body:
+        code = _ERROR_CODE.search(body)
+        raise Rejected(status, code[1].decode() if code else "")
+
+
+def _proxies(access: Access) -> dict[str, str]:
+    return dict.fromkeys(("http", "https"), access.proxy) if access.proxy else {}
+
+
+def _log_in_at_proxy(connections: t.Any, access: Access) -> None:
+    """Replace the login that botocore would send to a proxy. It has no option for that."""
+    if headers := access.proxy_headers:
+        connections._proxy_config.proxy_headers_for = lambda _url: dict(headers)
+
+
+def _time(text: str) -> datetime:
+    """Parse the time of an object. The parser of botocore knows more forms, but is slow."""
+    from botocore.utils import parse_timestamp
+
+    if _USUAL_TIME.fullmatch(text):
+        return datetime.fromisoformat(text.replace("Z", "+00:00"))
+    return t.cast(datetime, parse_timestamp(text))
+
+
+def _object(entry: t.Mapping[str, t.Any]) -> Attributes:
+    is_restored = entry.get("RestoreStatus", {}).get("IsRestoreInProgress") is False
+    archived = entry.get("StorageClass") in _ARCHIVES and not is_restored
+    mtime = int(entry["LastModified"].timestamp())
+    return bucket_keys.an_object(entry["Key"], entry["Size"], mtime, entry.get("ETag", ""), archived)
+
+
+def _check(status: int, headers: t.Mapping[str, str], listed: Attributes, start: int, end: int) -> None:
+    """Reject an answer with other bytes than were asked for: a server may ignore the condition or the range."""
+    etag = headers.get("ETag", "")
+    # A weak ETag is that of a representation, such as an unpacked one.
+    is_weak = etag.startswith("W/")
+    if etag and listed.etag and not is_weak and etag.strip('"') != listed.etag.strip('"'):
+        raise Rejected(412, "", "it has another ETag")
+    is_the_range = headers.get("Content-Range") == f"bytes {start}-{end - 1}/{listed.size}"
+    is_all_of_it = (start, end) == (0, listed.size) and headers.get("Content-Length") == str(listed.size)
+    if not (is_the_range or is_all_of_it or etag) and headers.get("Content-Type", "").startswith("text/html"):
+        raise Rejected(status, WEB_PAGE)
+    if is_weak or not (is_the_range or is_all_of_it):
+        raise Rejected(status, OTHER_BYTES, f"bytes {start} to {end} of {listed.size} were asked for")
+
+
+def _parsed_error(answer: t.Any) -> t.Any:
+    from botocore.parsers import ResponseParserError, create_parser
+
+    raw = {"status_code": answer.status_code, "headers": answer.headers, "body": answer.raw.read(LONGEST_ERROR)}
+    if is_web_page(raw["body"]):
+        raise Rejected(answer.status_code, WEB_PAGE)
+    try:
+        return create_parser("rest-xml").parse(raw, None)
+    except ResponseParserError:
+        raise Rejected(answer.status_code, "") from None
+
+
+def _rejected(parsed: t.Mapping[str, t.Any]) -> Rejected:
+    """Return an error that botocore has parsed."""
+    said = parsed.get("Error") or {}
+    about = parsed["ResponseMetadata"]
+    code = str(said.get("Code") or "")
+    region = about["HTTPHeaders"].get("x-amz-bucket-region") or said.get("Region") or ""
+    # An answer without a body has its status as its code.
+    return Rejected(about["HTTPStatusCode"], "" if code.isdecimal() else code, str(said.get("Message") or ""), region)
+
+
+def _credentials(access: Access) -> t.Any:
+    from botocore.credentials import Credentials, RefreshableCredentials
+
+    if bucket_settings.uses_instance_role(access.bucket):
+        return RefreshableCredentials.create_from_metadata(instance_role.of_amazon(), instance_role.of_amazon, "role")
+    given = access.credentials
+    return Credentials(given["access_key_id"], given["secret_access_key"], given.get("session_token"))
+
+
+@contextlib.contextmanager
+def _without_settings_of_aws() -> t.Iterator[None]:
+    """Hide the variables and files that botocore reads while it makes a client. It has no option for that."""
+    no_files = dict.fromkeys(("AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"), os.devnull)
+    hidden = {name: os.environ.pop(name) for name in list(os.environ) if name.startswith("AWS_")}
+    os.environ.update(no_files)
+    try:
+        yield
+    finally:
+        for name in no_files:
+            del os.environ[name]
+        os.environ.update(hidden)

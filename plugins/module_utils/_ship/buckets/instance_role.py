@@ -1,0 +1,102 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Gets the credentials of the store's machine from the metadata service of its cloud, for ``use_instance_role``.
+
+The SDKs would take its address from the environment, and ask it through a proxy, which has another role.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import time
+import typing as t
+from urllib.parse import quote, urlencode
+
+from ..._base.errors import Refused
+
+#: Host and port of the metadata service, at Amazon and in Azure
+ADDRESS = ("169.254.169.254", 80)
+#: Seconds to wait for an answer, and before its end that a token is replaced
+TIMEOUT, MARGIN = 5.0, 300
+#: Statuses of a service that is busy or being updated, and seconds between the attempts. Azure asks for 70 in all.
+_BUSY, _PAUSES = (410, 429, 500, 502, 503, 504), (1, 2, 4, 8, 16, 40)
+_ROLES = "/latest/meta-data/iam/security-credentials/"
+
+
+def of_amazon() -> dict[str, str]:
+    """Return temporary keys in the form that botocore refreshes. This is version 2 of the service."""
+    with _explained("Attach an instance profile to it"):
+        token = _ask("PUT", "/latest/api/token", {"X-aws-ec2-metadata-token-ttl-seconds": "60"})
+        session = {"X-aws-ec2-metadata-token": token}
+        role = _ask("GET", _ROLES, session).strip()
+        keys = json.loads(_ask("GET", _ROLES + quote(role), session))
+        return {
+            "access_key": keys["AccessKeyId"],
+            "secret_key": keys["SecretAccessKey"],
+            "token": keys["Token"],
+            "expiry_time": keys["Expiration"],
+        }
+
+
+class Token(t.NamedTuple):
+    """What the SDK of Azure calls an AccessToken."""
+
+    token: str
+    expires_on: int
+
+
+class ManagedIdentity:
+    """What the SDK of Azure calls a TokenCredential."""
+
+    def __init__(self) -> None:
+        self._token = Token("", 0)
+
+    def get_token(self, *_scopes: str, **_options: object) -> Token:
+        if self._token.expires_on < time.time() + MARGIN:
+            query = urlencode({"api-version": "2018-02-01", "resource": "https://storage.azure.com/"})
+            with _explained("Give it one managed identity"):
+                found = json.loads(_ask("GET", f"/metadata/identity/oauth2/token?{query}", {"Metadata": "true"}))
+                self._token = Token(found["access_token"], int(found["expires_on"]))
+        return self._token
+
+
+def _ask(method: str, path: str, headers: t.Mapping[str, str]) -> str:
+    status, body = _send(method, path, headers)
+    for pause in _PAUSES:
+        if status not in _BUSY:
+            break
+        time.sleep(pause)
+        status, body = _send(method, path, headers)
+    if status in _BUSY:
+        raise Refused(
+            f"The metadata service of the store's machine has been unavailable for {sum(_PAUSES)} s (HTTP {status}).",
+            "BUCKET_CREDENTIALS",
+            "Run this again later. If it lasts, check the state of that machine with its cloud provider.",
+        )
+    if status != 200:
+        raise OSError(f"HTTP {status}")
+    return body.decode()
+
+
+def _send(method: str, path: str, headers: t.Mapping[str, str]) -> tuple[int, bytes]:
+    with contextlib.closing(http.client.HTTPConnection(*ADDRESS, timeout=TIMEOUT)) as connection:
+        connection.request(method, path, headers=headers)
+        answer = connection.getresponse()
+        return answer.status, answer.read(1 << 20)
+
+
+@contextlib.contextmanager
+def _explained(remedy: str) -> t.Iterator[None]:
+    try:
+        yield
+    except (OSError, http.client.HTTPException, ValueError, KeyError, TypeError) as error:
+        why = (error.strerror or str(error)) if isinstance(error, OSError) else "its answer is not understood"
+        raise Refused(
+            f"The metadata service gives the store's machine no role ({why}).",
+            "BUCKET_CREDENTIALS",
+            f"{remedy}, or remove use_instance_role from the bucket and set dsm_bucket_credentials.",
+        ) from None

@@ -1,0 +1,211 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Whose backup is it? A backup belongs to the cluster that delivers to its place, as the event log shows it. Pure."""
+
+from __future__ import annotations
+
+import fnmatch
+import itertools
+import posixpath
+import typing as t
+
+from ..._base.output.rerun_offers import adding
+from ..._base.parsers.json_documents import utc_seconds
+from ..._base.reasons import Reason
+from ..._cluster.event_log import EventLog, names_of
+from ..._cluster.quorum import is_majority
+
+Record = t.Mapping[str, t.Any]
+#: The kinds of clusters for which the inventory names a source
+PRODUCTION, RECOVERY, FORMER = "production", "recovery", "former"
+REMEDY = (
+    "Give each cluster a directory of its own (dsm_recovery_backup, dsm_recovery_sources). If the other cluster no "
+    "longer delivers there, accept SHARED_DIRECTORY."
+)
+
+
+class Naming(t.NamedTuple):
+    """The kinds of clusters for which the inventory names one source, and any source. Empty if a run is not told."""
+
+    here: frozenset[str] = frozenset()
+    anywhere: frozenset[str] = frozenset()
+
+
+_UNNAMED = Naming()
+
+
+class Place:
+    """A source (``at``: host and path) in a run for the cluster ``mine``. ``shipped``: records, oldest first."""
+
+    def __init__(
+        self,
+        log: EventLog,
+        shipped: t.Sequence[Record],
+        mine: str,
+        at: tuple[str, str],
+        accept: t.Container[str],
+        naming: Naming = _UNNAMED,
+    ) -> None:
+        self._log = log
+        self._mine = mine
+        self._naming = naming
+        recorded = [record for record in shipped if is_from(record.get("source"), *at)]
+        from_here = _put_latecomers_first(recorded, mine)
+        #: the cluster of each backup that came from here, oldest first
+        self._users = [str(record.get("fingerprint")) for record in from_here]
+        self.is_used = mine in self._users
+        latest_first = dict.fromkeys(reversed([*self._users, *self._list_expected_users()]))
+        #: the other generations that have delivered here, the latest one last
+        self._others = [user for user in reversed(latest_first) if user != mine and log.generation(user)]
+        own_kinds = {PRODUCTION, RECOVERY} if mine in list_recoveries(log) else {PRODUCTION}
+        is_named_for_others = bool(naming.here) and naming.here.isdisjoint(own_kinds)
+        is_taken_over = "SHARED_DIRECTORY" in accept and (self.is_used or not is_named_for_others)
+        #: another cluster that has delivered here, and may still do so
+        self.rival = "" if is_taken_over else self._last_running()
+
+        own = [record for record in shipped if record.get("fingerprint") == mine]
+        earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from(record.get("source"), *at), own))
+        marks = [*earlier_elsewhere, *self._takeovers(from_here)]
+        #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
+        self._since = marks[-1].get("oldest_mtime", 0) - marks[-1].get("clock_skew", 0) if marks else 0
+        delivers_elsewhere = bool(earlier_elsewhere) or self._is_sent_elsewhere()
+        #: whether the place is the rival's alone
+        self.is_foreign = bool(self.rival) and delivers_elsewhere and not self.is_used
+        #: whether it only waits for a first recovery. That of another production may deliver there, too.
+        self.is_spare = naming.here == {RECOVERY} and not self._users and not list_recoveries(log)
+
+        was_used_last = is_from(own[-1].get("source"), *at) if own else RECOVERY in naming.here
+        is_current = (PRODUCTION in naming.here or was_used_last) and not self.is_foreign and not self.is_spare
+        #: whether a run fails if it cannot read the place
+        self.is_required = is_current or not naming.here
+
+    def _list_expected_users(self) -> list[str]:
+        """Return the cluster that delivers here by the inventory, before the store has a backup of it from here."""
+        if self._naming.here == {RECOVERY} and not self.is_used:
+            return list_recoveries(self._log)[-1:]
+        if self._naming.here == {FORMER} and not self._users:
+            return [cluster for cluster, _nodes in self._log.others() if self._log.is_retired(cluster)][-1:]
+        return []
+
+    def _is_sent_elsewhere(self) -> bool:
+        """Return whether the inventory has another place for this cluster."""
+        recoveries_go_elsewhere = RECOVERY in self._naming.anywhere - self._naming.here
+        return self._naming.here == {FORMER} or (recoveries_go_elsewhere and bool(self._log.restored(self._mine)))
+
+    def find_owner(self, written: float, created: t.Mapping[str, str]) -> str:
+        """Return the cluster that made a backup which no run has requested: the last one here that existed by then.
+
+        ``created``: when each recovery was restored.
+        """
+        candidates = self._others if self.why_not(written, created.get(self._mine, "")) else [self._mine]
+        if RECOVERY in self._naming.here:
+            candidates = [*list_recoveries(self._log), *candidates]
+        existed = [
+            cluster for cluster in candidates if cluster not in created or utc_seconds(created[cluster]) <= written
+        ]
+        if existed:
+            return existed[-1]
+        return self._users[0] if self._users else candidates[0]
+
+    def _last_running(self) -> str:
+        """Return the last of the other clusters here that is not known to have ended; "" if there is none."""
+        running = [cluster for cluster in self._others if not self._has_ended(cluster)]
+        return running[-1] if running else ""
+
+    def _takeovers(self, from_here: t.Sequence[Record]) -> list[Record]:
+        """Return the backups of this cluster that followed one of another cluster at this place."""
+        successions = zip(from_here[1:], self._users, self._users[1:])
+        return [record for record, previous, user in successions if user == self._mine and previous != self._mine]
+
+    def _has_ended(self, cluster: str) -> bool:
+        """Return whether it is a cancelled recovery in our place, or was production and most of its nodes are in
+        ours."""
+        if self._log.is_called_off(cluster):
+            return self.is_used
+        present = {name for node in self._log.members() for name in names_of(node)}
+        moved = [bool(names_of(node) & present) for node in self._log.generation(cluster).get("members") or ()]
+        return self._log.is_retired(cluster) and is_majority(sum(moved), len(moved))
+
+    def why_not(self, written: float, created: str) -> str:
+        """Return why a backup that this run did not request is another cluster's.
+
+        ``created``: when this one was restored.
+        """
+        if self.is_foreign:
+            return f"only cluster {self.rival[:16]} delivers there"
+        if self._others and written < max(utc_seconds(created) if created else 0, self._since):
+            return f"it was written before this cluster took that place over from cluster {self._others[-1][:16]}"
+        if self._log.is_retired(self._mine) and self._log.production in self._others:
+            return "production delivers there, too, and this run is for the cluster that it replaced"
+        return ""
+
+    def called_off(self, written: float, times: t.Mapping[str, str]) -> str:
+        """Return a recovery that has delivered here, and was not called off yet at a time.
+
+        ``times``: when each one was.
+        """
+        return next(
+            (cluster for cluster in self._others if cluster in times and written <= utc_seconds(times[cluster])), ""
+        )
+
+    def doubt(self, name: str) -> list[Reason]:
+        """Return a reason if the rival is known to run: it is an open recovery, or has delivered here after this
+        cluster.
+        """
+        returned = self.is_used and self._users[-1] == self.rival
+        if not self.rival or (self._log.is_accepted(self.rival) and not returned):
+            return []
+        what = f"{name} may be a backup of cluster {self._mine[:16]} or of {self.rival[:16]}: both deliver there."
+        return [Reason("SHARED_DIRECTORY", what, REMEDY, hard=False)]
+
+
+def list_recoveries(log: EventLog) -> list[str]:
+    """Return the clusters that were made to replace a production, oldest first."""
+    return [record["fingerprint"] for record in log.generations if record.get("generation") != 1]
+
+
+def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record]:
+    """Return the records of a place, with those in front that another cluster wrote before an earlier one of ours.
+
+    Their late arrival does not show that the other cluster is back.
+    """
+    late: list[Record] = []
+    others: list[Record] = []
+    own_time = 0
+    for record in records:
+        written = record.get("oldest_mtime", 0) - record.get("clock_skew", 0)
+        if record.get("fingerprint") == mine:
+            own_time = written
+        is_late = written < own_time and record.get("snapshot_source") != "observed"
+        (late if is_late else others).append(record)
+    return [*late, *others]
+
+
+def refuse_foreign_places(foreign_places: t.Sequence[str]) -> Reason:
+    """Return the refusal for a cluster whose sources all belong to another one."""
+    take_over = adding("If it has taken over that place, add", dsm_accept="SHARED_DIRECTORY")
+    return Reason(
+        "FORMER_PRODUCTION_DELIVERS",
+        f"only another cluster has delivered to {', '.join(foreign_places)}, and this one delivers to another place",
+        "set dsm_recovery_sources to where it delivers, and run ship_backups from a controller, which also "
+        f"corrects the timers of the store. {take_over.text}",
+        offers=(take_over,),
+    )
+
+
+def is_from(source: Record | None, host: str, pattern: str) -> bool:
+    """Return whether the ``source`` of a backup is this place.
+
+    A backup of several nodes has the name of their directory.
+    """
+    path = str((source or {}).get("path"))
+    patterns = (
+        candidate
+        for candidate in (pattern.rstrip("/"), posixpath.dirname(pattern))
+        if candidate.count("/") == path.count("/")
+    )
+    return (source or {}).get("host") == host and any(
+        path == candidate or fnmatch.fnmatchcase(path, candidate) for candidate in patterns
+    )

@@ -1,0 +1,154 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Notices deliveries whose times are those of a copy, as after the migration of a bucket, and dates them. Pure.
+
+Backups that are taken in quick succession on purpose have close times, too, but their names count up with them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import posixpath
+import re
+import typing as t
+from datetime import datetime, timezone
+
+from ..._base.output.playbook_commands import command
+from ..._store.backups.backup_time import MAX_SKEW
+
+#: Seconds between two deliveries up to which they may be from one copy: with dates in their names, and without
+_CLOSE_WITH_DATES, _CLOSE = MAX_SKEW, 60
+#: Dates in names contradict the times of the files if they are spread over so many seconds more.
+_CONTRADICTION = 3600
+_DAY = 86400
+#: So many new deliveries without dates are more than a person takes in a row.
+_SEVERAL = 3
+_DATE = re.compile(
+    r"(?<!\d)(20\d\d)[-_./]?(\d\d)[-_./]?(\d\d)(?:[-_./T ]?([01]\d|2[0-3])[-_.:]?([0-5]\d)(?:[-_.:]?([0-5]\d))?)?(?!\d)"
+)
+#: A UUID, or a part of a hash
+_RANDOM = re.compile(r"(?=[0-9]*[a-f])[0-9a-f]{8,}", re.IGNORECASE)
+_NUMBER = re.compile(r"([0-9]+)")
+
+
+class Seen(t.NamedTuple):
+    """A delivery at a source."""
+
+    written: float
+    name: str
+    is_new: bool
+
+
+class Copy(t.NamedTuple):
+    """New deliveries that were copied together."""
+
+    #: when each was taken according to its name, or None for all
+    dates: dict[str, float | None]
+    #: what shows that
+    sign: str = "nearly the same time"
+
+    @property
+    def warning(self) -> str:
+        first, *others = self.dates
+        what = (
+            f"CLOCK_SKEW: {first} and the deliveries beside it have {self.sign}, as after a copy or a "
+            f"migration, so that time does not tell when they were taken ({len(others) + 1} of them are new)."
+        )
+        if self.dates[first] is not None:
+            return f"{what} The dates in their names count instead, as UTC."
+        return (
+            f"{what} Any of them may be the newest, so retention keeps them all until later backups replace them. "
+            f"Take a new backup: {command('ship_backups', dsm_backup_now='true')}. For a recovery before that, choose "
+            "one with dsm_backup_id."
+        )
+
+
+def copies(seen: t.Iterable[Seen]) -> t.Iterator[Copy]:
+    """Yield the groups of new deliveries of a source whose times tell nothing."""
+    oldest_first = sorted(seen, key=lambda one: (one.written, by_numbers(one.name)))
+    quick = list(_copied_quickly(oldest_first))
+    yield from quick
+    known = {name for copy in quick for name in copy.dates}
+    if others := {one.name: date for one, date in _out_of_order(oldest_first) if one.name not in known}:
+        yield Copy(dict(others), "times in another order than the dates in their names")
+
+
+def _out_of_order(oldest_first: t.Sequence[Seen]) -> t.Iterator[tuple[Seen, float]]:
+    """Yield the copies, each with its date, if a new delivery was written after one with a later date in its name.
+
+    These are the new deliveries up to there that were written after their date. For later ones, that has to be longer
+    than a time zone explains.
+    """
+    if not any(one.is_new for one in oldest_first):
+        return
+    # A date in the directory that all share is not that of a backup.
+    directory = posixpath.dirname(posixpath.commonprefix([one.name for one in oldest_first]))
+    shared = _date_in(oldest_first[-1]._replace(name=directory))
+    dated = [(one, date) for one in oldest_first if (date := _date_in(one)) is not None and date != shared]
+    latest_date = -math.inf
+    last_contradiction = None
+    for one, date in dated:
+        if one.is_new and _end_of(date) <= latest_date:
+            last_contradiction = one.written
+        latest_date = max(latest_date, date)
+    if last_contradiction is None:
+        return
+    for one, date in dated:
+        margin = 0 if one.written <= last_contradiction else _DAY
+        if one.is_new and one.written >= _end_of(date) + margin:
+            yield one, date
+
+
+def _end_of(date: float) -> float:
+    """Return the time that a date in a name is surely before. It may be only a day, and summer time may have ended."""
+    return date + (_CONTRADICTION if date % _DAY else _DAY)
+
+
+def _copied_quickly(oldest_first: t.Sequence[Seen]) -> t.Iterator[Copy]:
+    """Yield the groups of new deliveries whose times are too close for backups."""
+    for close in _runs(oldest_first, _CLOSE_WITH_DATES):
+        dates = {one: date for one in close if (date := _date_in(one)) is not None}
+        spread = max(dates.values(), default=0) - min(dates.values(), default=0)
+        if len(dates) == len(close) and spread >= close[-1].written - close[0].written + _CONTRADICTION:
+            if any(one.is_new for one in close):
+                yield Copy({one.name: date for one, date in dates.items() if one.is_new})
+            continue
+        for new in _runs([one for one in close if one.is_new], _CLOSE):
+            names = [one.name for one in new]
+            if len(names) >= _SEVERAL and not _count_up(names):
+                yield Copy(dict.fromkeys(names))
+
+
+def by_numbers(name: str) -> list[tuple[str, int]]:
+    """Return a key that sorts ``b9`` before ``b10``."""
+    pieces = _NUMBER.split(name)
+    return list(zip(pieces[::2], [*map(int, pieces[1::2]), -1]))
+
+
+def _runs(oldest_first: t.Sequence[Seen], longest_pause: float) -> list[list[Seen]]:
+    runs: list[list[Seen]] = []
+    for one in oldest_first:
+        if not runs or one.written - runs[-1][-1].written > longest_pause:
+            runs.append([])
+        runs[-1].append(one)
+    return runs
+
+
+def _count_up(names: t.Sequence[str]) -> bool:
+    """Return whether names are in their order. For random ones that only shows in which order they were copied."""
+    are_random = len({_NUMBER.sub("0", name) for name in names}) > 1 and all(map(_RANDOM.search, names))
+    return not are_random and list(names) == sorted(names, key=by_numbers)
+
+
+def _date_in(one: Seen) -> float | None:
+    """Return the last date in the path of a delivery. In another time zone, it may seem later than the files."""
+    for fields in reversed(_DATE.findall(one.name)):
+        year, month, day, hour, minute, second = (int(field or 0) for field in fields)
+        with contextlib.suppress(ValueError):
+            date = datetime(year, month, day, hour, minute, second, tzinfo=timezone.utc).timestamp()
+            if date <= one.written + _DAY:
+                return min(date, one.written)
+    return None

@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Finds deliveries that may be backups of another cluster, which delivers to the same directory.
+
+A backup does not show which cluster made it. One that is in doubt is kept as suspect, so that nothing relies on it.
+"""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..._base.parsers.json_documents import Problem, utc_seconds
+from ..._base.reasons import codes
+from ..._store.backups import suspects
+from ..._store.backups.freshness import schedule_of, scheduled_start, times_due
+from ..._store.backups.manifest import Manifest
+from ..arguments import Options
+from ..deliveries import Arrivals
+from ..delivery_history import History
+from ..sources import Delivery
+from . import backup_owners
+
+#: A requested backup follows the one before it if it arrives within so many seconds.
+_IN_A_ROW = 3600
+
+
+class Doubts:
+    """The doubts of one run. ``unasked``: the new deliveries that the run has not requested."""
+
+    def __init__(self, options: Options, history: History, arrivals: Arrivals, unasked: t.Sequence[Delivery]) -> None:
+        self._options = options
+        self._history = history
+        self._arrivals = arrivals
+        self._unasked = unasked
+        self._mine = options["cluster"]["fingerprint"]
+        self._schedule = schedule_of(options["cron_schedule"])
+
+    def about(self, delivery: Delivery, content: str) -> list[Problem]:
+        """Return why a delivery with this content may be a backup of another cluster."""
+        is_vouched_for = self._options["identify_argv"] or suspects.IN_DOUBT in codes(self._options["accept"])
+        if is_vouched_for or self._arrivals.find_owner(delivery) != self._mine:
+            return []
+        if delivery is self._arrivals.requested:
+            why = self._about_requested(delivery, content)
+        else:
+            why = self._about_unasked(delivery)
+        return [Problem(suspects.IN_DOUBT, why)] if why else []
+
+    def _about_unasked(self, delivery: Delivery) -> str:
+        place = self._arrivals.places[delivery.source]
+        written = self._arrivals.written(delivery).earliest
+        if recovery := place.called_off(written, self._arrivals.called_off):
+            return _may_be_of(recovery, "was not called off yet")
+        if not place.rival:
+            return ""
+        if written <= self._history.ran_until(place.rival):
+            return _may_be_of(place.rival, "was running")
+        has_asked_the_nodes = self._options["running_clusters"] is not None
+        if not has_asked_the_nodes and self._has_a_twin(delivery):
+            return _may_be_of(place.rival, "seems to run: two backups arrived for one scheduled time")
+        return ""
+
+    def _has_a_twin(self, delivery: Delivery) -> bool:
+        """Return whether another backup was delivered to the same place for the same scheduled time."""
+        due = self._scheduled_time(delivery)
+        beside = [other for other in self._unasked if other.source is delivery.source and other is not delivery]
+        stored = [backup for backup in self._from_same_place(delivery) if backup.snapshot_source == "attested"]
+        others = {*map(self._scheduled_time, beside), *(backup.snapshot_started for backup in stored)}
+        return due is not None and due in others
+
+    def _scheduled_time(self, delivery: Delivery) -> str | None:
+        written = self._arrivals.written(delivery).earliest
+        return scheduled_start(self._schedule, written) if self._schedule else None
+
+    def _about_requested(self, delivery: Delivery, content: str) -> str:
+        """The other cluster may have begun a backup before the request, which then arrives first."""
+        rival = self._arrivals.places[delivery.source].rival
+        for backup in self._history.trusted:
+            if backup.content == content and backup.fingerprint != self._mine:
+                return f"it is the same as backup {backup.id} of cluster {backup.fingerprint[:16]}"
+        if not rival or not self._runs(rival):
+            return ""
+        came_alone = sum(map(self._arrivals.is_later, self._arrivals.listed[delivery.source])) <= 1
+        if came_alone and self._follows_a_request(delivery):
+            return ""
+        return _may_be_of(rival, "is running")
+
+    def _runs(self, cluster: str) -> bool:
+        running = self._options["running_clusters"]
+        if running is not None:
+            return cluster in running
+        return cluster == self._arrivals.production or time.time() <= self._history.ran_until(cluster)
+
+    def _follows_a_request(self, delivery: Delivery) -> bool:
+        """Return whether a requested backup has just arrived, and no backup was due since its request.
+
+        What the other cluster had begun before that request has arrived by now, so this delivery is not from there.
+        """
+        now = time.time()
+        for backup in reversed(self._from_same_place(delivery)):
+            if backup.fingerprint == self._mine and backup.snapshot_source == "observed":
+                is_recent = now - utc_seconds(backup.published_at) <= _IN_A_ROW
+                requested_at = utc_seconds(backup.snapshot_started or backup.published_at)
+                return is_recent and not (self._schedule and times_due(self._schedule, requested_at, now, enough=1))
+        return False
+
+    def _from_same_place(self, delivery: Delivery) -> list[Manifest]:
+        at = delivery.source.endpoint.host, delivery.source.path
+        return [backup for backup in self._history.manifests if backup_owners.is_from(backup.source, *at)]
+
+
+def _may_be_of(cluster: str, because: str) -> str:
+    return f"it may be a backup of cluster {cluster[:16]}, which delivers to the same directory and {because}"

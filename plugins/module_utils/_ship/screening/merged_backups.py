@@ -1,0 +1,97 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Notices when the path of a source makes one backup of several, such as ``/production/`` for ``/production/*``. Pure.
+
+The files of one backup are written in one go. Those of several are about as large, and far apart in time.
+"""
+
+from __future__ import annotations
+
+import collections
+import posixpath
+import typing as t
+
+from ..._base.reasons import Reason
+
+#: Seconds without a written file that separate two backups
+PAUSE = 1800
+REMEDY = (
+    "Let the path of the source match each backup, by adding /* for each level of directories. Accept STRAY_FILE if "
+    "all of this is one backup."
+)
+
+
+class File(t.NamedTuple):
+    """A file of a delivery."""
+
+    path: str  # relative to the delivery
+    size: int
+    mtime: int
+
+
+def reasons(name: str, files: t.Sequence[File], is_named_by_wildcard: bool) -> list[Reason]:
+    """Return a reason against storing a delivery as one backup."""
+    found = several_backups(files, is_named_by_wildcard)
+    if not found:
+        return []
+    message = f"{name} would be one backup, but it seems to hold {len(found)}, from {found[0]!r} to {found[-1]!r}."
+    return [Reason("STRAY_FILE", message, REMEDY, hard=False)]
+
+
+def several_backups(files: t.Sequence[File], is_named_by_wildcard: bool) -> list[str]:
+    """Return the entries of a delivery that look like backups of their own, oldest first. It is empty if it is one.
+
+    :param is_named_by_wildcard: whether the source tells backups apart at all. Then it takes three to doubt it.
+    """
+    needed = 3 if is_named_by_wildcard else 2
+    deepest = max((file.path.count("/") for file in files), default=0)
+    # Backups may be sorted into directories, such as 2026/12/25.
+    for depth in range(1, min(deepest, 3) + 2):
+        found = _apart_in_time(_large(_entries(files, depth)))
+        if len(found) >= needed:
+            return found
+    return []
+
+
+def _entries(files: t.Iterable[File], depth: int) -> dict[str, list[File]]:
+    """Return the files of each entry at a depth, with their paths below it."""
+    entries = collections.defaultdict(list)
+    for file in files:
+        parts = file.path.split("/")
+        entries["/".join(parts[:depth])].append(File("/".join(parts[depth:]) or parts[-1], file.size, file.mtime))
+    return entries
+
+
+def _large(entries: t.Mapping[str, list[File]]) -> dict[str, list[File]]:
+    """Return the entries that could replace the largest one."""
+    sizes = {name: sum(file.size for file in files) for name, files in entries.items()}
+    if not any(sizes.values()):
+        return {}
+    largest = max(sizes, key=lambda name: sizes[name])
+    return {
+        name: files
+        for name, files in entries.items()
+        if name == largest or (2 * sizes[name] >= sizes[largest] and _may_be_a_copy(files, entries[largest]))
+    }
+
+
+def _may_be_a_copy(files: t.Sequence[File], other: t.Sequence[File]) -> bool:
+    """Whether two entries may hold the same database. The tables of one snapshot may keep their own, old times."""
+    tables, other_tables = (
+        {posixpath.dirname(file.path) for file in entry if file.path.endswith("-Data.db")} for entry in (files, other)
+    )
+    if not tables and not other_tables:
+        return True
+    return any("/" in table for table in tables & other_tables)
+
+
+def _apart_in_time(entries: t.Mapping[str, list[File]]) -> list[str]:
+    """Return the first entry of each series that was written without a pause."""
+    ends = sorted((max(file.mtime for file in files), name) for name, files in entries.items())
+    firsts = [name for _end, name in ends[:1]]
+    for (earlier, _other), (end, name) in zip(ends, ends[1:]):
+        if end - earlier >= PAUSE:
+            firsts.append(name)
+    return firsts

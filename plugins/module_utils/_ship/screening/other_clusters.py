@@ -1,0 +1,55 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Files the deliveries of clusters other than the one that a run is for, and tells people of them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.output.playbook_commands import command
+from ..._base.reasons import Reason
+from ..._report.formatting import count
+from ..._store.backups.backup_time import of_manifest
+from ..._store.backups.manifest import Manifest
+from ..._store.ledger.events import Event
+from ..delivery_history import History
+from ..intake import Intake
+from ..sources import Source
+
+
+def recall_cluster(events: t.Iterable[Event], fingerprint: str) -> dict[str, t.Any]:
+    """Return what a manifest needs of a cluster whose nodes were not asked, as it was last recorded."""
+    facts: dict[str, t.Any] = {"version": "", "members": [], "sealed_for": []}
+    for event in events:
+        if event.kind in ("observed_members", "shipped") and event.data.get("fingerprint") == fingerprint:
+            facts.update({key: event.data[key] for key in facts if event.data.get(key)})
+    return {**facts, "fingerprint": fingerprint}
+
+
+def report_backups(run: Intake, history: History, source: Source, filed: t.Sequence[Manifest]) -> None:
+    """Name the new backups of another cluster from a source, which are given oldest first.
+
+    It is a reason if nothing explains the last one, because production may have been told to deliver there.
+    """
+    last = filed[-1]
+    taken = of_manifest(last)
+    what = (
+        f"cluster {last.fingerprint[:16]}, which is not production, has {count(len(filed), 'new backup')} from "
+        f"{source.label}. The last is {last.id}, from {taken.text}. Production may lack keys that are in it."
+    )
+    mine = run.options["cluster"]["fingerprint"]
+    own = [of_manifest(manifest) for manifest in history.manifests if manifest.fingerprint == mine]
+    is_newest = bool(own) and all(taken.is_newer_than(other) for other in own)
+    was_seen_running = taken.earliest <= history.ran_until(last.fingerprint)
+    if run.write and is_newest and not was_seen_running:
+        take_over = command("ship_backups", dsm_accept="SHARED_DIRECTORY", dsm_backup_now="true")
+        doubt = f"{what} It is newer than all of production's, and no shipment has seen that cluster run."
+        remedy = (
+            f"See which clusters run: {command('cluster_status')}. If production delivers there now, make that place "
+            f"its source in the inventory, and accept this once: {take_over}"
+        )
+        if not run.passes([Reason("SHARED_DIRECTORY", doubt, remedy, hard=False)]):
+            return
+    run.notes.append(f"FORMER_PRODUCTION_DELIVERS: {what}")

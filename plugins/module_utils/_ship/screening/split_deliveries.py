@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Notices when the path of a source makes a backup of each part of a split file."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.errors import DsmError
+from ..._base.reasons import Reason
+from ..._store.archives import split_files
+from ..sources import Delivery
+from .merged_backups import PAUSE
+
+REMEDY = (
+    "Have the parts of each backup delivered into a directory of their own, and let the path of the source match these "
+    "directories. If the path matches the parts of only one backup, set layout: together. Accept STRAY_FILE if each "
+    "file is a whole backup."
+)
+
+
+def refuse(found: t.Iterable[Delivery], settled: t.Container[str] = ()) -> None:
+    """Add a reason to those deliveries of a source that are parts of one file.
+
+    :param settled: the keys of deliveries that need no transfer
+    """
+    files = {one.name: one for one in found if [item.source for item in one.items] == [one.name]}
+    sizes = {name: delivery.size for name, delivery in files.items()}
+    for series in split_files.series_in(files):
+        parts = [files[path] for path in series.paths]
+        new = [part for part in parts if part.key not in settled]
+        is_one_go = series.has_letters or series.is_zip or _are_written_without_a_pause(parts)
+        if new and is_one_go and series.is_split(sizes, lambda path: _head(files[path])):
+            message = f"{parts[0].name} seems to be a part of a split file, and no backup by itself."
+            if len(parts) > 1:
+                message = (
+                    f"{parts[0].name} to {parts[-1].name} would be {len(parts)} backups, but they seem to be the parts "
+                    "of one split file."
+                )
+            for part in new:
+                part.reasons.append(Reason("STRAY_FILE", message, REMEDY, hard=False))
+
+
+def _are_written_without_a_pause(parts: t.Iterable[Delivery]) -> bool:
+    times = sorted(part.newest for part in parts)
+    return all(later - earlier < PAUSE for earlier, later in zip(times, times[1:]))
+
+
+def _head(delivery: Delivery) -> bytes:
+    """Return the beginning of a file. One that cannot be read does not show that it is whole."""
+    try:
+        return delivery.source.link.retry(delivery.head)
+    except DsmError:
+        delivery.source.link.close()
+        return b""

@@ -1,0 +1,210 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Compares new deliveries with the trusted backups of their source. :mod:`suspects` has the rules."""
+
+from __future__ import annotations
+
+import contextlib
+import posixpath
+import typing as t
+from dataclasses import replace
+from pathlib import Path
+
+from ..._base.errors import DsmError
+from ..._base.parsers.json_documents import Problem
+from ..._store.archives import archive_reader, sstable
+from ..._store.backups import backup_time, suspects
+from ..._store.backups.freshness import schedule_of
+from ..._store.backups.manifest import Manifest
+from ..._store.backups.suspects import Shape
+from ..._store.retention import backup_fragments
+from ..._store.store import ClusterStore
+from ..arguments import Options
+from ..deliveries import Arrivals
+from ..delivery_history import History
+from ..sources import HEAD, Delivery, Source
+from . import backup_owners
+from .delivery_floods import flood, flood_in_the_past
+
+#: Deliveries that are so many seconds older than the newest backup, or older than all, displace no recent one.
+_ARCHIVED_AFTER = 30 * 86400
+#: Files of one backup whose format is looked at
+_MOST_READ = 32
+_MAY_BE_AUDIT_LOG = Problem(
+    "MAY_BE_AUDIT_LOG",
+    "backups of the audit log are delivered to the same directory, and dsm_backup_exclude does not name them",
+)
+_UNDATED = Problem("CLOCK_SKEW", "its files are dated in the future, so it may be older than those that came with it")
+
+
+class Screening:
+    """The suspicions of one run. ``new``: the deliveries that the store lacks, except one that the run requested."""
+
+    def __init__(
+        self, store: ClusterStore, options: Options, history: History, arrivals: Arrivals, new: t.Sequence[Delivery]
+    ) -> None:
+        self._store = store
+        self._arrivals = arrivals
+        self._options = options
+        self._history = history
+        self._shapes: dict[str, Shape] = {}
+        self._trusted: dict[Source, list[Manifest]] = {}
+        self._names = {manifest.source["path"] for manifest in history.trusted}
+        self._contents = {manifest.content for manifest in history.trusted}
+        self._floods: dict[Delivery, list[Problem]] = {}
+        self._undated = self._find_undated(new)
+        #: deliveries with the name and the size of a good backup, which are probably that one with another time
+        self._familiar: set[Delivery] = set()
+        if new and schedule_of(options["cron_schedule"]):
+            known = history.names_and_sizes()
+            self._familiar = {delivery for delivery in new if _name_and_size(delivery) in known}
+            for source in dict.fromkeys(delivery.source for delivery in new):
+                self._find_floods(source, [delivery for delivery in new if delivery.source is source])
+
+    def at_source(self, delivery: Delivery) -> list[Problem]:
+        """Return why a delivery is suspect, as far as that shows without transferring it."""
+        problems = self._judged(delivery, _peek(delivery) if self._before(delivery.source) else [])
+        if delivery in self._familiar:
+            return [problem for problem in problems if problem.code != "FLOOD"]
+        return problems
+
+    def landed(self, delivery: Delivery, manifest: Manifest, data: Path) -> Manifest:
+        """Return the manifest of a delivery that was transferred to ``data``, with the reasons why it is suspect.
+
+        Another copy of a good backup has none.
+        """
+        heads = _heads(data, manifest)
+        problems = [] if manifest.content in self._contents else self._judged(delivery, heads)
+        return (
+            replace(manifest, suspect=tuple(problems), begins=_of_delivery(delivery, heads).begins)
+            if problems
+            else manifest
+        )
+
+    def is_bloated(self, delivery: Delivery) -> bool:
+        return suspects.is_bloated(delivery.size, self._before(delivery.source))
+
+    def trust(self, source: Source, manifest: Manifest) -> None:
+        """Compare later deliveries with a backup that this run has published."""
+        trusted = self._of(source)
+        if not trusted or not backup_time.of_manifest(trusted[-1]).is_newer_than(backup_time.of_manifest(manifest)):
+            trusted.append(manifest)
+        self._names.add(manifest.source["path"])
+        self._contents.add(manifest.content)
+
+    def usual_files(self, source: Source, manifest: Manifest) -> int:
+        """Return how many files the backups before a trusted one have at least, if it is the newest and has fewer.
+
+        Otherwise 0.
+        """
+        trusted = self._of(source)
+        fuller = backup_fragments.fuller_than_newest(trusted) if trusted[-1] is manifest else []
+        return min((len(backup.core) for backup in fuller), default=0)
+
+    def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
+        if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):
+            # It was refused for its size, and a person has accepted that.
+            return []
+        found = self._differences(delivery, heads) or list(self._floods.get(delivery, ()))
+        if delivery in self._undated:
+            found.append(_UNDATED)
+        are_excluded = bool(self._options["extend_exclude"] or delivery.source.audit_logs)
+        if delivery.source.shared_with_audit_log and not are_excluded:
+            found.append(_MAY_BE_AUDIT_LOG)
+        return found
+
+    def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
+        return list(suspects.differences(_of_delivery(delivery, heads), self._before(delivery.source), self._names))
+
+    def _of(self, source: Source) -> list[Manifest]:
+        """Return the trusted backups that the cluster of a source has delivered there, oldest first."""
+        if source not in self._trusted:
+            place = self._arrivals.places[source]
+            cluster = place.rival if place.is_foreign and source.named_for else self._arrivals.mine
+            own = (manifest for manifest in self._history.trusted if manifest.fingerprint == cluster)
+            at = source.endpoint.host, source.path
+            self._trusted[source] = [manifest for manifest in own if backup_owners.is_from(manifest.source, *at)]
+        return self._trusted[source]
+
+    def _before(self, source: Source) -> list[Shape]:
+        last = self._of(source)[-suspects.COMPARED :]
+        for manifest in last:
+            if manifest.id not in self._shapes:
+                heads = _heads(Path(self._store.data_path(manifest.id)), manifest)
+                self._shapes[manifest.id] = _shape(
+                    manifest.source["path"], manifest.bytes, [file.path for file in manifest.files], heads
+                )
+        return [self._shapes[manifest.id] for manifest in last]
+
+    def _find_undated(self, new: t.Sequence[Delivery]) -> set[Delivery]:
+        """Return the deliveries of an unknown age that would count as newer than others, which came with them."""
+        skews = {delivery: self._arrivals.clock_skew(delivery) for delivery in new}
+        undated = {delivery for delivery, skew in skews.items() if skew and skew.is_wrong}
+        with_dated = {delivery.source for delivery in new if delivery not in undated}
+        return {delivery for delivery in undated if delivery.source in with_dated}
+
+    def _find_floods(self, source: Source, arrived: t.Sequence[Delivery]) -> None:
+        """Note which of the new deliveries of a source are one of too many.
+
+        Old files that are touched or copied back do not count against those that continue the series of backups.
+        """
+        trusted = self._of(source)
+        if not trusted:
+            return
+        oldest, newest = backup_time.of_manifest(trusted[0]), backup_time.of_manifest(trusted[-1])
+        written = {delivery: self._arrivals.written(delivery) for delivery in arrived}
+        long_ago = max(oldest.latest, newest.latest - _ARCHIVED_AFTER)
+        ancient = {delivery: taken for delivery, taken in written.items() if taken.is_before(long_ago)}
+        others = [delivery for delivery in arrived if delivery not in ancient]
+        unknown = [delivery for delivery in others if delivery not in self._familiar]
+        continuing = [delivery for delivery in unknown if not newest.is_newer_than(written[delivery])]
+        self._floods.update(dict.fromkeys(ancient, flood_in_the_past([*ancient.values()], self._history.schedules())))
+        self._floods.update(dict.fromkeys(others, self._flood(trusted, others)))
+        self._floods.update(dict.fromkeys(continuing, self._flood(trusted, continuing)))
+
+    def _flood(self, trusted: t.Sequence[Manifest], deliveries: t.Sequence[Delivery]) -> list[Problem]:
+        """Return a problem if these deliveries are too many."""
+        schedules = self._history.schedules()
+        fit = [delivery for delivery in deliveries if delivery.key not in self._history.unfit]
+        if not flood(len(fit), trusted, schedules):
+            return []
+        # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
+        usual = [delivery for delivery in fit if not self._differences(delivery, _peek(delivery))]
+        return flood(len(usual), trusted, schedules)
+
+
+def _name_and_size(delivery: Delivery) -> tuple[str, int]:
+    return posixpath.basename(delivery.name), delivery.size
+
+
+def _of_delivery(delivery: Delivery, heads: t.Sequence[bytes]) -> Shape:
+    return _shape(delivery.name, delivery.size, [item.path for item in delivery.core], heads)
+
+
+def _shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> Shape:
+    """Return the shape of a backup. ``heads``: the beginnings of those large files that were read."""
+    if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
+        return Shape(name, size, frozenset({"snapshot"}))
+    is_single = len(paths) == 1 and bool(heads)
+    return Shape(name, size, frozenset(map(archive_reader.format_of, heads)), heads[0][:8] if is_single else b"")
+
+
+def _heads(data: Path, manifest: Manifest) -> list[bytes]:
+    """Return the beginnings of the largest file of a backup, and of those that are not much smaller."""
+    files = sorted(manifest.files, key=lambda file: file.size, reverse=True)[:_MOST_READ]
+    heads = []
+    for large in (file for file in files if file.size * suspects.BLOATED >= files[0].size):
+        with contextlib.suppress(OSError), open(data / large.path, "rb") as file:
+            heads.append(file.read(HEAD))
+    return heads
+
+
+def _peek(delivery: Delivery) -> list[bytes]:
+    """Return the beginning of the largest file at the source. If it cannot be read, the transfer says why."""
+    try:
+        return [delivery.head()]
+    except DsmError:
+        delivery.source.link.close()
+        return []

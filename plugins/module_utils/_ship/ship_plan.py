@@ -1,0 +1,349 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Filters of role ``backup_ship``: the cluster, the sources, the files to hash there, and the report. Pure.
+
+Several hosts may share an address, so one is named ``[address]:port`` if its port is not 22, as in ``known_hosts``.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import typing as t
+
+from .._base.names import host_pattern, spellings
+from .._base.reasons import Reason, Reasons
+from .._cluster.event_log import EventLog, names_of
+from .._cluster.log_records import (
+    FoldedLog,
+    JoinRecord,
+)
+from .._store.backups.suspects import IN_DOUBT
+from .buckets import bucket_settings
+from .screening.backup_owners import Place, refuse_foreign_places
+
+Result = t.Mapping[str, t.Any]
+#: Notes of a shipment that begin with these codes are repeated in its summary.
+_IN_SUMMARY = ("SOURCE_SKIPPED", "SOURCE_EMPTY", "FORMER_PRODUCTION_DELIVERS", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
+_OPENS = {
+    "golden": "can decrypt it (taken while it was a member)",
+    "proved": "has decrypted it",
+    "presumed": "should decrypt it (not tried yet)",
+    "impossible": "cannot decrypt it",
+}
+
+
+def cluster(
+    folded: FoldedLog, seen: Result | None = None, only: FoldedLog | None = None, endpoints: t.Iterable[Result] = ()
+) -> dict[str, t.Any]:
+    """Return the cluster whose backups are shipped, and the nodes that can open them.
+
+    :param folded: the state of the cluster according to the event log
+    :param seen: the cluster as a healthy member shows it; empty when no member was asked or responded
+    :param only: the state of the only cluster in the store, which is meant if it has one of the nodes ``endpoints``
+    :returns: ``cluster`` and ``sealed_for``, options of ``backup_ship``, and ``reasons`` why a run must query members
+    """
+    seen = seen or {}
+    if not folded and only and _has_one_of(EventLog(only), endpoints):
+        folded = only
+    # The newest generation may be a recovery that is not accepted yet, which has no backups of its own.
+    log = EventLog(folded)
+    return {
+        "cluster": {
+            "fingerprint": seen.get("fingerprint", log.production) or "",
+            "version": seen.get("version", log.version) or "",
+            "uid": seen.get("uid") or "",
+            "generation": seen.get("generation") or log.generation(log.production).get("generation") or 1,
+            "members": seen.get("nodes", log.members()) or [],
+        },
+        "sealed_for": _sealed_for(log.joins, seen),
+        "reasons": [reason.as_dict() for reason in _alone_reasons(log)],
+    }
+
+
+def former_cluster(folded: FoldedLog) -> dict[str, t.Any]:
+    """Return the production that was replaced last, as :func:`cluster` takes it in ``seen``; empty if there is none."""
+    log = EventLog(folded)
+    retired = [record for record in log.generations if log.is_retired(record["fingerprint"])]
+    if not retired:
+        return {}
+    former = max(retired, key=lambda record: int(record["generation"]))
+    backups = log.list_backups()
+    releases = [record.get("version") for record in backups if record.get("fingerprint") == former["fingerprint"]]
+    return {"fingerprint": former["fingerprint"], "version": releases[-1] if releases else "", "nodes": []}
+
+
+def rival_of(folded: FoldedLog, on_the_host: str) -> str:
+    """Return the cluster whose waiting deliveries may be newer than the recovery on a host.
+
+    That is production, or the one before it if the host has production itself. A member that was wiped since has not.
+
+    :param on_the_host: the fingerprint of the cluster that the host has reported
+    """
+    log = EventLog(folded)
+    is_production = on_the_host == log.production
+    former = former_cluster(folded) if is_production else {}
+    return str(former.get("fingerprint") or log.production or "")
+
+
+def _has_one_of(log: EventLog, endpoints: t.Iterable[Result]) -> bool:
+    """Return whether the event log knows a member by the name or the address of one of the endpoints."""
+    names: list[str] = []
+    for endpoint in endpoints:
+        names += [str(endpoint[key]) for key in ("name", "address") if endpoint.get(key)]
+    wanted = spellings(names)
+    members = [*log.members(), *log.newest_members]
+    return any(wanted & names_of(member) for member in members)
+
+
+def _sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[dict[str, t.Any]]:
+    """Return the option ``sealed_for`` of ``backup_ship``: each DR node that has joined the cluster."""
+    members = {node["name"] for node in seen.get("nodes") or ()}
+    return [
+        {
+            "node": node,
+            "platform_id": join.get("platform_id") or "",
+            "version": _sealed_release(join, seen, node in members),
+            "joined_at": join.get("joined_at"),
+            "member": node in members,
+        }
+        for node, join in joins.items()
+    ]
+
+
+def _sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
+    """Return the DSM release for which the node's copy of the master key is sealed.
+
+    It is "" if a member may have been upgraded since it joined, because it then has another copy.
+    """
+    sealed = str(join.get("version") or "")
+    now = seen.get("version")
+    return "" if member and now and now != sealed else sealed
+
+
+def _alone_reasons(log: EventLog) -> list[Reason]:
+    """Return the reasons why a run must query the members: the event log does not show who is a member when a snapshot
+    starts.
+    """
+    found = Reasons()
+    if not log.newest:
+        what = "no run that queries the members has shipped to this store yet, so the cluster of the backups is unknown"
+        found.add("CLUSTER_UNKNOWN", what, "run ship_backups once from a controller")
+    if moving := ", ".join(sorted(set(log.joins) - set(log.removals))):
+        what = f"{moving} joined the cluster and did not leave yet, so only a run that queries the members may ship"
+        found.add("MEMBERSHIP_CHANGING", what, "let prepare_dr_node finish, or run ship_backups from a controller")
+    return found
+
+
+def sources(
+    given: t.Iterable[Result],
+    hosts: t.Container[str],
+    login: Result | None = None,
+    hashes: Result | None = None,
+    skews: Result | None = None,
+    folded: FoldedLog | None = None,
+    fingerprint: str = "",
+    accept: t.Container[str] = (),
+    former: t.Iterable[Result] = (),
+) -> dict[str, t.Any]:
+    """The sources of the cluster with ``fingerprint`` (by default production), without those of other clusters.
+
+    Sources from :mod:`known_sources` all stay, because the module files each of their deliveries under its cluster.
+
+    :param given: sources as the inventory has them; one without an address is a directory of the store itself
+    :param hosts: the hosts that Ansible manages
+    :param login: options that every source at an address has in common
+    :param hashes: SHA-256 of files, by host and path
+    :param skews: seconds by which clocks are ahead, by host
+    :param folded: the state of the cluster according to the event log
+    :param former: sources of a replaced production, which are skipped unless they are ``given`` as well
+    :returns: ``options`` of ``backup_ship`` and those that are ``skipped``, ``places`` for people, ``managed``: sources
+        on hosts that can be asked for hashes, each host once; those that the cluster has ``used`` before; ``reasons``
+        if no source is left
+    """
+    log = EventLog(folded)
+    fingerprint = fingerprint or log.production or ""
+    login = login or {}
+    shipped = log.list_backups()
+    options: list[Result] = []
+    places: list[str] = []
+    foreign_places: list[str] = []
+    used: list[Result] = []
+    managed: dict[str, Result] = {}
+    skipped = [_option(source, login) for source in former]
+    for source in given:
+        host = _host(source)
+        location = place_of(source)
+        shown = ":".join(filter(None, location))
+        place = Place(log, shipped, fingerprint, location, accept)
+        if place.is_used:
+            used.append(source)
+        option = _option(source, login)
+        skipped = [other for other in skipped if other != option]
+        if place.is_foreign and not source.get("named_for"):
+            foreign_places.append(shown)
+            skipped.append(option)
+            continue
+        option.update(_measured_at(host, hashes, skews))
+        if option not in options:
+            options.append(option)
+            places.append(shown)
+        if host and source.get("name") in hosts:
+            managed.setdefault(host.lower(), dict(source, address=host))
+    all_are_foreign = foreign_places and not options
+    return {
+        "options": options,
+        "places": places,
+        "managed": list(managed.values()),
+        "used": used,
+        "reasons": [refuse_foreign_places(foreign_places).as_dict()] if all_are_foreign else [],
+        "skipped": skipped,
+    }
+
+
+def _measured_at(host: str, hashes: Result | None, skews: Result | None) -> dict[str, t.Any]:
+    """Return the options ``hashes`` and ``clock_skew`` of a source, as far as its host has reported them."""
+    measured = {}
+    if hashes and host in hashes:
+        measured["hashes"] = hashes[host]
+    if skews and host in skews:
+        measured["clock_skew"] = skews[host]
+    return measured
+
+
+def place_of(source: Result) -> tuple[str, str]:
+    """Return the host or bucket of a source as manifests name it, and its path."""
+    if isinstance(source.get("bucket"), t.Mapping):
+        return bucket_settings.place(source["bucket"]), bucket_settings.pattern(str(source.get("path")))
+    return str(source.get("address") or ""), str(source.get("path"))
+
+
+def _option(source: Result, login: Result) -> dict[str, t.Any]:
+    """Return a source of the inventory as an item of the option ``sources``."""
+    option = {"path": source["path"], "layout": source.get("layout", "single")}
+    if "address" in source:
+        option.update(login, host=source["address"], port=_port(source), user=source.get("user"))
+    if source.get("audit_log"):
+        option["audit_log"] = source["audit_log"]
+    if source.get("named_for"):
+        option["named_for"] = source["named_for"]
+    if source.get("bucket"):
+        option["bucket"] = source["bucket"]
+    if isinstance(source.get("bucket"), t.Mapping) and login.get("known_hosts"):
+        default = posixpath.join(posixpath.dirname(login["known_hosts"]), bucket_settings.CREDENTIALS_FILE)
+        option["bucket"] = {**source["bucket"], "credentials_file": source["bucket"].get("credentials_file") or default}
+    return option
+
+
+def _host(source: Result) -> str:
+    return host_pattern(source["address"], _port(source)) if source.get("address") else ""
+
+
+def _port(source: Result) -> int:
+    """Return the port of a source; 0 if it is not a number, so that the module refuses it with the name of the
+    option."""
+    port = str(source.get("port", 22)).strip()
+    return int(port) if port.isdecimal() else 0
+
+
+def hashes(
+    look: Result, given: t.Sequence[Result], managed: t.Sequence[Result], answers: t.Sequence[Result] | None = None
+) -> dict[str, t.Any]:
+    """The files to hash at the delivery hosts, and the hashes that these hosts returned.
+
+    :param look: result of ``backup_ship`` in check mode, also of a failed run
+    :param given: sources as the inventory has them
+    :param managed: as :func:`sources` returns them
+    :param answers: results of ``source_hash``, each with the managed source that was asked
+    :returns: ``files`` to hash by host, their ``newest`` time, ``hosts`` that have some, ``found`` hashes by host and
+        path, keys of ``complete`` backups, and ``reasons``: hosts that did not return all hashes, which stops nothing
+    """
+    backups = _returns(look).get("backups", ())
+    found = {}
+    reasons = []
+    files: dict[str, list[Result]] = {}
+    for backup in backups:
+        host = backup.get("place", backup["source"]["host"])
+        if backup["already"] or host not in map(_host, given):
+            continue
+        for file in backup["files"]:
+            to_hash = {"path": file["source_path"], "size": file["size"], "mtime": file["mtime"]}
+            files.setdefault(host, []).append(to_hash)
+    for source in managed:
+        if "backups" not in look and source["address"] not in files:
+            reasons.append(
+                _no_hash(source, "was not queried, because the sources could not be listed", look.get("msg"))
+            )
+    for answer in answers or ():
+        source = answer["__backup_ship_host"]
+        left = answer.get("unhashed")
+        if "hashes" not in answer:
+            what = "is unreachable" if answer.get("unreachable") else "hashed nothing"
+            reasons.append(_no_hash(source, what, answer.get("msg")))
+            continue
+        found[source["address"]] = answer["hashes"]
+        if left:
+            what = f"skipped {len(left)} of {len(left) + len(answer['hashes'])} files"
+            reasons.append(_no_hash(source, what, f"the first is {left[0]['code']}, {left[0]['message']}"))
+    hosts = [source for source in managed if source["address"] in files]
+    keys = [backup["source"]["key"] for backup in backups]
+    newest = max((file["mtime"] for there in files.values() for file in there), default=0)
+    return {"files": files, "newest": newest, "hosts": hosts, "found": found, "complete": keys, "reasons": reasons}
+
+
+def _no_hash(source: Result, what: str, why: t.Any) -> Result:
+    lines = str(why or "").strip().splitlines() or ["no reason was given"]
+    return Reason(
+        "NO_SOURCE_HASH",
+        f"{source['name']} {what} ({lines[0]}). Without hashes from there, only size and time show that the "
+        "transferred files are those that were delivered",
+        "make sure that Ansible can reach that host and read the delivered files, or set dsm_source_hashes: false",
+    ).as_dict()
+
+
+def _returns(result: Result) -> Result:
+    """Return the results of ``backup_ship``. After a failure, they are its ``details``."""
+    return result.get("details") or result
+
+
+def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, t.Any]:
+    """Return the summary of a result of ``backup_ship``, also of a failed run.
+
+    :param requested_at: the start of the snapshot that the run has waited for
+    :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
+        ``requested`` backup, or of one that is ``in_doubt`` instead, and ``lines`` for people
+    """
+    returns = _returns(result)
+    backups = returns.get("backups", ())
+    new = [backup for backup in backups if not backup["already"]]
+    moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
+    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_line, new)]
+    lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
+    trusted = [backup for backup in backups if not backup.get("suspect")]
+    kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
+    return {
+        **_requested(new, requested_at),
+        "cluster_id": returns.get("cluster_id") or "",
+        "published": [backup["id"] for backup in new if backup["published"]],
+        "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],
+        "lines": lines,
+    }
+
+
+def _requested(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
+    """Return the ID of the backup that a run has waited for, under ``in_doubt`` if another cluster may have made it."""
+    found = {"requested": "", "in_doubt": ""}
+    for backup in new:
+        if requested_at and backup.get("snapshot_started") == requested_at:
+            is_in_doubt = any(why["code"] == IN_DOUBT for why in backup.get("suspect") or ())
+            found["in_doubt" if is_in_doubt else "requested"] = backup["id"]
+    return found
+
+
+def _line(backup: Result) -> str:
+    """Return the line about a new backup: its size, its state, and which nodes can open it."""
+    state = "stored" if backup["published"] else "to be stored"
+    suspect = ", but suspect" if backup.get("suspect") else ""
+    opens = "".join(f", {pair['node']} {_OPENS[pair['kind']]}" for pair in backup["pairs"])
+    return f"{backup['id']}, {backup['bytes']} bytes, {state}{suspect}{opens}"

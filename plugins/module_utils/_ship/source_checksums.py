@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks backups with the checksum files at their source, and stores these and signatures beside the backups."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import hashlib
+import posixpath
+import stat
+import typing as t
+from pathlib import Path
+
+from .._base.filesystem.disk import make_directory, pieces, write_to_store
+from .._base.reasons import Reasons
+from .._sftp.endpoint import Item, Link
+from .._store.archives import sidecar_files
+from .sources import Delivery
+
+#: Subdirectory for them in the directory of a backup.
+BESIDE = "beside"
+_REMEDY = (
+    "If that checksum belongs to an earlier backup of the same name, delete it at the source. Otherwise run this "
+    "again. If it happens again, create another backup, and check the memory of both hosts."
+)
+
+
+def check(
+    delivery: Delivery, files: t.Sequence[Item], data: Path, sha256: t.Mapping[str, str]
+) -> tuple[Reasons, dict[str, bytes]]:
+    """Compare the copy in ``data``, whose ``sha256`` is known by path, with its ``hashes`` and with checksum ``files``.
+
+    Returns the contradictions, and the files that belong to the backup by name. Adds to its ``hashes`` what they say.
+    """
+    paths = {item.source: item.path for item in delivery.items if item.path in sha256 and item not in files}
+    all_claims = [("The source", file, {("sha256", value)}) for file, value in delivery.hashes.items() if file in paths]
+    reasons = Reasons()
+    kept: dict[str, bytes] = {}
+    for item in sorted(files, key=lambda item: item.source):
+        name = posixpath.basename(item.path)
+        text = _read(delivery.source.link, item)
+        claims = sidecar_files.claims(item.source, sidecar_files.read_sums(text), paths)
+        all_claims += [(item.source, file, values) for file, values in claims.items()]
+        if item.path not in sha256 and (
+            claims or sidecar_files.signed(name) in (posixpath.basename(delivery.name), *kept)
+        ):
+            kept[name] = text
+    for speaker, file, values in all_claims:
+        for algorithm, value in dict(sorted(values)).items():
+            real = sha256[paths[file]] if algorithm == "sha256" else _hash(data / paths[file], algorithm)
+            if (algorithm, real) not in values:
+                reasons.add("SOURCE_HASH", f"{speaker} says {algorithm} {value} of {file}, which has {real}.", _REMEDY)
+            elif algorithm == "sha256":
+                delivery.hashes[file] = real
+    return reasons, kept
+
+
+@functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
+def _read(link: Link, item: Item) -> bytes:
+    """Return a small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
+    with contextlib.suppress(OSError):
+        if stat.S_ISREG(item.attributes.mode):
+            return link.retry(lambda: link.session.read(item.source, sidecar_files.LARGEST_SUMS))
+    return b""
+
+
+def _hash(path: Path, algorithm: str) -> str:
+    # In FIPS mode, MD5 is only allowed if it is not used for security.
+    hasher = hashlib.new(algorithm, usedforsecurity=False)
+    for piece in pieces(str(path)):
+        hasher.update(piece)
+    return hasher.hexdigest()
+
+
+def keep(backup: Path, files: t.Mapping[str, bytes]) -> None:
+    """Store files beside a backup, which is valid without them."""
+    for name, content in files.items():
+        for directory in (backup.parent, backup, backup / BESIDE):
+            make_directory(str(directory))
+        write_to_store(str(backup / BESIDE / name), content)

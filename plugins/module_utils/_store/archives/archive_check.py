@@ -1,0 +1,224 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks whether the files of a backup are complete, for formats that show it: archives and Cassandra's SSTables.
+
+If a stream was cut while it was written, the file has a stable size and hash, but is worthless. A backup is complete,
+damaged, or not checked. One that is not checked can be restored like a complete one, but nothing may call it intact.
+"""
+
+from __future__ import annotations
+
+import io
+import os
+import posixpath
+import re
+import typing as t
+import zlib
+from itertools import count, takewhile
+
+from ..._base.errors import Unreadable
+from ..._base.filesystem.disk import pieces
+from ..._base.parsers.json_documents import Problem
+from . import archive_reader, sidecar_files, split_files, sstable
+from .archive_reader import Reading
+from .streams import SIP, Budget, Joined, OverLimit
+
+#: A backup may unpack to this many bytes, plus so many times its own size. Tables of Cassandra shrink far less.
+UNPACKED_BASE, UNPACKED_RATIO = 128 << 20, 100
+#: Code of the problem of a backup that unpacks to more.
+OVER_LIMIT = "UNPACKS_TOO_LARGE"
+#: Maximum number of missing components that are reported for a table.
+_MOST_REPORTED = 10
+_DIGEST = "Digest.crc32"
+_NOT_IN_TEXT = re.compile(rb"[\x00-\x08\x0e-\x1f]|\A-----BEGIN ")
+
+#: Receives remarks about files that are not damaged.
+Remark = t.Callable[[str], object]
+
+
+class Checked(t.NamedTuple):
+    """What the files of a backup have shown."""
+
+    #: ``archive``, ``snapshot``, both joined by ``+``, or ``unknown``
+    structure: str
+    problems: list[Problem]
+    #: why it is not known whether the backup is complete, or ""
+    not_checked: str = ""
+
+
+def check_published(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None) -> Checked:
+    """Like :func:`check`, for a backup that a store has taken already. It is not damaged because it is very large."""
+    checked = check(directory, paths, remark)
+    for problem in checked.problems:
+        if problem.code == OVER_LIMIT:
+            remark(f"{problem.message}, so only its checksums were compared.")
+    return checked._replace(problems=[problem for problem in checked.problems if problem.code != OVER_LIMIT])
+
+
+def check(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None) -> Checked:
+    """Read the files of a backup to their ends. Raises :class:`Unreadable` if the disk fails."""
+    backup = _Backup(directory, paths, remark)
+    for path in sorted(backup.sizes):
+        try:
+            backup.read(path)
+        except OverLimit:
+            too_large = Problem(OVER_LIMIT, f"{path} unpacks to more than {backup.budget.limit} bytes")
+            return Checked("unknown", [*backup.problems, too_large], "it unpacks to more than the limit")
+        except OSError as error:
+            message = f"{error.filename or os.path.join(directory, path)}: {error.strerror or error}"
+            raise Unreadable(message, remedy="Check the disk.") from None
+    return backup.result()
+
+
+class _Backup:
+    """The files of one backup, and what those that were read have shown."""
+
+    def __init__(self, directory: str, paths: t.Iterable[str], remark: Remark) -> None:
+        self._directory = directory
+        self._remark = remark
+        self.sizes = {path: _size(self._place(path)) for path in paths}
+        self.budget = Budget(UNPACKED_BASE + UNPACKED_RATIO * sum(self.sizes.values()))
+        self.problems: list[Problem] = []
+        series = split_files.series_in({path for path in self.sizes if not self._is_sidecar(path)})
+        self._series = {one.paths[0]: one for one in series}
+        self._later_parts = _later_parts(series)
+        self._read_as_parts: set[str] = set()
+        self._kinds: set[str] = set()
+        self._not_checked: set[str] = set()
+
+    def read(self, path: str) -> None:
+        """Read one file. The first part of a split archive comes before the others."""
+        table = path.rpartition("-")[0]
+        if f"{table}-{sstable.CONTENTS}" in self.sizes or f"{table}-{_DIGEST}" in self.sizes:
+            self._read_component(path, table)
+        elif path not in self._read_as_parts:
+            self._read_file(path)
+
+    def result(self) -> Checked:
+        reasons = sorted(self._not_checked) if self._kinds else [archive_reader.UNKNOWN_FORMAT]
+        if reasons and not self.problems:
+            return Checked("unknown", [], ", and ".join(reasons))
+        return Checked("+".join(sorted(self._kinds)) or "unknown", self.problems)
+
+    def _read_component(self, path: str, table: str) -> None:
+        """Read a file of an SSTable. It is no archive, although its data may begin like a file of zstd."""
+        self._kinds.add("snapshot")
+        self.problems.extend(_table(self._directory, path, self.sizes))
+        if f"{table}-{_DIGEST}" not in self.sizes:
+            self._not_checked.add(f"a table of Cassandra has no {_DIGEST}")
+
+    def _read_file(self, path: str) -> None:
+        if gap := self._gap(path):
+            self.problems.append(Problem("TRUNCATED", f"{path} is a part of a split file, and {gap}"))
+            self._read_as_parts.update(self._series[path].paths if path in self._series else ())
+            return
+        with open(self._place(path), "rb") as file:
+            reading = archive_reader.read(file, self.budget)
+        name = path
+        if reading.damage and (later := self._continuation(path)):
+            reading = self._read_joined([path, *later])
+            name = f"{path} with its parts up to {later[-1]}"
+        if reading.kind:
+            self._kinds.add("archive")
+        if reading.damage:
+            message = f"{name} is not a complete {reading.kind} file: {reading.damage}"
+            self.problems.append(Problem("TRUNCATED", message))
+        elif reading.not_checked and (reading.kind or not self._is_note(path)):
+            self._not_checked.add(reading.not_checked)
+        if reading.not_checked == archive_reader.OTHER_BYTES:
+            self._remark(f"{posixpath.basename(path)}: other bytes follow the complete {reading.kind} data.")
+
+    def _gap(self, path: str) -> str:
+        """Return what is missing of the split file whose first remaining part this is, in any format; else ""."""
+        series = self._series.get(path)
+        if path.endswith(".zip"):
+            is_alone = f"{path[:-2]}01" not in self.sizes and not archive_reader.format_of(self._head(path))
+            return "the parts before it are missing" if is_alone and self._parts_before(path) else ""
+        if not series:
+            return ""
+        if gap := series.gap():
+            return gap if series.is_split(self.sizes, self._head) else ""
+        if not series.final:
+            return ""
+        needed = self._parts_before(series.final)
+        if needed is None:
+            return f"its last part {series.final} is cut off"
+        return f"the part after {series.paths[-2]} is missing" if needed > len(series.by_number) else ""
+
+    def _parts_before(self, final: str) -> int | None:
+        with open(self._place(final), "rb") as file:
+            file.seek(max(0, self.sizes[final] - split_files.ZIP_TAIL))
+            return split_files.parts_before(file.read())
+
+    def _continuation(self, path: str) -> list[str]:
+        """Return the later parts of a split archive. Numbered files that all begin like archives are no parts."""
+        later = self._later_parts.get(path, [])
+        return [] if all(archive_reader.format_of(self._head(part)) for part in later) else later
+
+    def _read_joined(self, parts: t.Sequence[str]) -> Reading:
+        self._read_as_parts.update(parts)
+        with io.BufferedReader(Joined([self._place(part) for part in parts]), SIP) as file:
+            return archive_reader.read(file, self.budget)
+
+    def _is_note(self, path: str) -> bool:
+        """Return whether a file only describes the others: a checksum file, a signature, or a short text."""
+        is_short = 0 < self.sizes[path] <= sidecar_files.LARGEST_NOTE
+        return self._is_sidecar(path) or (is_short and not _NOT_IN_TEXT.search(self._head(path)))
+
+    def _is_sidecar(self, path: str) -> bool:
+        return sidecar_files.is_sidecar(posixpath.basename(path), self.sizes[path])
+
+    def _head(self, path: str) -> bytes:
+        with open(self._place(path), "rb") as file:
+            return file.read(archive_reader.HEAD)
+
+    def _place(self, path: str) -> str:
+        return os.path.join(self._directory, path)
+
+
+def _later_parts(series: t.Iterable[split_files.Series]) -> dict[str, list[str]]:
+    """Return the files that are named like the first part of a split file, each with the later parts in their order.
+
+    They end before a part that is missing: a plain tar has no checksum that would show the gap.
+    """
+    found = {}
+    for _stem, parts, _final in series:
+        first = min(parts)
+        if first <= 1:
+            found[parts[first]] = [parts[number] for number in takewhile(parts.__contains__, count(first + 1))]
+    return found
+
+
+def _size(path: str) -> int:
+    """Return the size of a file. If it cannot be read, opening it says why."""
+    try:
+        return os.path.getsize(path)
+    except OSError:
+        return 0
+
+
+def _table(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Problem]:
+    """Yield the problems of an SSTable that one of its files shows.
+
+    ``TOC.txt`` lists the other files, and ``Digest.crc32`` has the CRC of the data.
+    """
+    table, _dash, component = path.rpartition("-")
+    data = f"{table}-Data.db"
+    if not table or component not in (sstable.CONTENTS, _DIGEST):
+        return
+    with open(os.path.join(directory, path), "rb") as file:
+        content = file.read(sstable.LONGEST_CONTENTS + 1)
+    if component == sstable.CONTENTS and len(content) > sstable.LONGEST_CONTENTS:
+        yield Problem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
+    elif component == sstable.CONTENTS:
+        needed = [f"{table}-{suffix}" for suffix in sstable.components(content) if suffix not in sstable.REBUILT]
+        for name in [file_name for file_name in needed if file_name not in listed][:_MOST_REPORTED]:
+            yield Problem("COMPONENT_MISSING", f"{name} is missing")
+    elif data in listed:
+        checksum = 0
+        for piece in pieces(os.path.join(directory, data)):
+            checksum = zlib.crc32(piece, checksum)
+        if content.strip() != b"%d" % checksum:
+            yield Problem("TRUNCATED", f"{data} does not match the digest written by Cassandra")

@@ -1,0 +1,180 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Recognises an archive by its content, and reads it to its end."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import tarfile
+import typing as t
+import zipfile
+
+from . import compression_frames, unpacking
+from .streams import PIECE, Budget, Damaged, FileStream, NotChecked, OverLimit, Stream
+
+#: Bytes that show the format of a file
+HEAD = tarfile.BLOCKSIZE
+UNKNOWN_FORMAT = "the format is unknown, or encrypted"
+OTHER_BYTES = "other bytes follow the end of an archive"
+_MAGIC = {**unpacking.MAGIC, "zip": b"PK\x03\x04"}
+#: Where the header of a tar member has its mark and its checksum
+_TAR_MARK, _TAR_CHECKSUM = slice(257, 262), slice(148, 156)
+#: How often a file may have been compressed
+_MOST_LAYERS = 3
+#: Flags of zip members that cannot be read: encrypted ones and patches.
+_LOCKED = 0x1 | 0x20 | 0x40
+#: Methods of zip members of which ``zipfile`` unpacks whatever it has read into memory, and bytes to read at a time
+_UNBOUNDED, _SIP = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA), 128
+
+
+class Reading(t.NamedTuple):
+    """What one file has shown. It is complete if it has neither ``damage`` nor a reason why it is ``not_checked``."""
+
+    kind: str
+    damage: str = ""
+    not_checked: str = ""
+
+
+def format_of(head: bytes) -> str:
+    """Return the kind of archive that begins with these bytes; '' if it is none."""
+    if _is_tar(head):
+        return "tar"
+    if head.startswith(compression_frames.SKIPPABLE):
+        return "lz4" if compression_frames.after_skippable(head).startswith(compression_frames.LZ4) else "zstd"
+    return next((kind for kind, magic in _MAGIC.items() if head.startswith(magic)), "")
+
+
+def read(file: t.BinaryIO, budget: Budget) -> Reading:
+    """Read a file to its end. Raises :class:`OverLimit`, and ``OSError`` if the disk fails."""
+    stream = FileStream(file)
+    kind = format_of(stream.peek(HEAD))
+    if not kind:
+        return Reading("", not_checked=UNKNOWN_FORMAT)
+    try:
+        why = _zip(file, budget) if kind == "zip" else _content(stream, budget, _MOST_LAYERS)
+    except OverLimit:
+        raise
+    except NotChecked as error:
+        why = str(error)
+    except NotImplementedError:
+        why = "the Python of the store does not know this kind of zip"
+    except MemoryError:
+        why = "the store has too little memory to unpack it"
+    except Exception as error:
+        # Damaged archives make the readers raise nearly anything, even EINVAL for a wrong offset.
+        if isinstance(error, OSError) and error.errno not in (None, errno.EINVAL):
+            raise
+        return Reading(kind, damage=str(error) or type(error).__name__)
+    return Reading(kind, not_checked=why)
+
+
+def _content(stream: Stream, budget: Budget, layers: int) -> str:
+    """Read a stream and what is packed into it. Returns why a part of it is not checked, or ""."""
+    kind = format_of(stream.peek(HEAD))
+    if kind == "tar":
+        why = _tars(stream, budget)
+    elif kind in unpacking.MAGIC and layers:
+        why = _compressed(kind, stream, budget, layers)
+    else:
+        why = f"a {kind} file is packed into another one" if kind else ""
+    stream.drain()
+    return why
+
+
+def _compressed(kind: str, stream: Stream, budget: Budget, layers: int) -> str:
+    if stream.peek(4) in compression_frames.SKIPPABLE:
+        # Only the first frame with content tells zstd from lz4.
+        compression_frames.pass_skippable(stream, budget)
+        if not stream.peek(1):
+            raise Damaged("it ends before its first frame with content")
+        kind = "lz4" if stream.peek(4) == compression_frames.LZ4 else "zstd"
+    with contextlib.closing(unpacking.unpacked(kind, stream, budget)) as pieces:
+        why = _content(Stream(budget.counted(pieces)), budget, layers - 1)
+    return why or (OTHER_BYTES if stream.peek(1) else "")
+
+
+def _is_tar(head: bytes) -> bool:
+    """Return whether this is the header of a member. The oldest kind has no mark, only a checksum."""
+    if head[_TAR_MARK] == b"ustar":
+        return True
+    # ``tarfile`` reads an empty field as 0, and other data can add up to that by chance.
+    states_checksum = head[_TAR_CHECKSUM].strip(b" \0").isdigit()
+    if not states_checksum:
+        return False
+    try:
+        tarfile.TarInfo.frombuf(head[:HEAD], "utf-8", "surrogateescape")
+    except tarfile.HeaderError:
+        return False
+    return True
+
+
+#: What ``tarfile`` raises for an empty block.
+_END: type[Exception] = tarfile.EOFHeaderError  # type: ignore[attr-defined]
+
+
+class _Header(tarfile.TarInfo):
+    """Records whether an archive has an end marker, because ``tarfile`` also accepts the end of the file."""
+
+    @classmethod
+    def fromtarfile(cls, tarfile: t.Any) -> t.Any:
+        """Return the next member."""
+        try:
+            return super().fromtarfile(tarfile)
+        except _END:
+            tarfile.ended = True
+            raise
+
+
+def _tars(stream: Stream, budget: Budget) -> str:
+    """Read a tar archive, and those that were appended to it."""
+    while _is_tar(stream.peek(HEAD)):
+        _tar(stream, budget)
+        stream.skip_zeros()
+    return OTHER_BYTES if stream.peek(1) else ""
+
+
+def _tar(stream: t.Any, budget: Budget) -> None:
+    with tarfile.TarFile(fileobj=stream, tarinfo=_Header) as archive:
+        while archive.next() is not None:
+            budget.spend(Budget.HEADER)
+            # Otherwise, ``archive`` keeps all members in memory.
+            archive.members = []  # type: ignore[attr-defined]
+        if not getattr(archive, "ended", False) or stream.read(HEAD) != bytes(HEAD):
+            raise Damaged("it ends without an end-of-archive marker")
+
+
+def _zip(file: t.BinaryIO, budget: Budget) -> str:
+    """Read the central directory and all members that can be read. Returns why others cannot, or ""."""
+    with zipfile.ZipFile(file) as archive:
+        members = archive.infolist()
+        reasons = [_zip_member(archive, member, budget) for member in members]
+    # If a zip is cut soon after a member that is a zip itself, ``zipfile`` takes the directory of that member.
+    if not any(member.header_offset == 0 for member in members):
+        return "the directory of a zip lacks its first member"
+    return next(filter(None, reasons), "")
+
+
+def _zip_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo, budget: Budget) -> str:
+    budget.spend(Budget.HEADER)
+    if member.flag_bits & _LOCKED:
+        return "a member of a zip is encrypted"
+    try:
+        with archive.open(member) as content:
+            if member.compress_type in _UNBOUNDED:
+                _drain_in_sips(content, budget)
+            while data := content.read(PIECE):
+                budget.spend(len(data))
+    except NotImplementedError:
+        return "the Python of the store does not know the compression of a member of a zip"
+    return ""
+
+
+def _drain_in_sips(member: t.Any, budget: Budget) -> None:
+    """Read a zip member of which a few kilobytes may unpack to gigabytes."""
+    member.MIN_READ_SIZE = _SIP
+    budget.spend(PIECE)
+    while data := member.read1(_SIP):
+        budget.spend(len(data))

@@ -1,0 +1,133 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Tells the parts of a split file from files that are merely numbered, and finds a part that is missing.
+
+Names seldom tell. Parts also have one size, except for the last, and only the first begins like a file.
+"""
+
+from __future__ import annotations
+
+import collections
+import posixpath
+import re
+import typing as t
+
+from . import archive_reader
+
+#: How ``split`` and its kind count the parts of a file, at the end of their names
+_COUNTER = re.compile(r"(?:[0-9]+|[a-z]{2})\Z")
+#: What precedes a counter of letters, which are otherwise the end of a word
+_BEFORE_LETTERS = re.compile(r"(?:[^a-z]|part|^x)a*\Z")
+_PACKED_NAME = re.compile(r"\.(?:tar|t?gz|t?bz2?|t?xz|t?zst|lz4|zip|7z|gpg|enc|age)[._-](?:part[._-]?)?\Z")
+#: Longer numbers are dates or times.
+_MOST_DIGITS = 4
+#: People choose the size of parts as a multiple of one of these.
+_ROUND = (1024, 100_000)
+_END_OF_ZIP = b"PK\x05\x06"
+#: Bytes of the last record of a zip, and of that with the longest comment
+_END_SIZE, ZIP_TAIL = 22, 22 + 0xFFFF
+
+
+class Series(t.NamedTuple):
+    """Files whose paths differ only in a counter at their end."""
+
+    stem: str
+    by_number: dict[int, str]  # in their order
+    final: str = ""  # the last part of a split zip, which has no counter
+
+    @property
+    def paths(self) -> list[str]:
+        return [*self.by_number.values(), *filter(None, [self.final])]
+
+    @property
+    def is_zip(self) -> bool:
+        """Whether they are named as by ``zip -s``: ``.z01``, ``.z02`` and at last ``.zip``."""
+        return self.stem.endswith(".z") and self._first_counter.isdigit() and len(self._first_counter) > 1
+
+    @property
+    def has_letters(self) -> bool:
+        return self._first_counter.isalpha()
+
+    @property
+    def _first_counter(self) -> str:
+        return self.paths[0][len(self.stem) :]
+
+    def is_split(self, sizes: t.Mapping[str, int], head: t.Callable[[str], bytes]) -> bool:
+        """Return whether they are parts of one file. ``head`` reads the beginning of one, if the rest does not tell."""
+        if self.is_zip:
+            return True
+        if not self._is_counted_like_parts():
+            return False
+        first, *later = self.paths
+        if not later:
+            is_later_part = self.has_letters and self._has_packed_name() and self._first_counter != "aa"
+            return is_later_part and not archive_reader.format_of(head(first))
+        if not self._is_sized_like_parts([sizes[path] for path in self.paths]):
+            return False
+        header = head(first)[:2]
+        beginnings = (head(path) for path in dict.fromkeys((later[0], later[-1])))
+        return not any(
+            archive_reader.format_of(begins) or (header and begins.startswith(header)) for begins in beginnings
+        )
+
+    def gap(self) -> str:
+        """Return which part is missing by the names of the others, or ""."""
+        if min(self.by_number) > 1:
+            return f"the parts before {self.paths[0]} are missing"
+        for number, path in list(self.by_number.items())[:-1]:
+            if number + 1 not in self.by_number:
+                return f"the part after {path} is missing"
+        return f"its last part {self.stem}ip is missing" if self.is_zip and not self.final else ""
+
+    def _has_packed_name(self) -> bool:
+        return bool(_PACKED_NAME.search(self.stem))
+
+    def _is_counted_like_parts(self) -> bool:
+        counter = self._first_counter
+        has_neighbours = any(number + 1 in self.by_number for number in self.by_number)
+        if not has_neighbours and not self._has_packed_name():
+            return False
+        if self.has_letters:
+            return counter.startswith("a") and bool(_BEFORE_LETTERS.search(posixpath.basename(self.stem)))
+        return len(counter) <= _MOST_DIGITS and (counter.startswith("0") or self.stem.endswith((".", "part")))
+
+    def _is_sized_like_parts(self, sizes: t.Sequence[int]) -> bool:
+        *full, last = sizes
+        if len(set(full)) > 1 or last > full[0]:
+            return False
+        is_marked_as_part = self._first_counter.startswith("0") or self.stem.endswith("part")
+        if self.has_letters or (is_marked_as_part and self._has_packed_name()):
+            return True
+        # Whole backups may all have one size, and of any two, one is smaller.
+        return last < full[0] and (len(full) > 1 or any(full[0] % unit == 0 for unit in _ROUND))
+
+
+def series_in(paths: t.Collection[str]) -> list[Series]:
+    """Return the series that the names of files form."""
+    groups: dict[tuple[str, bool], dict[int, str]] = collections.defaultdict(dict)
+    for path in paths:
+        if counter := _COUNTER.search(path):
+            groups[path[: counter.start()], counter[0].isdigit()][_number(counter[0])] = path
+    found = [Series(stem, dict(sorted(by_number.items()))) for (stem, _has_digits), by_number in groups.items()]
+    return [one._replace(final=f"{one.stem}ip") if one.is_zip and f"{one.stem}ip" in paths else one for one in found]
+
+
+def _number(counter: str) -> int:
+    """Return the number of a part. ``aa`` is 1."""
+    if counter.isdigit():
+        return int(counter)
+    high, low = (ord(letter) - ord("a") for letter in counter)
+    return 26 * high + low + 1
+
+
+def parts_before(tail: bytes) -> int | None:
+    """Return how many parts come before the file of a zip that ends with these bytes. None if it has no such end."""
+    at = tail.rfind(_END_OF_ZIP)
+    if at < 0 or len(tail) - at < _END_SIZE:
+        return None
+    is_the_end = int.from_bytes(tail[at + 20 : at + 22], "little") == len(tail) - at - _END_SIZE
+    number = int.from_bytes(tail[at + 4 : at + 6], "little")
+    # The highest value says that the number is in a record of zip64.
+    return (0 if number == 0xFFFF else number) if is_the_end else None

@@ -1,0 +1,157 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Unpacks gzip, bzip2 and xz with Python's libraries, and zstd and lz4 with their programs.
+
+A compressed file is a row of streams, with or without zeros between and after them. The file objects of Python stop
+without an error at some of what can follow a stream, so the row is followed here.
+"""
+
+from __future__ import annotations
+
+import bz2
+import contextlib
+import lzma
+import subprocess
+import typing as t
+import zlib
+from concurrent.futures import ThreadPoolExecutor
+
+from . import compression_frames
+from .streams import PIECE, SIP, Budget, Damaged, NotChecked, Stream
+
+MAGIC = {
+    "gzip": b"\x1f\x8b\x08",
+    "bzip2": b"BZh",
+    "xz": b"\xfd7zXZ\0",
+    "zstd": compression_frames.ZSTD,
+    "lz4": compression_frames.LZ4,
+}
+_FRAMES = {"zstd": compression_frames.zstd_frame, "lz4": compression_frames.lz4_frame}
+#: Files without content, which a program that works can unpack
+_EMPTY = {
+    "zstd": compression_frames.ZSTD + bytes.fromhex("2000010000"),
+    "lz4": compression_frames.LZ4 + bytes.fromhex("60408200000000"),
+}
+
+Pieces = t.Generator[bytes, None, None]
+
+
+def unpacked(kind: str, stream: Stream, budget: Budget) -> Pieces:
+    """Yield the content of all streams that come next. Other bytes after them are left in ``stream``."""
+    if kind in _FRAMES:
+        yield from _through_program(kind, _frames(kind, stream, budget))
+        return
+    while _has_another(stream, (MAGIC[kind],)):
+        budget.spend(Budget.HEADER)
+        if kind == "gzip":
+            yield from _inflated(stream)
+        elif kind == "bzip2":
+            yield from _decompressed(stream, bz2.BZ2Decompressor())
+        else:
+            yield from _decompressed(stream, lzma.LZMADecompressor(lzma.FORMAT_XZ))
+
+
+def _has_another(stream: Stream, magics: tuple[bytes, ...]) -> bool:
+    """Pass over padding, and return whether a stream begins after it."""
+    stream.skip_zeros()
+    head = stream.peek(len(magics[0]))
+    if head in magics:
+        return True
+    if head and any(magic.startswith(head) for magic in magics):
+        raise Damaged("it ends in the first bytes of a stream")
+    return False
+
+
+def _more_of(stream: Stream) -> bytes:
+    data = stream.peek(SIP)
+    if not data:
+        raise Damaged("it ends in the middle of a stream")
+    return data
+
+
+def _inflated(stream: Stream) -> t.Iterator[bytes]:
+    decoder = zlib.decompressobj(wbits=16 + zlib.MAX_WBITS)
+    while not decoder.eof:
+        data = _more_of(stream)
+        yield decoder.decompress(data, PIECE)
+        left = decoder.unused_data if decoder.eof else decoder.unconsumed_tail
+        stream.advance(len(data) - len(left))
+
+
+def _decompressed(stream: Stream, decoder: bz2.BZ2Decompressor | lzma.LZMADecompressor) -> t.Iterator[bytes]:
+    given = 0
+    while not decoder.eof:
+        data = b""
+        if decoder.needs_input:
+            stream.advance(given)
+            data = _more_of(stream)
+            given = len(data)
+        yield decoder.decompress(data, PIECE)
+    stream.advance(given - len(decoder.unused_data))
+
+
+def _frames(kind: str, stream: Stream, budget: Budget) -> t.Iterator[bytes]:
+    """Yield the frames that have content. After one that cannot be unpacked, the rest is only searched for a cut."""
+    obstacle = ""
+    while _has_another(stream, (MAGIC[kind], *compression_frames.SKIPPABLE)):
+        if stream.peek(4) in compression_frames.SKIPPABLE:
+            compression_frames.pass_skippable(stream, budget)
+            continue
+        budget.spend(Budget.HEADER)
+        frame = _FRAMES[kind](stream, budget)
+        obstacle = obstacle or frame.obstacle
+        if obstacle:
+            Stream(frame.rest).drain()
+        else:
+            yield frame.header
+            yield from frame.rest
+    if obstacle:
+        raise NotChecked(obstacle)
+
+
+def _through_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
+    """Yield what a program unpacks. It is ended when the caller stops reading."""
+    try:
+        process = subprocess.Popen(
+            [program, "-dc"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
+        )
+    except OSError:
+        Stream(packed).drain()
+        raise NotChecked(_lacks(program)) from None
+    with process, ThreadPoolExecutor(max_workers=1) as thread:
+        try:
+            feeding = thread.submit(_feed, t.cast("t.IO[bytes]", process.stdin), packed)
+            output = t.cast("t.IO[bytes]", process.stdout)
+            while piece := output.read(PIECE):
+                yield piece
+            process.wait()
+        finally:
+            process.kill()
+    # What the frames show comes first, because it says more than an exit code.
+    feeding.result()
+    if process.returncode == 0:
+        return
+    Stream(packed).drain()
+    if process.returncode < 0:
+        raise NotChecked(f"{program} was ended by signal {-process.returncode}; check the memory of the store")
+    if not _works(program):
+        raise NotChecked(_lacks(program))
+    raise Damaged(f"{program} cannot unpack it (exit code {process.returncode})")
+
+
+def _feed(pipe: t.IO[bytes], pieces: t.Iterator[bytes]) -> None:
+    """Write to a program, until it has all or has ended."""
+    with contextlib.suppress(BrokenPipeError), pipe:
+        for piece in pieces:
+            pipe.write(piece)
+
+
+def _works(program: str) -> bool:
+    """Return whether a program unpacks a good file. One that does not must not make good backups look damaged."""
+    return subprocess.run([program, "-dc"], input=_EMPTY[program], capture_output=True, check=False).returncode == 0
+
+
+def _lacks(program: str) -> str:
+    return f"the store has no working program {program}; install the package {program} there, and verify again"

@@ -1,0 +1,203 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""When a backup was taken, and which of two backups is newer. No other code decides that. Pure.
+
+A backup is as old as its data, however late it arrives. Its time follows from facts that every manifest has, and is
+given in seconds by the clock of the store. The clock of a source that was not measured is taken as right.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+import typing as t
+
+from ..._base.parsers.json_documents import utc_seconds, utc_text
+from ..._cluster.log_records import BackupRecord
+from ..archives import sstable
+from .manifest import Manifest
+
+#: Maximum difference (s) between the clocks of hosts with time synchronisation.
+MAX_SKEW = 300
+#: Among the accepted codes of a manifest: its files have the time of a copy. Only its start, if any, dates it.
+COPIED = "CLOCK_SKEW"
+_TIME_IN_ID = re.compile(r"\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z")
+
+#: A backup as ``backup_info`` or ``backup_ship`` returns it
+Described = t.Mapping[str, t.Any]
+
+
+class Taken(t.NamedTuple):
+    """The earliest and the latest time at which a backup can have been taken.
+
+    Its age, and the data that a recovery from it loses, count from the earliest. That is the time that people see.
+    """
+
+    earliest: float
+    latest: float
+
+    @classmethod
+    def at(cls, moment: float) -> Taken:
+        return cls(moment, moment)
+
+    @property
+    def text(self) -> str:
+        return utc_text(self.earliest)
+
+    def age(self, now: float) -> float:
+        return now - self.earliest
+
+    def is_before(self, moment: float) -> bool:
+        """Return whether the backup surely lacks what was written from a moment on."""
+        return self.latest < moment
+
+    def may_be_before(self, moment: float) -> bool:
+        return self.earliest < moment
+
+    def is_newer_than(self, other: Taken) -> bool:
+        return self.latest > other.latest
+
+
+def of_manifest(manifest: Manifest, first_published: str = "") -> Taken:
+    """Return when a backup was taken.
+
+    :param first_published: when the store got the same backup for the first time, if it was fetched again
+    """
+    return _taken(
+        files=[(file.path, file.mtime) for file in manifest.files],
+        clock_skew=manifest.source.get("clock_skew"),
+        started=manifest.snapshot_started,
+        is_exact=manifest.snapshot_source == "observed" or COPIED in manifest.accepted,
+        published=first_published or manifest.published_at,
+    )
+
+
+def is_undated(manifest: Manifest) -> bool:
+    """Return whether all that is known of a backup is that it was taken before it was copied to its source."""
+    return COPIED in manifest.accepted and not manifest.snapshot_started
+
+
+def of_described(backup: Described) -> Taken | None:
+    """Return the same for a backup in the result of a module, or None if that has no time at all."""
+    if "taken" in backup:
+        return Taken(*backup["taken"])
+    found = _taken(
+        files=[(str(file.get("path")), file["mtime"]) for file in backup.get("files") or ()],
+        clock_skew=(backup.get("source") or {}).get("clock_skew"),
+        started=backup.get("snapshot_started"),
+        is_exact=backup.get("snapshot_source") != "attested" or COPIED in (backup.get("accepted") or ()),
+        published=backup.get("published_at"),
+    )
+    return found if found.latest < math.inf else None
+
+
+def of_record(backup_id: str, record: BackupRecord) -> Taken:
+    """Return the same from the event log, for a backup whose manifest is gone. Its ID has the time of its last file."""
+    stamp = _TIME_IN_ID.fullmatch(backup_id)
+    try:
+        last_file = utc_seconds("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0
+    except ValueError:
+        last_file = 0.0
+    return _taken(
+        files=[("", last_file)],
+        clock_skew=record.get("clock_skew"),
+        started=record.get("snapshot_started"),
+        is_exact=record.get("snapshot_source") != "attested",
+        published=record.get("recorded_at"),
+    )
+
+
+def of_files(files: t.Sequence[tuple[str, float]], clock_skew: int | None) -> Taken | None:
+    """Return when the first and the last file of a backup were written, or None if its source reports no times.
+
+    :param files: the path and the modification time of each file
+    :param clock_skew: seconds by which the clock of the source is ahead
+    """
+    times = [mtime - (clock_skew or 0) for _path, mtime in files if mtime]
+    if not times:
+        return None
+    # Tables of Cassandra may keep the times at which they were written, long before the snapshot.
+    has_tables = any(path.endswith(f"-{sstable.CONTENTS}") for path, _mtime in files)
+    return Taken(max(times) if has_tables else min(times), max(times))
+
+
+def _taken(
+    files: t.Sequence[tuple[str, float]],
+    clock_skew: int | None,
+    started: str | None,
+    is_exact: bool,
+    published: str | None,
+) -> Taken:
+    """Return the time that follows from the facts of a backup. None is later than its arrival in the store.
+
+    :param started: the start of the snapshot. Unless it ``is_exact``, it may have started later.
+    """
+    arrived = utc_seconds(published) if published else math.inf
+    earliest, latest = of_files(files, clock_skew) or Taken.at(arrived)
+    if started:
+        earliest = utc_seconds(started)
+        latest = earliest if is_exact else max(earliest, latest)
+    return Taken(min(earliest, arrived), min(latest, arrived))
+
+
+# -- which backup is newer? --------------------------------------------------------------------------------------------
+
+
+class Arrival(t.NamedTuple):
+    """What decides the position of a backup among the others."""
+
+    number: int  # the one in its ID
+    taken: Taken | None
+    was_requested: bool = False  # a run has started it, and seen it arrive
+    published: str = ""
+    events_before: int = 0  # the length of the event log when it was published
+
+
+class Position(t.NamedTuple):
+    """A key that sorts backups from old to new."""
+
+    era: int  # how often the clock of the store has gone back before it arrived
+    time: float
+    number: int
+
+
+def arrival_of(backup: Described) -> Arrival:
+    return Arrival(
+        number=int(backup["sequence"]),
+        taken=of_described(backup),
+        was_requested=backup.get("snapshot_source") == "observed",
+        published=str(backup.get("published_at") or ""),
+        events_before=int((backup.get("ledger") or {}).get("sequence") or 0),
+    )
+
+
+def positions(arrivals: t.Iterable[Arrival]) -> dict[int, Position]:
+    """Return the position of each backup, by its number. The latest time decides, and arrival breaks ties.
+
+    Arrival also decides where times tell nothing: a requested backup is newer than all that were there before it, and
+    times from before and after the clock of the store went back cannot be compared.
+    """
+    found = {}
+    era = 0
+    newest = -math.inf
+    previous = None
+    for arrival in sorted(arrivals, key=lambda arrival: arrival.number):
+        if previous and _clock_went_back(previous, arrival):
+            era += 1
+            newest = -math.inf
+        time = arrival.taken.latest if arrival.taken else newest
+        newest = max(newest, time)
+        found[arrival.number] = Position(era, newest if arrival.was_requested else time, arrival.number)
+        previous = arrival if arrival.published else previous
+    return found
+
+
+def _clock_went_back(previous: Arrival, following: Arrival) -> bool:
+    """Return whether a backup was published after another, and has an earlier time of publication."""
+    # An interrupted transfer keeps its number, and may be finished after backups with higher ones.
+    was_published_later = following.events_before >= previous.events_before
+    if not (previous.published and following.published and was_published_later):
+        return False
+    return utc_seconds(following.published) < utc_seconds(previous.published) - MAX_SKEW

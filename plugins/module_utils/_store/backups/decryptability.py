@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Whether a node opens a backup (safety rule "backup fits node"). Only :func:`opens` decides that. Pure.
+
+A node opens the master key only with its own copy, which is sealed for its machine and one DSM release, and is in the
+database ("Introduction to Fortanix DSM Backup and Restore", 3.0 step 2).
+
+Callers gather the evidence, and put the answer into words. :mod:`node_compatibility` has the record of one backup.
+``_plan/facts/backup_choice.py`` also knows earlier backups, failed attempts and rotations of the master key.
+"""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from ..._cluster.parsers import versions
+
+#: ``proved``: it has opened there. ``golden``: it was taken while the node was a member. ``presumed``: it should open.
+Certainty = t.Literal["proved", "golden", "presumed", "impossible"]
+
+
+class Against(enum.Enum):
+    """What rules out that a node opens a backup."""
+
+    DAMAGED = "the backup is damaged"
+    MADE_BY_OTHER_RELEASE = "the node runs another release than the one that made the backup"
+    DID_NOT_OPEN = "the master key did not decrypt on the node"
+    NO_COPY = "the backup has no copy of the master key for the machine of the node"
+    SEALED_FOR_OTHER_RELEASE = "the node runs another release than its copies of the master key are sealed for"
+
+
+class Evidence(t.NamedTuple):
+    """What is known about one backup and one node. An empty release is unknown, and fits any other."""
+
+    made_by: str  # the release that made the backup
+    node_runs: str  # the release that the node has now
+    sealed_releases: t.Sequence[str] = ()  # of the copies of the master key that the backup may have for the node
+    copy_is_refuted: bool = False  # the record of that copy contradicts the backup, or names another machine
+    copy_is_certain: bool = False  # the node was a member when the backup was taken, and nothing is in doubt
+    has_opened: bool = False
+    has_failed: bool = False
+    is_damaged: bool = False
+
+
+class Answer(t.NamedTuple):
+    """How sure it is that a node opens a backup. If that is impossible, ``against`` has all reasons."""
+
+    certainty: Certainty
+    against: tuple[Against, ...] = ()
+
+
+def opens(evidence: Evidence) -> Answer:
+    """Return whether a node opens a backup. An earlier success outweighs doubts, but nothing that rules it out."""
+    if against := tuple(_against(evidence)):
+        return Answer("impossible", against)
+    if evidence.has_opened:
+        return Answer("proved")
+    return Answer("golden" if evidence.copy_is_certain else "presumed")
+
+
+def _against(evidence: Evidence) -> t.Iterator[Against]:
+    if evidence.is_damaged:
+        yield Against.DAMAGED
+    if versions.differ(evidence.made_by, evidence.node_runs):
+        yield Against.MADE_BY_OTHER_RELEASE
+    if evidence.has_failed:
+        yield Against.DID_NOT_OPEN
+    sealed = evidence.sealed_releases
+    if not sealed or evidence.copy_is_refuted:
+        yield Against.NO_COPY
+    if sealed and all(versions.differ(release, evidence.node_runs) for release in sealed):
+        yield Against.SEALED_FOR_OTHER_RELEASE

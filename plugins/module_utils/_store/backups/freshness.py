@@ -1,0 +1,129 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks whether the newest backup is new enough and large enough. Pure: the current time is an argument."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta, timezone
+from typing import Iterable, Sequence
+
+from ..._base.parsers.cron import CronError, Schedule, parse
+from ..._base.parsers.json_documents import Problem, utc_seconds, utc_text
+from .backup_status import Entry, distinct
+from .backup_time import MAX_SKEW, of_manifest
+from .manifest import Manifest
+
+
+def is_in_the_future(moment: float, now: float) -> bool:
+    """Return whether a clock is behind something that has happened, so that it tells no ages."""
+    return moment > now + MAX_SKEW
+
+
+def age(moment: float, now: float) -> int | None:
+    """Return the seconds since something has happened; None if the clock is behind it by more than clocks usually
+    differ.
+    """
+    return None if is_in_the_future(moment, now) else max(0, int(now - moment))
+
+
+def schedule_of(text: str | None) -> Schedule | None:
+    """Return the schedule of the backups, or None if there is none that can be understood."""
+    try:
+        return parse(text) if text else None
+    except CronError:
+        return None
+
+
+def last_due(schedule: Schedule, now: float, grace: float) -> float | None:
+    """Return the last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
+    due = schedule.last_until(datetime.fromtimestamp(now - grace, tz=timezone.utc))
+    return due.timestamp() if due is not None else None
+
+
+def times_due(schedule: Schedule, since: float, until: float, enough: int) -> int:
+    """Return how many backups were due between two times (s), or ``enough`` if there were more."""
+    start, end = (datetime.fromtimestamp(moment, tz=timezone.utc) for moment in (since, until))
+    return schedule.firings_between(start, end, enough)
+
+
+def scheduled_start(schedule: Schedule, written: float) -> str | None:
+    """Return the start (UTC) of the scheduled snapshot whose oldest file was ``written`` at this time (s, corrected for
+    clock skew).
+
+    None if it is unknown: shortly before a scheduled time, a slow clock makes it ambiguous, and only the cluster knows
+    the times of ``@every``.
+    """
+    if schedule.every is not None:
+        return None
+    moment = datetime.fromtimestamp(written, tz=timezone.utc)
+    last = schedule.last_until(moment)
+    if last is None or schedule.last_until(moment + timedelta(seconds=MAX_SKEW)) != last:
+        return None
+    return utc_text(last.timestamp())
+
+
+def latest(entries: Iterable[Entry]) -> list[Manifest]:
+    """Return the manifests of the two newest backups, oldest first, with the time at which their content first
+    arrived."""
+    return [replace(entry.manifest, published_at=entry.first[1]) for entry in distinct(entries)[-2:] if entry.manifest]
+
+
+def problems(
+    published: Sequence[Manifest],
+    *,
+    now: float,
+    max_age: float | None = None,
+    schedule: Schedule | None = None,
+    grace: float = 0.0,
+    min_ratio: float = 0.0,
+) -> list[Problem]:
+    """Return the problems of the newest of ``published`` (oldest first): NO_BACKUP, STALE, LATE, CLOCK_SKEW,
+    SHRUNK.
+    """
+    if not published:
+        return [Problem("NO_BACKUP", "there is no stored backup")]
+    last = published[-1]
+    found = []
+    taken = of_manifest(last)
+    seconds = taken.age(now)
+    if max_age is not None and seconds > max_age:
+        arrived_late = taken.age(utc_seconds(last.published_at)) > MAX_SKEW
+        came = f" and stored {last.published_at}" if arrived_late else ""
+        message = (
+            f"the newest backup {last.id} was taken {taken.text}{came}, so it is {spoken(seconds)} old; "
+            f"{max_age:.0f} s are allowed"
+        )
+        found.append(Problem("STALE", message))
+    if is_in_the_future(utc_seconds(last.published_at), now):
+        message = (
+            f"the newest backup {last.id} was stored in the future: {last.published_at}, the time is now "
+            f"{utc_text(now)}"
+        )
+        found.append(Problem("CLOCK_SKEW", message))
+    due = last_due(schedule, now, grace) if schedule is not None else None
+    if due is not None and taken.may_be_before(due - MAX_SKEW):
+        message = (
+            f"a backup was due {utc_text(due)} and should have arrived within {grace:.0f} s; the newest, {last.id}, "
+            f"was taken {taken.text}"
+        )
+        found.append(Problem("LATE", message))
+    if len(published) > 1 and last.bytes < published[-2].bytes * min_ratio:
+        message = (
+            f"the newest backup {last.id} has {last.bytes} bytes, the one before {published[-2].bytes}: less than "
+            f"{min_ratio:g} of it"
+        )
+        found.append(Problem("SHRUNK", message))
+    return found
+
+
+def spoken(seconds: float) -> str:
+    """Return an age in days, hours, minutes or seconds. Only a clock that is behind makes it negative."""
+    if seconds < -MAX_SKEW:
+        return f"an unknown time (the clock is at least {spoken(-seconds)} behind)"
+    for unit, length in (("days", 86400), ("hours", 3600)):
+        if seconds >= 2 * length:
+            return f"{seconds / length:.1f}".replace(".0", "") + f" {unit}"
+    return f"{seconds / 60:.0f} minutes" if seconds >= 120 else f"{max(seconds, 0):.0f} s"

@@ -1,0 +1,176 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The manifest of a published backup: what was stored, where it came from, and which node may open it. Pure.
+
+A backup is published by its manifest alone (safety rule "manifest last"). The document carries a checksum of itself,
+the SHA-256 of every file, the identity of the cluster, and ``sealed_for``: the nodes whose sealed copy of the cluster
+master key the database held when the snapshot started.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from dataclasses import dataclass, field
+from typing import Any, Iterable, Mapping
+
+from ..._base.parsers.json_documents import Problem
+from ..archives.sidecar_files import is_sidecar
+from ..document_formats import COUNT, HASH, SCHEMA, TIME, Document, Rule, one_of, require
+
+BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
+CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)
+ID = Rule(str, BACKUP_ID.match, "an ID like 00000007-20261122T005300Z")
+_BAD_PATHS = (
+    (re.compile(r"[\ud800-\udfff]"), "is not valid UTF-8"),
+    (re.compile(r"^\Z|^/|/\Z"), "is not a relative path to a file"),
+    (re.compile(r"[\x00-\x1f\x7f]"), "holds control characters"),
+    (re.compile(r"(^|/)\.{0,2}(/|\Z)"), "leaves its directory"),
+)
+_PATH = Rule(str, lambda path: not path_problem(path), "a printable path inside the backup", "BAD_NAME")
+_SECONDS = Rule(int, lambda number: abs(number) < 1 << 64, "a time of at most 64 bits")
+_FORM = {
+    "cluster_id": Rule(str, CLUSTER_ID.match, "16 hex digits"),
+    "fingerprint": HASH,
+    "generation": Rule(int, lambda number: number > 0, "1 or more"),
+    "id": ID,
+    "sequence": int,
+    "published_at": TIME,
+    "run_id": str,
+    "version": str,
+    "members": [{"name": str, "addresses": [str], "host_id": str}],
+    "snapshot_started": (TIME, None),
+    "snapshot_source": one_of("observed", "attested", "unknown"),
+    "sealed_for": [{"node": str, "platform_id": str, "version": str, "joined_at": (TIME, None), "member": bool}],
+    "provenance": one_of("by_source", "by_template", "proved_by_restore"),
+    "structure": str,
+    "source": {"host": str, "path": str, "layout": str, "key": str, "hash": str, "clock_skew": (_SECONDS, None)},
+    "files": [{"path": _PATH, "size": COUNT, "mtime": _SECONDS, "sha256": HASH}],
+    "bytes": int,
+    "digest": str,
+    "accepted": [str],
+    "ledger": {"sequence": int, "hash": HASH},
+}
+# Only suspect backups have these keys. Releases that do not know them count them as failed, and so do not rely on them.
+_OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str}
+_DOCUMENT = Document("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
+
+
+@dataclass(frozen=True)
+class FileEntry:
+    """One stored file: path relative to ``data/``, size in bytes, source's mtime (s since the epoch), SHA-256 (hex)."""
+
+    path: str
+    size: int
+    mtime: int
+    sha256: str
+
+
+@dataclass(frozen=True)
+class Sealed:
+    """A node whose sealed copy of the master key was in the database; ``joined_at`` (UTC), ``member`` at the
+    snapshot."""
+
+    node: str
+    platform_id: str
+    version: str
+    joined_at: str | None
+    member: bool
+
+
+@dataclass
+class Manifest:
+    """The content of ``manifest.json``; times are UTC text, sizes bytes, hashes lower-case hex."""
+
+    cluster_id: str
+    fingerprint: str
+    generation: int
+    id: str
+    sequence: int
+    published_at: str
+    run_id: str
+    version: str
+    members: tuple[Mapping[str, Any], ...]
+    snapshot_started: str | None
+    snapshot_source: str
+    sealed_for: tuple[Sealed, ...]
+    provenance: str
+    structure: str
+    source: Mapping[str, Any]
+    files: tuple[FileEntry, ...]
+    accepted: tuple[str, ...] = ()
+    ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
+    #: How it differed from the backups before it when it arrived.
+    suspect: tuple[Problem, ...] = ()
+    #: The first bytes of a suspect file, in hexadecimal.
+    begins: str = ""
+    #: Checksum of the document that was read; '' for a new manifest.
+    checksum: str = field(default="", compare=False)
+
+    def __post_init__(self) -> None:
+        self.bytes = sum(file.size for file in self.files)
+        self.digest = tree_digest(self.files)
+        core = [file for file in self.files if not is_sidecar(file.path.rpartition("/")[2], file.size)]
+        #: The files without checksum files and signatures.
+        self.core = core
+        #: Old releases published checksum files and signatures as backups of their own.
+        self.is_backup = bool(core)
+        #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.
+        self.content = hashlib.sha256("".join(sorted(file.sha256 for file in core or self.files)).encode()).hexdigest()
+
+    @property
+    def archive(self) -> FileEntry | None:
+        """The file of a backup that is a single file, else None."""
+        return self.files[0] if len(self.files) == 1 and "/" not in self.files[0].path else None
+
+    def as_dict(self) -> dict[str, Any]:
+        """Return the document without its checksum, as it is returned to playbooks and hashed."""
+        value = {name: getattr(self, name) for name in _FORM}
+        value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
+        if self.suspect:
+            value["suspect"] = [problem._asdict() for problem in self.suspect]
+        if self.begins:
+            value["begins"] = self.begins
+        return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
+
+
+def tree_digest(files: Iterable[FileEntry]) -> str:
+    """SHA-256 over lines ``<sha256>  <path>\\n`` sorted by path: the output of ``sha256sum`` for the same tree."""
+    total = hashlib.sha256()
+    for entry in sorted(files, key=lambda item: item.path.encode("utf-8")):
+        total.update(f"{entry.sha256}  {entry.path}\n".encode())
+    return total.hexdigest()
+
+
+def path_problem(path: str) -> str | None:
+    """Return why ``path`` is not a safe relative path, or None."""
+    return next((why for pattern, why in _BAD_PATHS if pattern.search(path)), None)
+
+
+def dump(manifest: Manifest) -> bytes:
+    """Return the bytes of ``manifest.json``."""
+    return _DOCUMENT.dump(manifest.as_dict())
+
+
+def parse(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
+    """Parse a manifest. ``cluster_id`` and ``backup_id`` say where it was found. Raises :class:`Invalid`."""
+    what = f"manifest of {backup_id}"
+    value, checksum = _DOCUMENT.parse(data, what, cluster_id=cluster_id, id=backup_id)
+    totals = value.pop("bytes"), value.pop("digest")
+    value["files"] = files = tuple(FileEntry(**item) for item in value["files"])
+    value["sealed_for"] = tuple(Sealed(**item) for item in value["sealed_for"])
+    value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
+    value["suspect"] = tuple(Problem(**item) for item in value.get("suspect", ()))
+    found = Manifest(checksum=checksum, **value)
+    dated = found.snapshot_source != "unknown"
+    require(
+        what,
+        (files, "EMPTY", "it lists no file"),
+        (len({file.path for file in files}) == len(files), "INCONSISTENT", "a file is listed twice"),
+        (totals == (found.bytes, found.digest), "INCONSISTENT", "bytes or digest do not match the files"),
+        (int(found.id[:8]) == found.sequence, "INCONSISTENT", "id does not match sequence"),
+        (dated == bool(found.snapshot_started), "INCONSISTENT", "snapshot_started contradicts snapshot_source"),
+    )
+    return found

@@ -1,0 +1,167 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Which deliveries are suspect, because they are unlike the backups before them, and what clears them. Pure.
+
+Whoever controls a delivery host controls the deliveries. So a suspect backup is kept, but nothing relies on it until a
+person or a passed rehearsal has cleared it.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import typing as t
+from collections import Counter
+
+from ..._base.output.playbook_commands import YOUR_NAME, command, option, rehearse
+from ..._base.parsers.json_documents import Problem
+from ..ad_hoc_commands import on_store
+
+Record = t.Mapping[str, t.Any]
+
+#: A delivery is compared with this many backups before it.
+COMPARED = 5
+#: So many backups in a row show a habit.
+HABIT = 3
+#: Sizes that differ by less than this factor are alike. Compaction alone can halve a database.
+ALIKE = 3
+#: Sizes below this (bytes) are not compared.
+SMALLEST_COMPARED = 16 << 10
+#: No backups are deleted for a delivery that is this many times larger than all before it.
+BLOATED = 10
+#: Backups beyond twice the scheduled ones that people may have made by hand: between two shipments, and in a day.
+BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
+
+#: The code of a delivery that may be a backup of another cluster
+IN_DOUBT = "SHARED_DIRECTORY"
+END_THE_DOUBT = (
+    "Give each cluster a directory of its own, or switch off the one that is not production. Then take a new backup: "
+    f"{command('ship_backups', dsm_backup_now='true')}."
+)
+
+_ARCHIVE_ENDINGS = (".gz", ".tar", ".tbz", ".tgz", ".txz", ".tzst", ".xz", ".zip", ".zst", ".zstd")
+#: Names of backups of the audit log. The vendor does not publish them.
+_AUDIT = re.compile("audit(s|logs?|backups?)?(?![a-z])", re.IGNORECASE)
+#: Names that say whether a backup of the database includes the audit log.
+_ABOUT_AUDIT = re.compile(r"(no|with|without|and|excl(ude)?|incl(ude)?)[-_.]?audit", re.IGNORECASE)
+
+
+class Shape(t.NamedTuple):
+    """What a backup looks like from outside.
+
+    ``forms``: for each large file the kind of archive, ``snapshot`` for tables of Cassandra, or "" for anything else.
+    There are none if it was not read. ``head``: the first bytes of a single file.
+    """
+
+    name: str
+    size: int
+    forms: frozenset[str] = frozenset()
+    head: bytes = b""
+
+    @property
+    def begins(self) -> str:
+        """What a single file has in common with others of its format."""
+        return self.head[:2].hex()
+
+
+def differences(new: Shape, before: t.Sequence[Shape], names: t.Container[str]) -> t.Iterator[Problem]:
+    """Yield how a delivery differs from the trusted backups of its source.
+
+    :param before: the last ones
+    :param names: the names of all of them at the source
+    """
+    read = [shape for shape in before if shape.forms]
+    if change := _change_of_form(new, read) or _change_of_beginning(new, read):
+        yield Problem("OTHER_FORMAT", change)
+    smallest = min((shape.size for shape in before), default=0)
+    if smallest >= SMALLEST_COMPARED and new.size * ALIKE < smallest:
+        yield Problem("SHRUNK", f"it has {new.size} bytes, and the backups before it have at least {smallest}")
+    stem, ending = posixpath.splitext(new.name)
+    is_strange = ending[1:].isalpha() and ending not in _ARCHIVE_ENDINGS
+    endings = {posixpath.splitext(shape.name)[1] for shape in before}
+    if is_strange and stem in names:
+        yield Problem("RENAMED", f"it has the name of an earlier backup with {ending} added, and other content")
+    elif is_strange and ending not in endings and posixpath.splitext(stem)[1] in endings:
+        yield Problem("RENAMED", f"it is named like the backups before it with {ending} added")
+
+
+def _change_of_form(new: Shape, before: t.Sequence[Shape]) -> str:
+    """Return a sentence about the format that a delivery has and no backup before it had; "" if there is none."""
+    usual = frozenset[str]().union(*(shape.forms for shape in before))
+    unusual = new.forms - usual
+    is_other_archive = bool(unusual) and "" not in usual and len(before) >= HABIT
+    if not before or not ("" in unusual or is_other_archive):
+        return ""
+    what = "in no known format, as after encryption" if "" in unusual else " and ".join(sorted(unusual))
+    subject = "it" if unusual == new.forms else "a part of it"
+    return f"{subject} is {what}, and the backups before it are {' or '.join(sorted(usual))}"
+
+
+def _change_of_beginning(new: Shape, before: t.Sequence[Shape]) -> str:
+    """Return a sentence if a file of no known format lacks the header that those before it share, else ""."""
+    unknown = [shape for shape in before if shape.head and not any(shape.forms)]
+    if any(new.forms) or not new.head or not unknown or new.size < SMALLEST_COMPARED:
+        return ""
+    counted = Counter(shape.begins for shape in unknown)
+    have_no_header = sum(count == 1 for count in counted.values()) > 1
+    # A single backup only shows a header if that is text.
+    may_have_no_header = len(before) == 1 and not unknown[0].head.isascii()
+    if new.begins in counted or have_no_header or may_have_no_header:
+        return ""
+    return "it begins with other bytes than all backups before it, as after encryption"
+
+
+def is_bloated(size: int, before: t.Sequence[Shape]) -> bool:
+    """Return whether a delivery is far larger than the backups before it."""
+    return bool(before) and size > BLOATED * max(shape.size for shape in before)
+
+
+def flood(arrived: int, scheduled: int, by_hand: int, since: str) -> list[Problem]:
+    """Return a problem if far more backups have arrived than were scheduled."""
+    if arrived <= 2 * scheduled + by_hand:
+        return []
+    return [Problem("FLOOD", f"{arrived} backups arrived since {since}, and dsm_backup_schedule explains {scheduled}")]
+
+
+def is_audit_log(path: str) -> bool:
+    """Return whether the name of a delivery says that it is a backup of the audit log alone."""
+    name = posixpath.basename(path)
+    return bool(_AUDIT.search(name)) and not _ABOUT_AUDIT.search(name)
+
+
+def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
+    """Return whether a suspect backup is like one that was cleared, by their records in the event log.
+
+    A later one has to begin with the same bytes, because it may have been encrypted after a good one had arrived.
+    One that may be of another cluster is like no other.
+    """
+    if IN_DOUBT in (suspect.get("suspect") or ()):
+        return False
+    small, large = sorted(int(record.get("bytes") or 0) for record in (suspect, cleared))
+    facts = ("fingerprint", "suspect") if is_older else ("fingerprint", "suspect", "begins")
+    return all(suspect.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
+
+
+def explained(problems: t.Iterable[Problem]) -> str:
+    """Return the reasons for a suspicion as a part of a sentence."""
+    return ", and ".join(problem.message for problem in problems)
+
+
+def is_in_doubt(problems: t.Iterable[Problem]) -> bool:
+    """Return whether a backup is suspect because it may be one of another cluster."""
+    return any(problem.code == IN_DOUBT for problem in problems)
+
+
+def remedy(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[Problem]) -> str:
+    """Return what to do about a suspect backup."""
+    clear = on_store(
+        "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
+    )
+    if is_in_doubt(problems):
+        return f"{END_THE_DOUBT} If you know that production has made this backup, clear it: {clear}"
+    return (
+        "Check the delivery host for an intruder, and the backup settings of DSM for a change. If the backup is good, "
+        f"rehearse it: {rehearse()} {option('dsm_backup_id', backup_id)}. Or clear it and all that are like it: {clear}"
+    )

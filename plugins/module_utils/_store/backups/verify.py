@@ -1,0 +1,432 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Verifies backups: reads their files again and compares them with the manifest."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import math
+import os
+import stat
+import time
+import typing as t
+from dataclasses import dataclass, field
+
+from ..._base.errors import DsmError, Refused, Unreadable
+from ..._base.filesystem.disk import pieces
+from ..._base.output import tables
+from ..._base.output.playbook_commands import CHECK_BACKUP_JOB, command
+from ..._base.parsers.cron import Schedule
+from ..._base.parsers.json_documents import Problem, digest
+from ..._base.reasons import Reason, Reasons, split
+from .. import bundles
+from ..ad_hoc_commands import on_store
+from ..archives import archive_check
+from ..ledger import events
+from ..site_lag import lag_problems, other_site, sites
+from ..store import ClusterStore
+from . import freshness, suspects
+from .backup_status import Entry, distinct, not_checked_sentence, suspect_since_last_good
+from .manifest import Manifest
+
+_NOTHING_NEW = f"{CHECK_BACKUP_JOB}. Override this only if no backup can arrive now, as while production is lost."
+_REMEDIES = {
+    "NO_BACKUP": f"Ship one: {command('ship_backups')}.",
+    "STALE": f"{_NOTHING_NEW} If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age.",
+    "LATE": _NOTHING_NEW,
+    "CLOCK_SKEW": "Repair time synchronisation of the store.",
+    "NOT_REPLICATED": "Run module backup_replicate here.",
+    "UNSEEN": "Check the last run of backup_replicate.",
+    "BEHIND": "Check the last run of backup_replicate.",
+    "SHRUNK": "Check whether this much data was deleted in DSM; if so, accept SHRUNK once.",
+    "PROVENANCE": "Set identify_argv for the transfer, or restore the backup in a rehearsal.",
+    "INCOMPLETE": "Create the bundle again, and store it with module backup_part.",
+    "UNRECORDED": "If ship_backups was killed, its next run records it. Otherwise find out where it came from.",
+    "STILL_FAILED": "Verify it with ids. If it fails again, repair it or transfer it again.",
+}
+
+
+class Request(t.NamedTuple):
+    """The options of the module ``backup_verify``. Its ``slice`` is ``turn`` (0 for auto) of ``turns``."""
+
+    ids: t.Sequence[str]
+    newest: bool
+    turn: int
+    turns: int
+    max_age: float | None
+    schedule: Schedule | None
+    grace: float
+    min_ratio: float
+    max_lag: float | None
+    provenance: str | None
+    require: t.Sequence[str]
+    run_id: str
+
+
+@dataclass
+class Verdict:
+    """The result for one backup, see ``verdicts`` of the module."""
+
+    id: str
+    reasons: list[Problem] = field(default_factory=list)
+    bytes: int = 0
+    files: int = 0
+    seconds: float = 0.0
+    structure: str = "unknown"
+    not_checked: str = ""
+    provenance: str = "unknown"
+    digest: str = ""
+    published_at: str | None = None
+    partial: bool = False
+
+    @property
+    def verdict(self) -> str:
+        return "failed" if self.reasons else "ok"
+
+    def as_dict(self) -> dict[str, t.Any]:
+        return dict(vars(self), verdict=self.verdict, reasons=[reason._asdict() for reason in self.reasons])
+
+    def row(self) -> tables.Row:
+        cells = (
+            "whole" if self.files else "nothing",
+            "not checked" if self.not_checked and not self.reasons else self.verdict,
+            "; ".join(reason.message for reason in self.reasons) or self.not_checked,
+        )
+        return tables.Row(self.id, self.bytes, cells, alone=bool(self.reasons))
+
+
+def read_back(data: str, manifest: Manifest) -> list[Problem]:
+    """Return how the files of a new copy differ from its manifest in presence, size and SHA-256."""
+    return list(_differences(data, manifest, Verdict(manifest.id)))
+
+
+def _differences(data: str, manifest: Manifest, verdict: Verdict) -> t.Iterator[Problem]:
+    """Yield how a directory differs from a manifest. For a partial verdict, the files are not read."""
+    wanted = {item.path: item for item in manifest.files}
+    try:
+        for name, status in _files(data):
+            item = wanted.pop(name, None)
+            if item is None:
+                yield Problem("EXTRA_FILE", f"{name!r} is not in the manifest")
+            elif not stat.S_ISREG(status.st_mode):
+                yield Problem("NOT_A_FILE", f"{name} is not a regular file")
+            else:
+                if status.st_size != item.size:
+                    yield Problem("WRONG_SIZE", f"{name} has {status.st_size} bytes, {item.size} were stored")
+                if not verdict.partial and _sha256(os.path.join(data, name), verdict) != item.sha256:
+                    yield Problem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the stored one")
+        yield from (Problem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
+    except OSError as error:
+        yield Problem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
+
+
+def _files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_result]]:
+    """Yield everything in a tree except its directories. Links are not followed."""
+    for name in sorted(os.listdir(os.path.join(root, below))):
+        status = os.lstat(os.path.join(root, below, name))
+        yield from _files(root, f"{below}{name}/") if stat.S_ISDIR(status.st_mode) else [(below + name, status)]
+
+
+def _sha256(path: str, verdict: Verdict) -> str:
+    """Return the hash of a file as it is on the disk, and not in the page cache. Counts it in ``verdict``."""
+    with open(path, "rb") as file:
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    hasher = hashlib.sha256()
+    for piece in pieces(path):
+        hasher.update(piece)
+        verdict.bytes += len(piece)
+    verdict.files += 1
+    return hasher.hexdigest()
+
+
+class Verification:
+    """One run. It can take hours while others prune and repair, so each backup is looked up when its turn comes."""
+
+    def __init__(self, store: ClusterStore, request: Request, write: bool) -> None:
+        self.store = store
+        self.request = request
+        self.write = write
+        self.turn = request.turn
+        self.verdicts: list[Verdict] = []
+        self.reasons = Reasons()  # about the store as a whole
+        self.notes: list[str] = []
+
+    def run(self) -> None:
+        """Check the store as a whole, read the chosen backups, and record each verdict."""
+        entries = [entry for entry in self.store.entries() if entry.state != "removing"]
+        entries = [entry for entry in entries if not entry.having("CHECKSUM_FILE")]
+        self._check_newest(entries)
+        self._check_event_log(entries)
+        self._read_chosen(entries)
+        self._check_unread(entries)
+
+    def _check_newest(self, entries: t.Sequence[Entry]) -> None:
+        """Add the reasons why the newest backup is missing, too old, incomplete or suspect."""
+        suspect = suspect_since_last_good(entries)
+        for code, message in self._problems(entries):
+            has_only_suspects = code == "NO_BACKUP" and suspect
+            if not has_only_suspects:
+                self._doubt(code, message)
+        if suspect and not self.request.ids:
+            self._doubt_suspects(suspect)
+
+    def _check_event_log(self, entries: t.Sequence[Entry]) -> None:
+        """Add the reasons why the event log is damaged, or differs from the store. A damaged one is not written to."""
+        log = self.store.ledger
+        damage = [Reason("LEDGER_BROKEN", problem.message, log.remedy, hard=False) for problem in log.chain().problems]
+        if damage:
+            self.reasons += damage
+            self.write = False
+            return
+        lost_history = self.store.lost_history(entries)
+        self.reasons += lost_history
+        is_about_all_backups = not self.request.ids and not self.request.newest
+        if is_about_all_backups and not lost_history:
+            self._compare_with_log(entries)
+
+    def _chosen(self, entries: t.Sequence[Entry]) -> t.Sequence[str]:
+        """Return the ids of the backups to verify. For ``newest`` these are all candidates, the best one first.
+
+        A damaged backup of which the store has an intact copy only waits to be pruned.
+        """
+        if self.request.newest:
+            return [entry.id for entry in reversed(entries) if entry.manifest]
+        if self.request.ids:
+            return self.request.ids
+        intact = {entry.content: entry.id for entry in entries if entry.content and entry.verdict == "ok"}
+        replaced = {
+            entry.id: intact[entry.content] for entry in entries if not entry.usable and entry.content in intact
+        }
+        self.notes += [f"{name} is damaged, and was shipped again as {copy}." for name, copy in replaced.items()]
+        return [entry.id for entry in entries if entry.state != "incomplete" and entry.id not in replaced]
+
+    def _read_chosen(self, entries: t.Sequence[Entry]) -> None:
+        """Verify the chosen backups. One that is gone only fails if it was asked for by its id."""
+        chosen = self._chosen(entries)
+        listed = {entry.id for entry in entries}
+        due = self._due([entry for entry in entries if entry.manifest])
+        for name in chosen:
+            has_verdict = name in listed and self._verify(name, name in due)
+            if has_verdict:
+                if self.request.newest:
+                    break
+            elif self.request.ids:
+                self.verdicts.append(Verdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
+            else:
+                self.notes.append(f"{name} was pruned before it could be read.")
+        if chosen and not self.verdicts:
+            self._doubt("NO_BACKUP", "all backups to read were pruned in the meantime")
+
+    def _check_unread(self, entries: t.Sequence[Entry]) -> None:
+        """Add a reason if a backup that failed earlier was not due, so that only its sizes were compared."""
+        unread = {verdict.id for verdict in self.verdicts if verdict.partial and not verdict.reasons}
+        if failed := [entry.id for entry in entries if entry.id in unread and not entry.usable]:
+            self._doubt("STILL_FAILED", f"{_some(failed)} failed an earlier verification, and was not read in this run")
+
+    def _doubt(self, code: str, message: str, remedy: str = "") -> None:
+        self.reasons.add(code, f"{message}.", remedy or _REMEDIES[code], hard=code == "NO_BACKUP")
+
+    def _doubt_suspects(self, suspect: t.Sequence[Entry]) -> None:
+        """The newest backups are suspect, so a failover would take an older one."""
+        newest = suspect[-1]
+        others = f" (so are {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
+        message = f"the newest backup {newest.id} is suspect{others}: {suspects.explained(newest.suspect)}"
+        self._doubt(
+            "SUSPECT",
+            message,
+            suspects.remedy(self.store.root, self.store.identity.cluster_id, newest.id, newest.suspect),
+        )
+
+    def _problems(self, entries: t.Sequence[Entry]) -> t.Iterator[Problem]:
+        """Yield the problems with age, size and provenance of the newest backup, its parts, and the other site."""
+        request = self.request
+        latest = freshness.latest(entries)
+        now = time.time()
+        limits = {name: getattr(request, name) for name in ("max_age", "schedule", "grace", "min_ratio")}
+        yield from freshness.problems(latest, now=now, **limits)
+        if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
+            message = f"only its delivery host shows that the newest backup {latest[-1].id} belongs to this cluster"
+            yield Problem("PROVENANCE", message)
+        parts_by_cluster = bundles.states(self.store) if request.require else {}
+        for cluster, parts in parts_by_cluster.items():
+            if any(entry.manifest and entry.manifest.fingerprint == cluster for entry in entries):
+                for code, message in bundles.missing(parts, request.require):
+                    yield Problem(code, f"the backups of generation {cluster[:16]} are incomplete: {message}")
+        if request.max_lag is not None:
+            yield from lag_problems(other_site(self.store), now, request.max_lag)
+
+    def _provenance(self, manifest: Manifest) -> str:
+        proved = any(backup == manifest.id for backup, _node in self.store.ledger.state().opened)
+        return "proved_by_restore" if proved else manifest.provenance
+
+    def _compare_with_log(self, entries: t.Sequence[Entry]) -> None:
+        """Check that the store and the event log list the same backups."""
+        store = self.store
+        absent = [store.entry(name) for name in list(store.ledger.state().backups) if not store.has_manifest(name)]
+        if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
+            # A run that holds the lock is still deleting them.
+            with contextlib.suppress(Refused), store.locked(write=False):
+                remedy = f"Pruning puts intact backups back: {command('prune_backups')}."
+                self._doubt("LOST", f"{_some(begun)} was half removed by an interrupted run, and may be intact", remedy)
+        if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
+            whose = {"store": store.root, "cluster_id": store.identity.cluster_id}
+            record = on_store("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
+            remedy = f"Find out what deleted it. Then record that {lost[0]} is gone: {record}"
+            self._doubt("LOST", f"{_some(lost)} was stored and never pruned, but no longer exists", remedy)
+        if unknown := [
+            entry.id for entry in entries if entry.manifest and not entry.record and store.has_manifest(entry.id)
+        ]:
+            self._doubt("UNRECORDED", f"the event log has no record of {_some(unknown)}")
+
+    def _due(self, entries: t.Sequence[Entry]) -> set[str]:
+        """Return the ids in this slice: a fixed share, or the share that was read longest ago and all unverified ones.
+
+        In the second case, it also advances :attr:`turn`.
+        """
+        turns = self.request.turns
+        if self.turn:
+            return {entry.id for entry in entries if int(digest(entry.id), 16) % turns + 1 == self.turn}
+        reads = [event for event in self.store.ledger.chain().events if event.kind == "verified"]
+        last_turn = next((event.data.get("slice") for event in reversed(reads) if event.data.get("turns") == turns), 0)
+        self.turn = last_turn % turns + 1 if isinstance(last_turn, int) else 1
+        last_read = {event.subject: event.sequence for event in reads}
+        unverified = {entry.id for entry in entries if entry.verdict == "unverified"}
+        queue = [entry.id for entry in entries if entry.id not in unverified]
+        queue.sort(key=lambda name: last_read.get(name, 0))
+        return unverified.union(queue[: math.ceil(len(entries) / turns)])
+
+    def _verify(self, name: str, due: bool) -> bool:
+        """Verify one backup. Returns false if it was pruned in the meantime."""
+        verdict = Verdict(name)
+        known = len(self.store.ledger.chain().events)
+        started = time.monotonic()
+        with contextlib.ExitStack() as held:
+            try:
+                held.enter_context(self.store.reading(name))
+                entry = self.store.entry(name)
+                if entry.state == "removing":
+                    return False
+                self._read(entry, verdict, due)
+            except (OSError, Unreadable) as error:
+                verdict.reasons.append(Problem("UNREADABLE", str(error)))
+            verdict.seconds = round(time.monotonic() - started, 3)
+            self.verdicts.append(verdict)
+            try:
+                if self.write and (verdict.reasons or not verdict.partial):
+                    self.store.ledger.append_all(self.request.run_id, self._record(verdict, known))
+            except (OSError, DsmError) as error:
+                failure = error if isinstance(error, DsmError) else Unreadable(str(error), remedy="Check the disk.")
+                if all(reason.code != failure.code for reason in self.reasons):
+                    self.reasons.add(failure.code, failure.message, failure.remedy)
+        return True
+
+    def _read(self, entry: Entry, verdict: Verdict, due: bool) -> None:
+        manifest = entry.manifest
+        data = self.store.data_path(entry.id)
+        verdict.reasons += [
+            problem for problem in entry.problems if problem.code not in ("NOTES_UNREADABLE", "LEDGER_BROKEN")
+        ]
+        if manifest is None:
+            return
+        verdict.digest = manifest.digest
+        verdict.published_at = manifest.published_at
+        verdict.provenance = self._provenance(manifest)
+        verdict.partial = not due and self.request.turns > 1
+        verdict.reasons += _differences(data, manifest, verdict)
+        if verdict.reasons:
+            return
+        if verdict.partial:
+            verdict.not_checked = entry.not_checked
+        else:
+            verdict.structure, verdict.reasons, verdict.not_checked = archive_check.check_published(
+                data, [file.path for file in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
+            )
+
+    def _record(self, verdict: Verdict, known: int) -> t.Iterator[events.Record]:
+        """Yield the event of a verdict.
+
+        An ``ok`` does not overrule what others recorded after the first ``known`` events.
+        """
+        name = verdict.id
+        request = self.request
+        recorded = self.store.ledger.chain().events
+        for event in (later for later in recorded[known:] if later.subject == name and not verdict.reasons):
+            if event.kind == "shipped":
+                self.notes.append(f"{name} was recorded as transferred while it was read: it remains unverified.")
+                return
+            if event.kind == "verified" and event.data.get("verdict") != "ok":
+                found = ", ".join(event.data.get("codes") or ["failed"])
+                verdict.reasons.append(Problem("CONTRADICTED", f"another run found it damaged meanwhile: {found}"))
+                return
+        codes = sorted({reason.code for reason in verdict.reasons})
+        data = {"verdict": verdict.verdict, "digest": verdict.digest, "bytes": verdict.bytes, "codes": codes}
+        if not codes:
+            data["not_checked"] = verdict.not_checked
+        if request.turns > 1:
+            # Each read of a rotation is recorded, because that moves the backup to the end of the queue.
+            yield "verified", name, dict(data, slice=self.turn, turns=request.turns)
+        elif not events.repeated(recorded, request.run_id, "verified", name, data):
+            yield "verified", name, data
+
+    def results(self, accept: t.Sequence[str], report_only: bool) -> dict[str, t.Any]:
+        """Return the module's results. Raises with all reasons if anything failed, unless ``report_only``."""
+        (standing, accepted) = split(self.reasons, accept)
+        entries = self.store.entries()
+        verdicts = [verdict.as_dict() for verdict in self.verdicts]
+        summary = " ".join(filter(None, (self._summary(standing, entries), self._not_checked())))
+        remedy = f"Ship it again while the delivery host still has it: {command('ship_backups')}."
+        damage = [
+            Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
+        ]
+        codes = {reason.code for reason in standing + damage}
+        if codes and not report_only:
+            code = codes.pop() if len(codes) == 1 else "VERIFY_FAILED"
+            raise DsmError(summary, code, reasons=standing + damage, verdicts=verdicts)
+        rows = tables.condensed(verdict.row() for verdict in self.verdicts)
+        return {
+            "summary": summary,
+            "verdicts": verdicts,
+            "table": tables.lines(("BACKUP", "BYTES READ", "READ", "VERDICT", "WHY"), rows) if rows else [summary],
+            "turn": self.turn,
+            "sites": sites(self.store, entries),
+            "reasons": [reason.as_dict() for reason in standing],
+            "accepted": [reason.as_dict() for reason in accepted],
+            "notes": self.notes,
+        }
+
+    def _summary(self, standing: t.Sequence[Reason], entries: t.Sequence[Entry]) -> str:
+        """Return the answer in one sentence."""
+        if not self.verdicts:
+            return "Verification failed: no backup was read."
+        if failed := sum(bool(verdict.reasons) for verdict in self.verdicts):
+            return f"Verification failed ({failed} of {len(self.verdicts)} backups)."
+        read = sum(not verdict.partial for verdict in self.verdicts)
+        stored = sum(bool(entry.content) for entry in entries)
+        intact = f"All {read} backups are intact"
+        newest = "the newest"
+        if read < stored:
+            intact = f"Read {read} of {stored} backups and found no damage"
+        elif self._not_checked():
+            intact = "The backup matches its checksums" if read == 1 else f"All {read} backups match their checksums"
+            newest = "it" if read == 1 else newest
+        elif read == 1:
+            intact = "The backup is intact"
+            newest = "it"
+        if any(reason.code == "SUSPECT" for reason in standing):
+            return f"No backup has changed in the store ({read} read), but the newest one is suspect."
+        if standing:
+            old = all(reason.code in ("STALE", "LATE") for reason in standing)
+            return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."
+        ages = [entry.taken.age(time.time()) for entry in distinct(entries)[-1:]]
+        return f"{intact}, {newest} is {freshness.spoken(ages[0])} old." if ages else f"{intact}."
+
+    def _not_checked(self) -> str:
+        """Return a sentence about the backups that are not known to be complete; "" if there is none."""
+        return not_checked_sentence([verdict.not_checked for verdict in self.verdicts if not verdict.reasons])
+
+
+def _some(names: t.Sequence[str]) -> str:
+    return ", ".join(names[:5]) + (f" and {len(names) - 5} more" if len(names) > 5 else "")

@@ -1,0 +1,246 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Replaces a damaged event log with a valid one, and keeps a copy of it.
+
+Lines whose own hash is right are kept. Manifests and ``store.json`` tell which backups and generations there are. A
+lost event may have been of any kind, so all backups have to be verified again, and a node does not count as prepared if
+it may have joined again since the last backup.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import time
+from typing import Any, Container, Mapping, NamedTuple, Sequence
+
+from ..._base.errors import Unreadable
+from ..._base.filesystem.disk import aside_of, write_to_store
+from ..._base.parsers.json_documents import Invalid, Problem, digest, utc_text
+from ..backups.manifest import Manifest
+from ..document_formats import as_reasons
+from ..store import ClusterStore
+from ..store_identity import Generation, StoreIdentity
+from .events import COPIED_FROM, KINDS, READ_FROM, REPAIRED, Event, is_recovery, linked, read, shipped_data
+from .ledger_file import LedgerFile
+from .ledger_state import fold
+
+#: Code in events that a repair adds for backups that may have failed or been deleted.
+DOUBT = "LEDGER_BROKEN"
+
+
+class Lost(NamedTuple):
+    """A lost event and its line number. The other values were read from the damaged line, and may be wrong."""
+
+    line: int
+    kind: str = ""
+    subject: str = ""
+    time: str = ""
+    data: Mapping[str, Any] | None = None
+
+
+class Evidence(NamedTuple):
+    """Facts from the store other than the event log; ``names`` are all directories of backups, complete or not."""
+
+    identity: StoreIdentity
+    manifests: Sequence[Manifest]
+    names: Container[str]
+
+
+class Repair(NamedTuple):
+    """The new event log. ``kept``: number of intact events. ``unverified``: backups that have to be verified again.
+    ``gone``: backups that are no longer in the store, although no remaining event says that they were pruned."""
+
+    events: Sequence[Event]
+    kept: int
+    lost: Sequence[Lost]
+    unverified: Sequence[str]
+    gone: Sequence[str]
+
+
+def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str | None]:
+    """Repair the event log atomically. Also returns the path of the damaged file's copy, None without damage."""
+    log = store.ledger
+    damaged = bool(log.chain().problems)
+    with log.locked() if write and damaged else contextlib.nullcontext():
+        # Another run may have repaired it while this one waited for the lock.
+        chain = log.chain()
+        if not (damaged and chain.problems):
+            return Repair(chain.events, len(chain.events), (), (), ()), None
+        data = log.content(past_damage=True)
+        entries = store.entries()
+        aside = aside_of(log.path, data, "damaged")
+        known = Evidence(
+            store.identity, [entry.manifest for entry in entries if entry.manifest], {entry.id for entry in entries}
+        )
+        try:
+            found = rebuilt(data, known, aside=os.path.basename(aside), time=utc_text(time.time()), run_id=run_id)
+        except Invalid as error:
+            reasons = as_reasons(error.problems, "A newer release wrote into this store: update the collection.")
+            raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
+        if write:
+            _keep(log, aside, data)
+            write_to_store(log.path, b"".join(event.line() for event in found.events))
+    return found, aside
+
+
+def _keep(log: LedgerFile, aside: str, data: bytes) -> None:
+    """Keep the damaged file. A large one gets a second name if it can, because ``data`` has only its lines."""
+    if log.is_large():
+        with contextlib.suppress(OSError):
+            os.link(log.path, aside)
+            return
+    write_to_store(aside, data)
+
+
+def rebuilt(data: bytes, evidence: Evidence, *, aside: str, time: str, run_id: str) -> Repair:
+    """Compute the event log that replaces the damaged ``data``, which is kept in a file named ``aside``.
+
+    Raises :class:`Invalid` (NEWER_RELEASE) if the apparent damage may be events of a newer release.
+    """
+    kept, lost = _sorted_out(data)
+    book = _Book(evidence, aside, time, run_id)
+    gone = book.write(kept, lost) if lost else []
+    events = book.events if lost else kept
+    problems = read(b"".join(event.line() for event in events)).problems
+    if problems:
+        raise Invalid(problems)
+    backups = fold(events).backups
+    unverified = sorted(name for name, record in backups.items() if record["verdict"] == "unverified")
+    return Repair(events, len(kept), lost, unverified, gone)
+
+
+def _sorted_out(data: bytes) -> tuple[list[Event], list[Lost]]:
+    """Return the intact events in their order, and the lost ones. An unfinished last line is ignored."""
+    intact: dict[int, Event] = {}
+    damaged: dict[int, Lost] = {}
+    behind = 0
+    for line in data.split(b"\n")[:-1]:
+        behind += bool(line)
+        try:
+            value = json.loads(line)
+            number = int(value["sequence"])
+            real_hash = digest({key: field for key, field in value.items() if key != "hash"})
+        except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+            continue
+        if real_hash != value.get("hash"):
+            damaged[number] = Lost(number, *(value.get(name) for name in Lost._fields[1:]))
+            continue
+        if set(value) != set(Event._fields) or str(value["kind"]) not in KINDS:
+            message = f"line {number} is intact, but has an unknown kind ({value.get('kind')}) or format"
+            raise Invalid([Problem("NEWER_RELEASE", message)])
+        intact.setdefault(number, Event(**value))
+        behind = 0
+    end = max(intact, default=0) + behind
+    lost = [damaged.get(number, Lost(number)) for number in range(1, end + 1) if number not in intact]
+    return [intact[number] for number in sorted(intact)], lost
+
+
+class _Book:
+    """The new event log while it is written."""
+
+    def __init__(self, evidence: Evidence, aside: str, time: str, run_id: str) -> None:
+        self.events: list[Event] = []
+        self._evidence = evidence
+        self._aside = aside
+        self._time = time
+        self._run_id = run_id
+
+    def write(self, kept: Sequence[Event], lost: Sequence[Lost]) -> list[str]:
+        """Write the intact events and replacements for the lost ones. Returns the backups that are gone."""
+        # Recoveries whose event is intact need no replacement.
+        self._recovered = {event.data.get("fingerprint") for event in kept if is_recovery(event)}
+        first = lost[0].line
+        last = lost[-1].line
+        sure = False
+        for event in kept:
+            data = event.data
+            if event.sequence > first:
+                self._serve(event)
+                if event.kind == "shipped":
+                    if event.sequence > last and not sure and COPIED_FROM not in data:
+                        sure = True
+                        self._join(data.get("sealed_for") or ())
+                    # Its manifest has the old hash of the event before it. COPIED_FROM keeps lost_history() from
+                    # reporting it.
+                    data = {COPIED_FROM: self._aside, **data}
+            self._add(event.kind, event.subject, data, event.time, event.run_id)
+        for generation in self._evidence.identity.generations:
+            self._succeed(generation)
+        if not sure:
+            self._join(
+                [
+                    {**vars(sealed), "joined_at": None}
+                    for newest in self._evidence.manifests[-1:]
+                    for sealed in newest.sealed_for
+                ]
+            )
+        gone = self._ship(last, sure)
+        data = {"verdict": "failed", "codes": [DOUBT], "lost": len(lost), "kept_as": self._aside}
+        self._add("verified", REPAIRED, data)
+        return gone
+
+    def _add(self, kind: str, subject: str, data: Mapping[str, Any], time: str = "", run_id: str | None = None) -> None:
+        head = self.events[-1] if self.events else None
+        run_id = self._run_id if run_id is None else run_id
+        self.events.append(linked(head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data))
+
+    def _serve(self, event: Event) -> None:
+        """Add the generation that an event refers to, if the event log does not have it yet."""
+        fingerprint = event.data.get("fingerprint")
+        generation = self._evidence.identity.generation_of(str(fingerprint))
+        if generation is not None:
+            self._succeed(generation)
+        elif event.kind == "accepted" or (event.kind == "proved" and event.data.get("drill") is False):
+            self._take_over(event.subject, str(fingerprint), str(event.data.get("backup") or "unknown"))
+
+    def _succeed(self, generation: Generation) -> None:
+        """Add a generation and its nodes from ``store.json`` if the event log does not have them."""
+        if generation.generation == 1:
+            if fold(self.events).generations:
+                return
+        elif generation.fingerprint in self._recovered:
+            return
+        else:
+            (backup,) = generation.because.split()[1:2] or ["unknown"]
+            self._take_over([*generation.members, "unknown"][0], generation.fingerprint, backup)
+        if generation.members:
+            data = {"members": [{"name": name} for name in generation.members], "fingerprint": generation.fingerprint}
+            self._add("observed_members", self._evidence.identity.cluster_id, {**data, READ_FROM: self._aside})
+
+    def _take_over(self, node: str, fingerprint: str, backup: str) -> None:
+        if fingerprint not in self._recovered:
+            self._recovered.add(fingerprint)
+            data = {"fingerprint": fingerprint, "backup": backup, "drill": False, READ_FROM: self._aside}
+            self._add("restored", node, data)
+
+    def _join(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
+        """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
+        joins = fold(self.events).joins
+        for sealed in sealed_for:
+            known = joins.get(sealed["node"])
+            if known is None or (sealed.get("joined_at") and known.get("joined_at") != sealed["joined_at"]):
+                data = {name: sealed.get(name) for name in ("joined_at", "platform_id", "version")}
+                self._add("joined", sealed["node"], {**data, READ_FROM: self._aside})
+
+    def _ship(self, last: int, sure: bool) -> list[str]:
+        """Record each backup again, as not verified. Returns the backups that are gone.
+
+        :param last: line of the last lost event
+        :param sure: whether it is known when each node joined
+        """
+        before = fold(self.events).backups
+        for manifest in self._evidence.manifests:
+            data = {**shipped_data(manifest), COPIED_FROM: self._aside}
+            if not sure:
+                data["sealed_for"] = [{**sealed, "joined_at": None} for sealed in data["sealed_for"]]
+            self._add("shipped", manifest.id, data, manifest.published_at, manifest.run_id)
+        failed = [name for name, record in before.items() if record["verdict"] == "failed"]
+        gone = sorted(name for name in before if name not in self._evidence.names and before[name]["sequence"] <= last)
+        for name in failed + gone:
+            # Recorded as failed, so that it can be transferred again.
+            self._add("pruned" if name in gone else "verified", name, {"verdict": "failed", "codes": [DOUBT]})
+        return gone

@@ -1,0 +1,212 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Signatures of the event log: made with a key on the controller, kept in the directory ``evidence`` of the store.
+
+Anyone who can write to the store can append events, or write a new log. So a run signs a *statement*: the last event,
+the events of that run, the checksums of its reports, and that of the previous signature, so that a deleted one is
+noticed. Each is one file that is never changed. ``verify_evidence.py`` checks them without this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+import re
+import shlex
+import time
+import typing as t
+
+from ..._base.errors import Refused, Unreadable
+from ..._base.filesystem.disk import make_directory, read_bytes, write_to_store
+from ..._base.parsers.json_documents import Invalid, canonical, digest, load, utc_text
+from ..._base.process.runner import Runner
+from ..store import ClusterStore, names_in
+from .events import parse
+
+#: Namespace of the signatures, which makes them invalid for other purposes (ssh-keygen(1), ``-n``).
+NAMESPACE = "kmsops-evidence"
+#: Prefix of the run ids of timers on the store, which have no key.
+TIMER = "timer-"
+#: What a page says about itself: whether a run signs it, and its name in the statement. The file may be renamed.
+_REPORT = re.compile(rb'<meta name="(?:un)?signed-report" content="([^"]+)">')
+#: Words in an error of ssh-keygen -> code, what is wrong with the key, and what to do
+_KEY_PROBLEMS = (
+    ("incorrect passphrase", "EVIDENCE_KEY_LOCKED", "has a passphrase, which cannot be entered in a scheduled run",
+     "Make a key for this purpose without one: ssh-keygen -t ed25519 -N '' -f {key}"),
+    ("permissions", "EVIDENCE_KEY_OPEN", "can be read by others", "Run: chmod 600 {key}"),
+)  # fmt: skip
+
+
+def draft(
+    store: ClusterStore,
+    began: t.Mapping[str, t.Any] | None,
+    reports: t.Sequence[str],
+    checksums: t.Mapping[str, str] | None = None,
+) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
+    """Return the next statement (empty if nothing is new), and the state of the log: ``events``, ``head``, the number
+    of ``signed`` events, and ``lost`` signatures.
+
+    :param began: the last event when the run began; empty if there was none, None if that is unknown
+    :param reports: paths of files to be signed as well
+    :param checksums: name -> SHA-256 of reports on other hosts
+    """
+    hashes, by_timers = _hashes(store)
+    count = len(hashes) - 1
+    start = count if began is None else int(began.get("sequence") or 0)
+    if began and start and not _fits({"events": start, "head": began.get("hash")}, hashes):
+        raise Refused(
+            f"The event log is not the one that this run began with: event {start} is missing or another one.",
+            "LOG_EXCHANGED",
+            "Nothing was signed. Find out who changed the store during the run. The file of the log has the time.",
+        )
+    earlier, previous = _kept(store)
+    sums = dict(checksums or {})
+    for path in reports:
+        content = _report(path)
+        sums[report_name(content, path)] = hashlib.sha256(content).hexdigest()
+
+    head = {"events": count, "head": hashes[-1]}
+    lost = [name for name, statement in earlier.items() if not _fits(statement, hashes)]
+    log_state = {**head, "signed": _count_signed(earlier.values(), hashes), "lost": lost}
+    head_is_signed = bool(earlier) and earlier[max(earlier)].get("head") == hashes[-1]
+    if head_is_signed and not sums:
+        return {}, log_state
+    written = _ranges(number for number in range(start + 1, count + 1) if number not in by_timers)
+    cluster = store.identity.cluster_id
+    return dict(head, format=1, cluster=cluster, written=written, reports=sums, previous=previous), log_state
+
+
+def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Sequence[str]) -> int:
+    """Return how many events are covered by the statements that fit this event log."""
+    signed: set[int] = set()
+    for statement in statements:
+        if _fits(statement, hashes):
+            for first, last in statement.get("written") or ():
+                signed.update(range(first, last + 1))
+    return len(signed)
+
+
+def report_name(content: bytes, path: str) -> str:
+    """Return the name of a report in a statement: the one that the page gives itself, for other files the file name."""
+    found = _REPORT.search(content)
+    return found[1].decode("utf-8", "replace") if found else os.path.basename(path)
+
+
+def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
+    """Return the statement with the time of this host, and its signature. Never asks for a passphrase."""
+    if not os.path.isfile(key):
+        raise Refused(
+            f"There is no key {key} on this host, so the event log is not signed.",
+            "EVIDENCE_KEY_MISSING",
+            "Correct dsm_evidence_key: it is the path of an SSH private key on the controller.",
+        )
+    quoted = shlex.quote(key)
+    looked = runner.run(["ssh-keygen", "-y", "-P", "", "-f", key], check=False, reading=True)
+    if looked.rc != 0:
+        for words, code, wrong, remedy in _KEY_PROBLEMS:
+            if words in looked.stderr.lower():
+                raise Refused(f"The key {key} {wrong}. The event log is not signed.", code, remedy.format(key=quoted))
+        raise Refused(
+            f"{key} is no SSH private key that ssh-keygen can read. The event log is not signed.",
+            "EVIDENCE_KEY_UNREADABLE",
+            f"See what it says: ssh-keygen -y -f {quoted}",
+        )
+    command = ["ssh-keygen", "-q", "-Y", "sign", "-n", NAMESPACE, "-f", key]
+    statement = {**statement, "signed_at": utc_text(time.time())}
+    done = runner.run(command, stdin=canonical(statement).decode("ascii"), check=False, reading=True)
+    armored = re.fullmatch(r"-+BEGIN SSH SIGNATURE-+([^-]+)-+END SSH SIGNATURE-+\s*", done.stdout)
+    if done.rc != 0 or not armored:
+        raise Refused(
+            f"The key {key} cannot sign: {' '.join(done.stderr.split())[:200]}.",
+            "EVIDENCE_KEY_UNREADABLE",
+            f"A key in the PEM format needs its public half beside it: ssh-keygen -y -f {quoted} > {quoted}.pub",
+        )
+    return statement, "".join(armored[1].split())
+
+
+def keep(store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, write: bool) -> tuple[str, bool]:
+    """Put a signed statement into the store. Returns its path, and whether it is new."""
+    if (
+        statement.get("cluster") != store.identity.cluster_id
+        or not _fits(statement, _hashes(store)[0])
+        or not signature
+    ):
+        raise Refused(
+            "This signature does not belong to the event log of this cluster.",
+            "EVIDENCE_FOREIGN",
+            "Pass statement and signature as this module returned them, and check store and cluster_id.",
+        )
+    path = os.path.join(store.path, "evidence", _name(statement))
+    new = not os.path.exists(path)
+    if new and write:
+        make_directory(os.path.dirname(path))
+        write_to_store(path, canonical({"statement": statement, "signature": signature}) + b"\n")
+    return path, new
+
+
+def _hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
+    """Return the hash of each event by its number, and the numbers of the timers' events. Keeps no events in memory."""
+    hashes = [""]
+    by_timers = set()
+    try:
+        with contextlib.suppress(FileNotFoundError), open(store.ledger.path, "rb") as log:
+            for event in parse(log):
+                hashes.append(event.hash)
+                if event.run_id.startswith(TIMER):
+                    by_timers.add(event.sequence)
+    except Invalid:
+        store.ledger.trusted()
+        # Another run has repaired the log in the meantime.
+        return _hashes(store)
+    return hashes, by_timers
+
+
+def _fits(statement: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
+    """Return whether the log still has the event that a statement ends with."""
+    count = statement.get("events")
+    return isinstance(count, int) and 0 <= count < len(hashes) and statement.get("head") == hashes[count]
+
+
+def _ranges(numbers: t.Iterable[int]) -> list[list[int]]:
+    """Return ascending numbers as [first, last] of each range without gaps."""
+    rows: list[list[int]] = []
+    for number in numbers:
+        if rows and rows[-1][1] == number - 1:
+            rows[-1][1] = number
+        else:
+            rows.append([number, number])
+    return rows
+
+
+def _name(statement: t.Mapping[str, t.Any]) -> str:
+    return f"{statement['events']:08d}-{digest(statement)[:16]}.json"
+
+
+def _kept(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
+    """Return all statements by file name, and the SHA-256 of the newest file."""
+    found = {}
+    data = b""
+    for name in (name for name in names_in(store.path, "evidence") if name.endswith(".json")):
+        path = os.path.join(store.path, "evidence", name)
+        data = read_bytes(path)
+        with contextlib.suppress(ValueError, KeyError, TypeError):
+            statement = load(data, name)["statement"]
+            found[_name(statement)] = statement
+        if name not in found:
+            remedy = "Find out who did that. To go on signing, move the whole directory aside and keep it."
+            raise Unreadable(f"The signature {path} was changed.", "EVIDENCE_DAMAGED", remedy)
+    return found, hashlib.sha256(data).hexdigest() if found else ""
+
+
+def _report(path: str) -> bytes:
+    try:
+        return read_bytes(path)
+    except FileNotFoundError:
+        raise Refused(
+            f"There is no report {path} to sign.",
+            "REPORT_MISSING",
+            "Write the report before this, or correct its path.",
+        ) from None

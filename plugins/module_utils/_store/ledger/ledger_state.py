@@ -1,0 +1,499 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Computes the state of a cluster from its event log: production, nodes, recoveries, drills and backups. Pure.
+
+The sequence of events decides which one is newer, not their time. An event that was replicated from another store may
+be older than the events before it. If they contradict each other, the interpretation that keeps more backups counts.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Container, Iterable, Sequence, TypeVar, cast
+
+from ..._cluster.log_records import (
+    AttemptRecord,
+    AttemptsSinceJoin,
+    BackupRecord,
+    BackupStartRecord,
+    ClusterRecord,
+    EventRecord,
+    FoldedLog,
+    GenerationRecord,
+    GoldenPair,
+    JoinRecord,
+    MemberRecord,
+    MoveRecord,
+    PruneRecord,
+    RemovalRecord,
+    TrialRecord,
+)
+from ..._cluster.parsers import versions
+from ..backups.manifest import BACKUP_ID, Sealed
+from ..backups.node_compatibility import classify, copy_of_record
+from ..backups.suspects import IN_DOUBT, is_cleared_with
+from ..retention.free_space import Room
+from .events import Event, adds_generation, is_recovery, make, read, understood
+
+__all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "wanted_room")
+
+#: Ranks of a backup: of production; of another cluster; of one that had been replaced when it delivered it.
+OWN, EARLIER, STRAY = 1, 0, -1
+#: Failures that reading single files does not show, so that it cannot clear them. "" stands for an unknown one.
+_STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN", "TRUNCATED"))
+
+_Record = TypeVar("_Record", bound=EventRecord)
+
+
+def fold(events: Iterable[Event]) -> Folded:
+    """Return the state after ``events``."""
+    return Folded().apply(events)
+
+
+class Folded:
+    """The state of a cluster. The module ``ledger`` documents its values as the result ``folded``."""
+
+    def __init__(self) -> None:
+        self.applied = 0  # number of events
+        self.version = ""
+        self.observed_at: str | None = None
+        self.production_fingerprint: str | None = None  # of the cluster that was observed or recovered last
+        self.accepted_fingerprint: str | None = None
+        self.joins: dict[str, JoinRecord] = {}
+        self.removed: dict[str, RemovalRecord] = {}
+        self.exchanged: dict[str, JoinRecord] = {}
+        self.trials: dict[str, TrialRecord] = {}
+        self.backups: dict[str, BackupRecord] = {}
+        self.pruned: dict[str, PruneRecord] = {}
+        self.clusters: dict[str, ClusterRecord] = {}
+        self.since_join: dict[str, AttemptsSinceJoin] = {}
+        self.proved: list[AttemptRecord] = []
+        self.unopened: list[AttemptRecord] = []
+        self.started: BackupStartRecord | None = None
+        self.move: MoveRecord | None = None  # of production, from before its first step until after its last
+        self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
+        self.first_shipped: dict[str, tuple[int, str]] = {}  # digest -> number and time, even if it was pruned
+        self._generations: dict[str, GenerationRecord] = {}
+        self._serving: str | None = None  # fingerprint of the newest generation
+        self._members: dict[str, MemberRecord] = {}  # of production_fingerprint
+        self._home: dict[str, MemberRecord] = {}  # members of accepted_fingerprint
+        self._restored_on: dict[str, MemberRecord] = {}  # fingerprint of a recovery -> its first node
+        self._guests: set[str] = set()
+        self._out_here: set[str] = set()  # nodes whose removal this store recorded itself
+        self._slices: dict[str, list[Any] | None] = {}
+        self._suspects: dict[str, dict[str, Any]] = {}  # backups that arrived as suspect, even if they were pruned
+        self._vouched: dict[str, str] = {}  # backup that was cleared or proved -> the newest backup at that time
+        self._newest = ""
+
+    def apply(self, events: Iterable[Event]) -> Folded:
+        """Apply more events. Each kind that changes the state has a method."""
+        for event in map(understood, events):
+            self.applied += 1
+            if event and event.kind != "no_room":
+                getattr(self, f"_on_{event.kind}")(event)
+        self.generations = list(self._generations.values())
+        self.guests = sorted(self._guests)
+        self.members = list(self._members.values())
+        self.accepted_members = list(self._home.values())
+        return self
+
+    def as_dict(self) -> FoldedLog:
+        return {
+            "members": self.members,
+            "version": self.version,
+            "observed_at": self.observed_at,
+            "production_fingerprint": self.production_fingerprint,
+            "generations": self.generations,
+            "accepted_fingerprint": self.accepted_fingerprint,
+            "accepted_members": self.accepted_members,
+            "guests": self.guests,
+            "joins": self.joins,
+            "removed": self.removed,
+            "exchanged": self.exchanged,
+            "trials": self.trials,
+            "backups": self.backups,
+            "pruned": self.pruned,
+            "proved": self.proved,
+            "unopened": self.unopened,
+            "clusters": self.clusters,
+            "since_join": self.since_join,
+            "started": self.started,
+            "golden": self.golden,
+            "move": self.move,
+        }
+
+    @property
+    def golden(self) -> list[GoldenPair]:
+        """Every pair (backup, node) whose snapshot started while the node was a verified member, oldest first."""
+        found = []
+        # Sort by id, because a second store records the newest backup first.
+        for name, backup in sorted(self.backups.items()):
+            if not any(node.get("member") for node in backup.get("sealed_for") or ()):
+                continue
+            copy = copy_of_record(name, backup)
+            for sealed in copy.sealed_for:
+                if classify(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
+                    found.append(_make_golden_pair(name, backup, sealed))
+        return found
+
+    def is_cleared(self, backup: str) -> bool:
+        """Return whether a person or a restore has vouched for a backup, or since its arrival for one that is like
+        it."""
+        if backup in self._vouched:
+            return True
+        vouched_since = (name for name, newest in self._vouched.items() if backup <= newest and name in self._suspects)
+        own = self._suspects.get(backup)
+        return own is not None and any(
+            is_cleared_with(own, self._suspects[name], backup < name) for name in vouched_since
+        )
+
+    def is_member(self, node: str) -> bool:
+        """Return whether a node is a member of production. One of a recovery is not, until that is accepted.
+
+        A removal outweighs a list of members, which may have been queried before it and recorded after it.
+        """
+        is_listed = node in self._members and self.production_fingerprint == self.accepted_fingerprint
+        return is_listed and not self.removed.get(node, {}).get("out")
+
+    def rank(self, fingerprint: str | None, sequence: int) -> int:
+        """Return OWN, EARLIER or STRAY for a backup, by its cluster and the number of the event that recorded it."""
+        own = self._generations.get(self.accepted_fingerprint or "")
+        if own is None or fingerprint == self.accepted_fingerprint:
+            return OWN
+        # A recovered cluster replaces the others when it is restored, a declared one when that is recorded.
+        since = own.get("since") or (own["sequence"] if own["backup"] else 0)
+        return STRAY if fingerprint in self._generations and 0 < since < sequence else EARLIER
+
+    # -- nodes of production ----------------------------------------------------------------------------------------
+    def _on_observed_members(self, event: Event) -> None:
+        fingerprint = event.data["fingerprint"]
+        listed: list[MemberRecord] = event.data["members"]
+        seen = {
+            item["name"]: item.copy()
+            for item in listed
+            if not (event.replicated and self.removed.get(item["name"], {}).get("out"))
+        }
+        if fingerprint == self.accepted_fingerprint:
+            self._home = dict(seen)
+            self._note_move(event)
+        recovered = any(item["backup"] is not None for item in self._generations.values())
+        strange = event.replicated and recovered and fingerprint != self._serving
+        if strange or self._superseded(fingerprint):
+            return
+        self._members = seen
+        self.production_fingerprint = fingerprint
+        self.version = event.data.get("version") or self.version
+        self.observed_at = event.time
+        if not self._generations:
+            self._add_generation(event, None)
+            self._serving = self.accepted_fingerprint = fingerprint
+            self._home = dict(seen)
+        if event.replicated:
+            return
+        for name in seen:
+            self._upgraded(name, event)
+            # The node joined production again, or the members were queried before it was removed.
+            self.removed.get(name, {}).update({"seen_since": True})
+
+    def _note_move(self, event: Event) -> None:
+        """Only a run that moves production tells of the move. Other lists of members leave it as it is."""
+        move: MoveRecord | None = event.data.get("move")
+        if move is not None:
+            self.move = move.copy() if move.get("hosts") else None
+
+    def _on_joined(self, event: Event) -> None:
+        name = event.subject
+        self.joins[name] = _make_record(event, JoinRecord())
+        self.since_join.pop(name, None)
+        if event.replicated and name in self._out_here:
+            return
+        self._note_exchange(event)
+        self.removed.pop(name, None)
+        self._out_here.discard(name)
+        for nodes in (self._members, self._home):
+            nodes.setdefault(name, _member(event))
+        self._guests.add(name)
+
+    def _on_removed(self, event: Event) -> None:
+        name = event.subject
+        if event.kind == "removed":
+            self._upgraded(name, event)
+        removal = _make_record(event, RemovalRecord(kind=event.kind, out=True, seen_since=False))
+        self.removed.setdefault(name, {}).update(removal)
+        self._members.pop(name, None)
+        self._home.pop(name, None)
+        self._guests.discard(name)
+        if not event.replicated:
+            self._out_here.add(name)
+
+    def _on_set_aside(self, event: Event) -> None:
+        if event.data.get("preparation") == "begins":
+            self._guests.add(event.subject)
+            return
+        self._on_removed(event)
+        if event.data.get("moved"):
+            production = self._generations.get(self.accepted_fingerprint or "", {})
+            production.update({"moved_at": event.time, "home": bool(event.data.get("home"))})
+
+    def _on_expanded(self, event: Event) -> None:
+        name = event.subject
+        if event.replicated and name in self._out_here:
+            return
+        self._note_exchange(event)
+        self.removed.get(name, {}).update({"out": False})
+        if name in self.joins and event.data.get("joined_at"):
+            # The machine or its release may be another one than when it was prepared.
+            self.joins[name] = _make_record(event, JoinRecord())
+        self._guests.discard(name)
+        self._members.setdefault(name, _member(event))
+        if self._serving == self.accepted_fingerprint:
+            self._home.setdefault(name, _member(event))
+
+    # -- recoveries and drills --------------------------------------------------------------------------------------
+    def _on_restored(self, event: Event) -> None:
+        fingerprint = event.data["fingerprint"]
+        name = event.subject
+        self._note_drill(event)
+        self._cluster(fingerprint)["restored"] = event.data["backup"]
+        if last_good_time := event.data.get("before"):
+            self._cluster(fingerprint)["before"] = str(last_good_time)
+        if not is_recovery(event) or (event.replicated and self._superseded(fingerprint)):
+            return
+        self._add_generation(event, event.data["backup"])
+        self._serving = self.production_fingerprint = fingerprint
+        self._restored_on[fingerprint] = _member(event)
+        self._members = {name: _member(event)}
+        for node, removal in self.removed.items():
+            removal["out"] = removal["out"] and event.replicated and node in self._out_here
+
+    def _on_fenced(self, event: Event) -> None:
+        self._generations.get(event.data["fingerprint"], {}).update({"fenced": True})
+
+    def _on_accepted(self, event: Event) -> None:
+        """Make a cluster production: a recovery, or one that a person has declared to be it."""
+        fingerprint = event.data["fingerprint"]
+        is_declared = adds_generation(event)
+        self._cluster(fingerprint)["accepted"] = True
+        if is_declared:
+            self._add_generation(event, None)
+        generation = self._generations.get(fingerprint)
+        former = self._generations.get(self.accepted_fingerprint or "", {})
+        if generation is None:
+            return
+
+        # A replicated event may be old, so it does not change which cluster serves.
+        takes_over = fingerprint != self._serving and not event.replicated
+        if takes_over and not is_declared and not generation["accepted"]:
+            # Of several recoveries, a person has chosen an earlier one. Its other nodes are recorded later.
+            first_node = self._restored_on[fingerprint]
+            self._serving = self.production_fingerprint = fingerprint
+            self._members = {first_node["name"]: first_node.copy()}
+        generation.update({"accepted": True, "accepted_at": event.time, "accepted_by": str(event.data.get("by") or "")})
+        if event.data.get("home"):
+            generation["home"] = True
+        generation["generation"] = self._number_when_accepted(event, generation, was_production=generation is former)
+        if takes_over and is_declared:
+            # Its nodes are recorded by the next event.
+            generation.update({"fenced": False, "called_off": False, "since": event.sequence})
+            self._serving = self.production_fingerprint = fingerprint
+            self._members = {}
+
+        if fingerprint == self._serving:
+            if generation is not former:
+                # The replaced production may get power again.
+                former["members"] = list(self._home.values())
+                self.move = None
+            self.accepted_fingerprint = fingerprint
+            self._home = dict(self._members)
+
+    def _number_when_accepted(self, event: Event, generation: GenerationRecord, was_production: bool) -> int:
+        """Return the number that a generation has after an event ``accepted``."""
+        stated: int = event.data.get("generation") or 0
+        current = generation["generation"]
+        if not was_production:
+            highest = max(other["generation"] for other in self._generations.values())
+            return stated or highest + 1
+        if event.data.get("declared"):
+            # The nodes of another cluster may have got a higher number while this store was silent.
+            return max(current, stated)
+        return current
+
+    def _on_trial_created(self, event: Event) -> None:
+        self._note_drill(event)
+        self.trials[event.subject] = _make_record(event, TrialRecord(open=True))
+        if event.data.get("fingerprint") and event.data.get("began"):
+            begun = self._cluster(str(event.data["fingerprint"]))
+            begun.update({"begun_at": event.data["began"], "begun_by": event.data.get("by") or ""})
+
+    def _on_trial_reset(self, event: Event) -> None:
+        fingerprint = event.data.get("fingerprint")
+        refused = event.data.get("did_not_open")
+        self.trials.setdefault(event.subject, {}).update(_make_record(event, TrialRecord(open=False)))
+        if fingerprint:
+            self._cluster(str(fingerprint))["called_off"] = bool(event.data.get("called_off"))
+        if refused:
+            self._since_join(event.subject)["did_not_open"].append(str(refused))
+            self.unopened.append(_make_record(event, AttemptRecord(node=event.subject, backup=str(refused))))
+        if event.data.get("called_off") and fingerprint not in (None, self.accepted_fingerprint):
+            self._generations.get(str(fingerprint), {}).update({"called_off": True})
+            if self._serving == fingerprint and self.accepted_fingerprint is not None:
+                self._serving = self.production_fingerprint = self.accepted_fingerprint
+                self._members = dict(self._home)
+
+    def _on_proved(self, event: Event) -> None:
+        self.proved.append(_make_record(event, AttemptRecord(node=event.subject)))
+        self.opened.add((event.data["backup"], event.subject))
+        # Keys that work do not show which of two clusters has made a backup.
+        if IN_DOUBT not in self._suspects.get(event.data["backup"], {}).get("suspect", ()):
+            self._vouch(event.data["backup"], self._newest)
+        self._since_join(event.subject)["opened"].append(str(event.data["backup"]))
+        if event.data.get("fingerprint"):
+            self._cluster(str(event.data["fingerprint"]))["proved"] = True
+
+    # -- backups ----------------------------------------------------------------------------------------------------
+    def _on_backup_started(self, event: Event) -> None:
+        self.started = _make_record(event, BackupStartRecord())
+
+    def _on_shipped(self, event: Event) -> None:
+        self.backups[event.subject] = _make_record(event, BackupRecord(verdict="unverified"))
+        self._slices.pop(event.subject, None)
+        if event.data.get("suspect"):
+            self._suspects[event.subject] = dict(event.data)
+        if BACKUP_ID.match(event.subject):
+            self._newest = max(self._newest, event.subject)
+            digest = str(event.data.get("digest"))
+            this = (int(event.subject[:8]), event.time)
+            self.first_shipped[digest] = min(this, self.first_shipped.get(digest, this))
+        # A second store may fetch a backup again that it pruned because it was damaged.
+        self.pruned.pop(event.subject, None)
+
+    def _on_cleared(self, event: Event) -> None:
+        self._vouch(event.subject, event.data.get("up_to") or self._newest)
+
+    def _on_verified(self, event: Event) -> None:
+        """Record the verdict of a backup.
+
+        Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between.
+        """
+        name = event.subject
+        data = event.data
+        good = data.get("verdict") == "ok"
+        slices = self._slices.setdefault(name, [])
+        if good and data.get("partial"):
+            if slices is None or data.get("slice") is None:
+                return
+            rotation = data.get("digest"), data.get("turns"), data.get("slices")
+            slices.append((rotation, data["slice"]))
+            if len({number for slice_rotation, number in slices if slice_rotation == rotation}) != data.get("slices"):
+                return
+        blind = not good and (slices is None or not _STRUCTURAL.isdisjoint(data.get("codes") or [""]))
+        self._slices[name] = None if blind else []
+        self.backups.get(name, {}).update({"verdict": "ok" if good else "failed", "verified_at": event.time})
+        if data.get("not_checked") is not None:
+            self.backups.get(name, {}).update({"not_checked": data["not_checked"]})
+
+    def _on_pruned(self, event: Event) -> None:
+        self.pruned[event.subject] = _make_record(event, PruneRecord())
+        self.backups.pop(event.subject, None)
+
+    # -- helpers ----------------------------------------------------------------------------------------------------
+    def _upgraded(self, member: str, event: Event) -> None:
+        """Clear the recorded DSM version of a node's sealed master key after an upgrade of production.
+
+        An upgraded member gets a new copy of the master key. The event has the version of production, but this node may
+        not be upgraded yet, so the version of its newest copy is unknown.
+        """
+        joined = self.joins.get(member, {})
+        if versions.differ(joined.get("version"), event.data.get("version")):
+            joined["version"] = ""
+
+    def _note_exchange(self, join: Event) -> None:
+        """Record the join of a node that has left, unless it is known to be the same machine."""
+        name = join.subject
+        machine = join.data.get("platform_id")
+        known_machines = [records.get(name, {}).get("platform_id") for records in (self.removed, self.exchanged)]
+        if name in self.removed and machine and machine not in known_machines:
+            self.exchanged[name] = _make_record(join, JoinRecord())
+
+    def _vouch(self, backup: str, newest: str) -> None:
+        self._vouched[backup] = max(backup, newest, self._vouched.get(backup, ""))
+
+    def _cluster(self, fingerprint: str) -> ClusterRecord:
+        empty: ClusterRecord = {"accepted": False, "called_off": False, "drill": None, "restored": "", "proved": False}
+        return self.clusters.setdefault(fingerprint, empty)
+
+    def _since_join(self, node: str) -> AttemptsSinceJoin:
+        return self.since_join.setdefault(node, {"opened": [], "did_not_open": []})
+
+    def _note_drill(self, event: Event) -> None:
+        """Record whether a cluster is a drill. One event that says it is not decides."""
+        drill = event.data.get("drill")
+        fingerprint = event.data.get("fingerprint")
+        if isinstance(drill, bool) and fingerprint:
+            known = self._cluster(str(fingerprint))
+            known["drill"] = drill and known["drill"] is not False
+
+    def _superseded(self, fingerprint: str) -> bool:
+        """Return whether another generation replaced this one."""
+        return fingerprint != self._serving and fingerprint in self._generations
+
+    def _add_generation(self, event: Event, backup: str | None) -> None:
+        # The first production is observed, and the others get their numbers when they are accepted.
+        number = (event.data.get("generation") or 1) if event.kind == "observed_members" else 0
+        new: GenerationRecord = {
+            "fingerprint": event.data["fingerprint"],
+            "sequence": event.sequence,
+            "backup": backup,
+            "fenced": False,
+            "accepted": not backup,
+            "generation": number,
+        }
+        self._generations.setdefault(new["fingerprint"], new)
+
+
+def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
+    """Return the keys of deliveries that were skipped for lack of space before a newer one was stored.
+
+    They are not transferred later, because they would take the space of newer ones. ``here``: keys of backups that
+    were stored.
+    """
+    skipped = filter(None, (understood(event) for event in events if event.kind == "no_room"))
+    return {event.subject for event in skipped if any(key in here for key in event.data.get("newer") or ())}
+
+
+def wanted_room(events: Sequence[Event]) -> Room:
+    """Return the space that the newest delivery needs (bytes with headroom) if it was skipped for lack of space; empty
+    if a backup was stored since then.
+    """
+    for event in filter(None, map(understood, reversed(events))):
+        if event.kind == "shipped":
+            return Room()
+        if event.kind == "no_room" and not event.data.get("newer"):
+            return Room(event.data.get("bytes") or 0, event.data.get("files") or 0)
+    return Room()
+
+
+def _make_record(event: Event, added: _Record) -> _Record:
+    """Return the data of an event with more values, as a record of their type."""
+    stamp = EventRecord(sequence=event.sequence, recorded_at=event.time, run_id=event.run_id)
+    # The data is JSON from the store, which understood() has checked against the form of its kind.
+    return cast(_Record, {**event.data, **stamp, **added})
+
+
+def _make_golden_pair(backup_id: str, backup: BackupRecord, sealed: Sealed) -> GoldenPair:
+    return {
+        "id": backup_id,
+        "node": sealed.node,
+        "platform_id": sealed.platform_id,
+        "version": sealed.version,
+        "joined_at": sealed.joined_at,
+        "snapshot_started": backup.get("snapshot_started"),
+        "verdict": backup["verdict"],
+        "sequence": backup["sequence"],
+    }
+
+
+def _member(event: Event) -> MemberRecord:
+    data = event.data
+    return {"name": event.subject, "addresses": list(data.get("addresses") or []), "host_id": data.get("host_id") or ""}

@@ -1,0 +1,120 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Short forms of the catalogue and of the state of the event log, for plans. Pure.
+
+Ansible copies and inspects every value of a result many times, which takes far longer than reading the store. So the
+catalogue travels as one text, in which facts that many backups share stand once. Its format is private.
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import posixpath
+import typing as t
+
+from .._cluster.log_records import (
+    BackupRecord,
+    FoldedLog,
+)
+from .backups.backup_status import Entry
+from .backups.manifest import Manifest
+from .backups.node_compatibility import Pair
+
+Result = t.Mapping[str, t.Any]
+
+
+def pack(cluster_id: str, entries: t.Iterable[Entry]) -> list[t.Any]:
+    """Return the published backups of a cluster as runs: facts, and a row for each backup in a row that has them."""
+    published = [(entry, entry.manifest) for entry in entries if entry.manifest]
+    runs = []
+    for _key, with_same_facts in itertools.groupby(published, lambda backup: _key_of(*backup)):
+        backups = list(with_same_facts)
+        facts = {**_facts(*backups[0]), "cluster_id": cluster_id}
+        runs.append([facts, [_row(entry, manifest) for entry, manifest in backups]])
+    return runs
+
+
+def _pair(pair: Pair) -> dict[str, t.Any]:
+    """Return whether a node opens a backup. The planner needs the codes of the doubts: it can dispel some."""
+    return {"node": pair.node, "kind": pair.kind, "reasons": [{"code": reason.code} for reason in pair.reasons]}
+
+
+def _key_of(entry: Entry, manifest: Manifest) -> tuple[object, ...]:
+    pairs = [_pair(pair) for pair in entry.pairs]
+    own = manifest.fingerprint, manifest.version, manifest.members, manifest.sealed_for, manifest.snapshot_source
+    return (*own, entry.verdict, entry.notes.pin, entry.suspect, pairs)
+
+
+def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
+    return {
+        "published": True,
+        "fingerprint": manifest.fingerprint,
+        "version": manifest.version,
+        "members": manifest.members,
+        "sealed_for": [vars(sealed) for sealed in manifest.sealed_for],
+        "snapshot_source": manifest.snapshot_source,
+        "verdict": entry.verdict,
+        "verified": entry.verdict == "ok",
+        "pin": entry.notes.as_dict()["pin"],
+        "suspect": [problem._asdict() for problem in entry.suspect],
+        # A changed manifest is followed by the pairs from the event log.
+        "pairs": [_pair(pair) for pair in entry.pairs[: len(manifest.sealed_for)]],
+    }
+
+
+def _row(entry: Entry, manifest: Manifest) -> list[t.Any]:
+    own = [entry.id, manifest.digest, manifest.bytes, manifest.published_at, manifest.snapshot_started]
+    source = [manifest.source["host"], manifest.source["path"]]
+    return [*own, *entry.first, manifest.ledger["sequence"], entry.taken, *source]
+
+
+def unpacked(result: Result) -> Result:
+    """Return a result of ``backup_info`` with ``backups`` as far as plans read them, if it has them packed.
+
+    In place of ``files``, each backup has the time that follows from them in ``taken``.
+    """
+    if not result.get("packed"):
+        return result
+    backups = [
+        {
+            **facts,
+            "id": name,
+            "sequence": int(name[:8]),
+            "digest": digest,
+            "bytes": size,
+            "published_at": published,
+            "snapshot_started": started,
+            "first_published": {"sequence": first, "published_at": first_at},
+            "ledger": {"sequence": events},
+            "taken": taken,
+            "source": {"host": host, "path": path},
+        }
+        for facts, rows in json.loads(result["packed"])
+        for name, digest, size, published, started, first, first_at, events, taken, host, path in rows
+    ]
+    return {**result, "backups": backups, "packed": ""}
+
+
+def shortened(folded: FoldedLog) -> FoldedLog:
+    """Return the state of an event log without deleted backups, and without those that tell nothing new.
+
+    Of backups in a row with the same cluster, directory and verdict, the first and the last stay. So do those that
+    were restored.
+    """
+    kept = {generation.get("backup") for generation in folded["generations"]} | {
+        cluster["restored"] for cluster in folded["clusters"].values()
+    }
+    for _key, same in itertools.groupby(sorted(folded["backups"].items()), lambda item: _origin(item[1])):
+        names = [name for name, _record in same]
+        kept.update((names[0], names[-1]))
+    backups = {name: record for name, record in folded["backups"].items() if name in kept}
+    return {**folded, "backups": backups, "pruned": {}}
+
+
+def _origin(record: BackupRecord) -> tuple[object, ...]:
+    source = record.get("source") or {}
+    directory = posixpath.dirname(str(source.get("path")))
+    return record.get("fingerprint"), source.get("host"), directory, record.get("verdict"), record.get("suspect")

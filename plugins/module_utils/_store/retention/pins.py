@@ -1,0 +1,126 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Pins, notes and releases of golden backups, with who set them, when and why. Pure.
+
+They are in ``notes.json``, because the manifest never changes after publication. An unreadable file counts as a pin.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from ..._base.parsers.json_documents import Problem, utc_seconds
+from ..document_formats import TIME, Document
+
+#: A pin is valid for this long (s) after its end, so that a clock that is a day wrong does not end it early.
+MARGIN = 86400.0
+#: Why a run pins the backup that alone has the last keys of a cluster. No other pin is replicated.
+LAST_BACKUP = "last backup of a replaced production"
+_ANNOTATION = {"who": str, "at": TIME, "why": str, "until": (TIME, None)}
+_FORM = {
+    "cluster_id": str,
+    "id": str,
+    "pin": (_ANNOTATION, None),
+    "released": (_ANNOTATION, None),
+    "notes": [_ANNOTATION],
+}
+_DOCUMENT = Document("kmsops.fortanix_dsm/notes", _FORM)
+
+
+@dataclass(frozen=True)
+class Annotation:
+    """A pin, release or note; ``at`` and ``until`` are UTC. A pin without ``until`` is valid until it is removed."""
+
+    who: str
+    at: str
+    why: str
+    until: str | None = None
+
+
+@dataclass(frozen=True)
+class Notes:
+    """The pin, release and notes of one backup."""
+
+    pin: Annotation | None = None
+    released: Annotation | None = None
+    notes: tuple[Annotation, ...] = ()
+
+    @property
+    def last_backup_pin(self) -> Annotation | None:
+        """The pin that it got as a last backup, even if that has been removed or replaced since."""
+        return next((one for one in (self.pin, *self.notes) if one and one.why == LAST_BACKUP), None)
+
+    def as_dict(self) -> dict[str, Any]:
+        """Return plain objects for documents and module results."""
+        return {
+            "pin": None if self.pin is None else asdict(self.pin),
+            "released": None if self.released is None else asdict(self.released),
+            "notes": [asdict(note) for note in self.notes],
+        }
+
+    def changed(self, state: str, annotation: Annotation) -> Notes:
+        """Return the notes after a change to ``state`` pinned, unpinned, released or noted; ``self`` if nothing
+        changes.
+
+        The pin of a last backup stays as a note when it ends, so that replication does not set it again.
+        """
+        after = self._apply(state, annotation)
+        if self.last_backup_pin and not after.last_backup_pin:
+            return replace(after, notes=(*after.notes, self.last_backup_pin))
+        return after
+
+    def _apply(self, state: str, annotation: Annotation) -> Notes:
+        if state == "pinned":
+            return self._pinned(annotation)
+        if state == "unpinned":
+            return self if self.pin is None and self.released is None else replace(self, pin=None, released=None)
+        if state == "released":
+            return (
+                self if self.released is not None and self.pin is None else replace(self, pin=None, released=annotation)
+            )
+        if any(note.why == annotation.why and note.who == annotation.who for note in self.notes):
+            return self
+        return replace(self, notes=(*self.notes, annotation))
+
+    def _pinned(self, annotation: Annotation) -> Notes:
+        """Return the notes with a new pin. If two people pin a backup, the longer pin stays and the other is a note."""
+        if self.pin is None:
+            return replace(self, pin=annotation)
+        if (self.pin.why, self.pin.until) == (annotation.why, annotation.until):
+            return self
+        if self.pin.who == annotation.who:
+            return replace(self, pin=annotation)
+        longer, other = sorted((self.pin, annotation), key=_end, reverse=True)
+        # Keep only the newest note of a job that extends its pin every day.
+        notes = [note for note in self.notes if (note.who, note.why) != (other.who, other.why) or note.until is None]
+        known = any((note.who, note.why, note.until) == (other.who, other.why, other.until) for note in self.notes)
+        return self if longer is self.pin and known else replace(self, pin=longer, notes=(*notes, other))
+
+    def holds(self, now: float) -> list[Problem]:
+        """Return the pin as a reason to keep the backup, if it has not expired."""
+        if self.pin is None or _end(self.pin) + MARGIN < now:
+            return []
+        until = f" until {self.pin.until}" if self.pin.until else ""
+        return [Problem("PINNED", f"pinned by {self.pin.who} at {self.pin.at}{until}: {self.pin.why}")]
+
+
+NO_NOTES = Notes()
+
+
+def _end(pin: Annotation) -> float:
+    return float("inf") if pin.until is None else utc_seconds(pin.until)
+
+
+def dump(notes: Notes, cluster_id: str, backup_id: str) -> bytes:
+    """Return the bytes of ``notes.json``."""
+    return _DOCUMENT.dump({"cluster_id": cluster_id, "id": backup_id, **notes.as_dict()})
+
+
+def parse(data: bytes, cluster_id: str, backup_id: str) -> Notes:
+    """Return the notes about ``backup_id``. Raises :class:`Invalid`."""
+    value, _checksum = _DOCUMENT.parse(data, f"notes of {backup_id}", cluster_id=cluster_id, id=backup_id)
+    pin, released = (value[name] and Annotation(**value[name]) for name in ("pin", "released"))
+    return Notes(pin, released, tuple(Annotation(**note) for note in value["notes"]))

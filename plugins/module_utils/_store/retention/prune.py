@@ -1,0 +1,583 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Deletes the backups that have expired, and that the planner does not need. No other code does.
+
+Backups go one at a time, the manifest first, and nothing is written before something was deleted: this works on a full
+disk. After a killed run, a backup that still has all its data is published again, because another may have failed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+import typing as t
+from dataclasses import replace
+
+from ..._base.errors import DsmError, Refused, reasons_of, refuse_unless_accepted
+from ..._base.filesystem.atomic_write import sync_directory
+from ..._base.filesystem.disk import UNSUPPORTED, remove_tree, unsupported
+from ..._base.output import tables
+from ..._base.output.playbook_commands import command
+from ..._base.parsers.json_documents import Problem, utc_text
+from ..._base.reasons import Reason, Reasons
+from .. import bundles
+from ..backups.backup_status import FOREIGN, Entry, equals, positions
+from ..backups.backup_time import Position, is_undated
+from ..backups.manifest import BACKUP_ID
+from ..backups.verify import read_back
+from ..ledger.ledger_state import Event, Folded, wanted_room
+from ..store import BAD, MANIFEST, REMOVED, ClusterStore
+from . import backup_fragments, leftovers, retention_policy
+from .free_space import Room, total
+from .retention_policy import Item, Plan, Policy
+
+#: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
+Needed = t.Callable[[t.Sequence[Entry], Folded, str], t.Mapping[str, t.Sequence[Problem]]]
+_LACKING = (
+    f"It is kept for now. Check the disk, and verify the backups: {command('verify_backups')}. Then repair it or "
+    "transfer it again."
+)
+_AGAIN = "Run again to compute a new plan."
+_FULL = "Enlarge the disk, remove pins, release golden backups that are not the last of their node, or lower keep."
+
+
+def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, needed: Needed, free: Room) -> Plan:
+    """Return the plan of retention for a store. Foreign directories and unfinished transfers are no part of it."""
+    state = store.ledger.state()
+    incoming = store.incoming()
+    ours = {entry.id: entry for entry in entries if BACKUP_ID.match(entry.id) and entry.state != "removing"}
+    incomplete = _clusters_that_lack_parts(store, policy.require)
+    groups = equals(entry for entry in ours.values() if entry.id not in incoming)
+
+    items: list[Item] = []
+    for group in groups:
+        items += _items(store, group, state, incomplete)
+    order = _order(ours.values(), groups)
+    items.sort(key=lambda item: order[item.id])
+
+    trusted = [ours[item.id] for item in items if not item.suspect]
+    wholes = backup_fragments.among([entry.manifest for entry in ours.values() if entry.manifest and entry.content])
+    # If several of these name the same backup, the last reason counts.
+    reasons_to_keep = {
+        **_last_of_other_clusters(trusted, state),
+        **_with_later_fragments(wholes, order),
+        **_last_with_all_files(trusted),
+        **_in_unknown_order(trusted, policy),
+        **_arrived_last(trusted),
+        **_written_last(trusted),
+        **_proved(trusted, state),
+        **needed(trusted, state, policy.rotated_at),
+    }
+    items = [
+        item._replace(needed=reasons_to_keep.get(item.id, item.needed), part_of=wholes.get(item.id, ""))
+        for item in items
+    ]
+    return retention_policy.plan(items, policy, time.time(), free)
+
+
+def _clusters_that_lack_parts(store: ClusterStore, required: t.Sequence[str]) -> set[str]:
+    """Return the fingerprints of the clusters whose backups lack one of the required parts."""
+    if not required:
+        return set()
+    return {cluster for cluster, parts in bundles.states(store).items() if bundles.missing(parts, required)}
+
+
+def _order(entries: t.Iterable[Entry], groups: t.Sequence[list[Entry]]) -> dict[str, tuple[int, Position]]:
+    """Return the key that sorts each backup of the groups from old to new: the rank of its cluster, and its position.
+
+    Equal backups share the best rank among them, and the position of their first copy.
+    """
+    by_rank = sorted(entries, key=lambda entry: entry.rank)
+    best_rank = {entry.content: entry.rank for entry in by_rank if entry.usable}
+    position = positions(group[0] for group in groups)
+    order = {}
+    for group in groups:
+        for entry in group:
+            rank = best_rank[entry.content] if entry.usable else entry.rank
+            order[entry.id] = (rank, position[group[0].first[0]])
+    return order
+
+
+def _number(entry: Entry) -> int:
+    """Return the number with which the id of a backup begins."""
+    return int(entry.id[:8])
+
+
+def _verified_of_newest_cluster(oldest_first: t.Sequence[Entry]) -> list[Entry]:
+    return [entry for entry in oldest_first if entry.verdict == "ok" and entry.rank == oldest_first[-1].rank]
+
+
+def _in_unknown_order(oldest_first: t.Sequence[Entry], policy: Policy) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep backups that have the time of a copy, and the one before them: any may be the newest.
+
+    It ends when as many later backups are verified as retention keeps.
+    """
+    usable = [entry for entry in oldest_first if entry.usable]
+    undated = [index for index, entry in enumerate(usable) if entry.manifest and is_undated(entry.manifest)]
+    if not undated:
+        return {}
+    later = {entry.content for entry in usable[undated[-1] + 1 :] if entry.verdict == "ok"}
+    if len(later) >= max(policy.keep, policy.max_copies or 0):
+        return {}
+    candidates = [usable[index] for index in (max(0, undated[0] - 1), *undated)]
+    reason = Problem("NEWEST", "it may be the newest: backups were copied to the source, and lost their times")
+    return {entry.id: [reason] for entry in candidates if not entry.notes.released}
+
+
+def _with_later_fragments(
+    wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, Position]]
+) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep a backup until its later fragments are gone. Without it, they would count.
+
+    :param wholes: for each fragment, a backup that has all its files
+    """
+    return {
+        whole: [Problem("NEWEST", f"the later backup {part} is only a fragment of it")]
+        for part, whole in wholes.items()
+        if part in order and whole in order and order[part] > order[whole]
+    }
+
+
+def _last_with_all_files(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the last backup with the usual number of files, while the newest has fewer."""
+    usable = {entry.id: entry for entry in oldest_first if entry.usable and entry.rank == oldest_first[-1].rank}
+    manifests = [entry.manifest for entry in usable.values() if entry.manifest]
+    fuller = [usable[manifest.id] for manifest in backup_fragments.fuller_than_newest(manifests)]
+    verified = [entry for entry in fuller if entry.verdict == "ok"]
+    reason = Problem("NEWEST", "the last with the usual number of files: the newest has fewer, and may be incomplete")
+    return {entry.id: [reason] for entry in (verified or fuller)[-1:] if not entry.notes.released}
+
+
+def _last_of_other_clusters(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the newest backup of each replaced cluster, unless a production began with it.
+
+    Newer backups of another cluster do not have its keys. If it is unverified, a verified one stays, too.
+    """
+    began_with = {record.get("backup") for record in state.generations if record.get("accepted")}
+    carried_on = {entry.content for entry in oldest_first if entry.id in began_with}
+    # What a cluster has delivered after it was replaced has a rank of its own.
+    by_cluster: dict[tuple[str, int], list[Entry]] = {}
+    for entry in oldest_first:
+        if entry.manifest and entry.usable and state.accepted_fingerprint not in (None, entry.manifest.fingerprint):
+            by_cluster.setdefault((entry.manifest.fingerprint, entry.rank), []).append(entry)
+    last = []
+    for entries in by_cluster.values():
+        verified = [entry for entry in entries if entry.verdict == "ok"]
+        last += [entries[-1], *verified[-1:]]
+    reason = Problem("NEWEST", "the newest of a replaced cluster: production may lack some of its keys")
+    return {entry.id: [reason] for entry in last if entry.content not in carried_on and not entry.notes.released}
+
+
+def _arrived_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the last backup that arrived, although others are newer by their times.
+
+    The clock of its source may have gone back, which only shows where it is measured.
+    """
+    verified = _verified_of_newest_cluster(oldest_first)
+    last = max(reversed(verified), key=lambda entry: entry.first[0], default=None)
+    if last is None or last.content == verified[-1].content:
+        return {}
+    return {last.id: [Problem("NEWEST", "the last to arrive: it is the newest if the clock of its source went back")]}
+
+
+def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the backup with the latest time, if the clock of the store went back after it."""
+    verified = _verified_of_newest_cluster(oldest_first)
+    last = max(verified, key=lambda entry: entry.taken.latest, default=None)
+    if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
+        return {}
+    return {last.id: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
+
+
+def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the newest backup that a rehearsal or a recovery has proved.
+
+    Of equal ones, the best copy.
+    """
+    opened = {backup for backup, _node in state.opened}
+    contents = {entry.content for entry in oldest_first if entry.id in opened}
+    proved = [entry.id for entry in oldest_first if entry.usable and entry.content in contents]
+    return {name: [Problem("PROVED", "the newest that a rehearsal or a recovery has proved")] for name in proved[-1:]}
+
+
+def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t.Container[str]) -> t.Iterator[Item]:
+    """Yield the retention items of backups with identical content, the one that counts last.
+
+    Only one verified copy counts for retention, preferably a pinned one. If a pinned copy is damaged, that good copy
+    gets its pin as well, so that the pinned content is not deleted.
+    """
+    pins = {entry.id: _pins(entry, state) for entry in equal}
+    best = min(equal, key=lambda entry: (entry.verdict != "ok", bool(entry.suspect), not pins[entry.id]))
+    counted = best.id if best.verdict == "ok" else ""
+    for entry in equal:
+        if counted and not entry.usable:
+            pins[counted] += pins[entry.id]
+
+    first_copy = equal[0]
+    for entry in sorted(equal, key=lambda entry: (entry.usable, entry is best, -_number(entry))):
+        holds = pins[entry.id] + entry.having(*FOREIGN, "WRECK")
+        manifest = entry.manifest
+        if manifest is None:
+            size, touched = _measure(store.path_of(entry.id))
+            latest = entry.taken.latest if entry.record else touched
+            yield Item(entry.id, "failed", size, (latest, latest), holds)
+            continue
+        latest = first_copy.taken.latest
+        skew = (first_copy.manifest or manifest).source["clock_skew"] or 0
+        is_duplicate = entry.usable and entry is not best
+        yield Item(
+            id=entry.id,
+            verdict=entry.verdict,
+            size=Room(manifest.bytes, len(manifest.files)),
+            times=(latest, latest + skew),
+            holds=holds + entry.having("UNREADABLE"),
+            content=entry.content if entry.usable else "",
+            copy_of=counted if is_duplicate else "",
+            complete=manifest.fingerprint not in incomplete,
+            suspect=bool(entry.suspect),
+            cluster=manifest.fingerprint,
+        )
+
+
+def _pins(entry: Entry, state: Folded) -> list[Problem]:
+    """Return the pins of people, and those that golden backups of DR nodes have until a person releases them."""
+    found = entry.notes.holds(time.time()) + entry.having("NOTES_UNREADABLE")
+    if entry.notes.released:
+        return found
+    for node, kind, _reasons in entry.pairs:
+        if kind in ("proved", "golden") and not state.is_member(node):
+            found.append(Problem("GOLDEN", f"{kind} for {node}, which is a DR node"))
+    return found
+
+
+def _measure(directory: str) -> tuple[Room, float]:
+    """Return the size of the files below a directory, and the time of its last change.
+
+    What cannot be read counts as new.
+    """
+    try:
+        files = [os.lstat(os.path.join(parent, name)) for parent, _below, names in os.walk(directory) for name in names]
+        touched = max(status.st_mtime for status in (os.lstat(directory), *files))
+    except OSError:
+        return Room(), time.time()
+    return Room(sum(status.st_size for status in files), len(files)), touched
+
+
+class Pruning:
+    """One run. It collects errors in :attr:`failures`, so that one backup does not keep the others."""
+
+    def __init__(self, store: ClusterStore, policy: Policy, needed: Needed, run_id: str, write: bool) -> None:
+        self.store = store
+        self.policy = policy
+        self.needed = needed
+        self.run_id = run_id
+        self.write = write
+        self.failures = Reasons()
+        #: what this run changes
+        self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
+        self._cleared: list[str] = []
+        self._freed: list[Room] = []
+        self._entries: dict[str, Entry] = {}
+        #: what is wrong with each backup that this run has read
+        self._damage: dict[str, list[Problem]] = {}
+        self._events = 0  # that the current plan knows
+
+    def run(self, accept: t.Sequence[str]) -> dict[str, t.Any]:
+        """Return the module's results. Raises LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK before any change."""
+        with self.store.locked(self.write):
+            self._read()
+            doubts = self.store.lost_history(self._entries.values())
+            accepted = refuse_unless_accepted(doubts, accept, "Events of this store were lost, so nothing was deleted.")
+            self._tidy_up()
+            if self.policy.need is None:
+                self._estimate_need()
+            self._current = plan = self._plan()
+            if any(plan.missing):
+                message = f"{plan.missing} are missing for the next backup, and all remaining backups must be kept."
+                self.failures.add("STORE_FULL", message, _FULL)
+            removed = self._carry_out(plan)
+        self.before["backups"] = sorted(self.before["backups"] + removed)
+        undone = self.before["unpublished"]
+        notes = [f"{name} was half removed by an interrupted run: it is put back." for name in undone]
+        duplicates = [item for item in plan.items if item.copy_of]
+        notes += [f"{item.id} is identical to {item.copy_of}: they count as one." for item in duplicates]
+        parts = [item for item in plan.items if item.part_of]
+        notes += [f"{item.id} is a fragment of {item.part_of}: it does not count." for item in parts]
+        return {
+            **_described(plan),
+            "removed": removed,
+            "lost_history": [name for name in removed if name in plan.lost_history],
+            "cleared": self._cleared,
+            "freed": total(self._freed).bytes,
+            "notes": notes,
+            "accepted": [reason.as_dict() for reason in accepted],
+        }
+
+    def _carry_out(self, plan: Plan) -> list[str]:
+        """Delete the backups that go, and return their ids. Stops if one that was to stay turns out to be damaged."""
+        removed = []
+        for name, item in plan.going.items():
+            with self.guarded(name):
+                if self.write:
+                    self._delete(item, plan)
+                else:
+                    self._freed.append(item.size)
+                removed.append(name)
+            if self.failures and self.failures[-1].code == "STAYING_FAILED":
+                break
+        return removed
+
+    @contextlib.contextmanager
+    def guarded(self, name: str) -> t.Iterator[None]:
+        """Collect the error of a step."""
+        try:
+            yield
+        except DsmError as error:
+            self.failures.add(error.code, f"{name}: {error.message}", error.remedy)
+        except OSError as error:
+            if error.errno in UNSUPPORTED:
+                self.failures += reasons_of(unsupported(self.store.path, "rename a file or flush a directory", error))
+                return
+            message = f"{name} could not be changed: {error.strerror or error} ({error.filename})."
+            self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount, then run this again.")
+
+    def _read(self) -> None:
+        self._events = len(self.store.ledger.trusted().events)
+        self._entries = {entry.id: entry for entry in self.store.entries()}
+
+    def _tidy_up(self) -> None:
+        """Finish or undo interrupted deletions, and delete what transfers and repairs have abandoned."""
+        store = self.store
+        for name in store.incoming():
+            if not store.has_manifest(name):
+                self._entries.pop(name, None)
+        if self.write:
+            with self.guarded("incoming"):
+                store.take_back()
+            leftovers.sweep(store)
+        half_deleted = [entry.id for entry in self._entries.values() if entry.state == "removing"]
+        for name in half_deleted:
+            with self.guarded(name):
+                self._resume(store.entry(name, REMOVED))
+        for name, path in sorted(self._work_directories().items()):
+            size, touched = _measure(path)
+            is_abandoned = touched < time.time() - self.policy.incoming_grace
+            if is_abandoned:
+                with self.guarded(name):
+                    if self.write:
+                        remove_tree(path)
+                    self._freed.append(size)
+                    self._cleared.append(name)
+                    self.before["incoming"].append(name)
+
+    def _work_directories(self) -> dict[str, str]:
+        """Return the paths of unfinished transfers and repairs, and of data that a repair has replaced, by name."""
+        store = self.store
+        paths = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
+        for name in store.repairs():
+            may_be_the_good_copy = name in self._entries and not self._entries[name].usable
+            if not may_be_the_good_copy:
+                paths[f"repair/{name}"] = os.path.join(store.repairs_path, name)
+        for entry in self._entries.values():
+            if entry.manifest:
+                paths[f"{entry.id}/{BAD}"] = store.path_of(entry.id, BAD)
+        return {name: path for name, path in paths.items() if os.path.isdir(path)}
+
+    def _resume(self, entry: Entry) -> None:
+        """Finish an interrupted deletion if data is gone or it is recorded. Otherwise publish the backup again."""
+        problem = self.store.lacking(entry)
+        if problem and problem.code == "UNREADABLE":
+            raise Refused(problem.message, problem.code, _LACKING)
+        if problem or entry.id in self.store.ledger.state().pruned:
+            self._erase(entry, ["UNFINISHED"])
+            self._cleared.append(entry.id)
+            self.before["backups"].append(entry.id)
+            return
+        if self.write:
+            self._rename(entry.id, REMOVED, MANIFEST)
+        self._entries[entry.id] = entry
+        self.before["unpublished"].append(entry.id)
+
+    def _estimate_need(self) -> None:
+        """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
+        size, files = wanted_room(self.store.ledger.chain().events)
+        trusted = [entry.manifest for entry in self._entries.values() if entry.manifest and not entry.suspect]
+        for last in [manifest for manifest in trusted if manifest.is_backup][-1:]:
+            size = max(size, int(last.bytes * (1 + self.policy.headroom)))
+            files = max(files, len(last.files))
+        self.policy = self.policy._replace(need=size, need_files=files)
+
+    def _plan(self) -> Plan:
+        """Return a plan that relies only on backups that this run has read and found intact.
+
+        A damaged one is kept until it is verified: otherwise it would be recorded as deleted in good condition, and
+        never be transferred again.
+        """
+        entries = dict(self._entries)
+        checked: set[str] = set()
+        # In check mode, the file system does not show what this run would have freed so far.
+        free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
+        while True:
+            plan = decide(self.store, entries.values(), self.policy, self.needed, free)
+            relied_on = _relied_on(plan) if plan.going else set()
+            lacking = {}
+            for name in relied_on - checked:
+                if problem := self.store.lacking(entries[name]) or self._find_damage(entries[name]):
+                    lacking[name] = problem
+            if not lacking:
+                return plan
+            checked |= relied_on
+            for name, problem in sorted(lacking.items()):
+                entries[name] = _distrusted(entries[name], problem)
+                reason = Reason(problem.code, problem.message, _LACKING)
+                if reason not in self.failures:
+                    self.failures.append(reason)
+
+    def _find_damage(self, entry: Entry) -> Problem | None:
+        """Return how the bytes of a backup differ from its manifest. Each backup is read once in a run."""
+        if entry.manifest and entry.id not in self._damage:
+            self._damage[entry.id] = read_back(self.store.data_path(entry.id), entry.manifest)
+        for code, message in self._damage.get(entry.id, ()):
+            return Problem(code, f"{entry.id}: {message}")
+        return None
+
+    def _delete(self, item: Item, plan: Plan) -> None:
+        """Unpublish a backup that is not being read, and erase it if it is still to go."""
+        store = self.store
+        name = item.id
+        if not os.path.isdir(store.path_of(name)):
+            raise Refused("it is not a directory.", "REMOVE_FAILED", "Find out what it is, and move it away.")
+        with store.changing(name):
+            entry = store.entry(name)
+            listed = store.has_manifest(name)
+            if listed:
+                self._rename(name, MANIFEST, REMOVED)
+            try:
+                codes = self._confirm(store.entry(name, REMOVED) if entry.manifest else entry, item, plan)
+            except DsmError:
+                if listed:
+                    self._rename(name, REMOVED, MANIFEST)
+                raise
+            self._erase(entry, codes)
+
+    def _confirm(self, entry: Entry, item: Item, plan: Plan) -> list[str]:
+        """Return the codes of why a backup goes, just before it is erased. Raises :class:`Refused` if it has to stay.
+
+        :param entry: the backup as it is now
+        :param item: the backup as it was for ``plan``, the first plan of this run
+        """
+        name = entry.id
+        if item.verdict == "failed" and entry.usable:
+            raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", _AGAIN)
+        new_events = self.store.ledger.trusted().events[self._events :]
+        self._events += len(new_events)
+        planned = self._entries.get(name, entry)
+        backup_has_changed = (entry.notes, entry.problems) != (planned.notes, planned.problems)
+        if backup_has_changed or not all(map(_leaves_plan_valid, new_events)):
+            self._read()
+            self._entries[name] = entry
+            self._current = self._plan()
+            _refuse_if_a_staying_backup_failed(plan, self._current)
+        reasons = self._current.reasons.get(name) or entry.problems
+        if name not in self._current.going:
+            raise Refused(f"{reasons[0].message}.", reasons[0].code, "Kept, because this changed during the run.")
+        return [reason.code for reason in reasons]
+
+    def _rename(self, name: str, old: str, new: str) -> None:
+        os.rename(self.store.path_of(name, old), self.store.path_of(name, new))
+        sync_directory(self.store.path_of(name))
+
+    def _erase(self, entry: Entry, codes: t.Iterable[str]) -> None:
+        """Delete the data of an unpublished backup, record that, and delete the rest."""
+        store = self.store
+        manifest = entry.manifest
+        size, _touched = _measure(store.path_of(entry.id))
+        if self.write:
+            remove_tree(store.data_path(entry.id))
+            # A delivery may be transferred again only if its backup was deleted as failed.
+            data = {"codes": sorted(codes), "verdict": entry.verdict, "digest": "", "bytes": 0, "key": ""}
+            if manifest:
+                data.update(digest=manifest.digest, bytes=manifest.bytes, key=manifest.source["key"])
+            if entry.notes.last_backup_pin:
+                data["unpinned"] = True
+            if entry.id not in store.ledger.state().pruned:
+                store.ledger.append_all(self.run_id, [("pruned", entry.id, data)])
+            remove_tree(store.path_of(entry.id))
+        self._freed.append(size)
+
+
+def _relied_on(plan: Plan) -> set[str]:
+    """Return the ids of the backups whose good condition allows a plan to delete others."""
+    in_floor = {name for name, reasons in plan.reasons.items() if dict(reasons).keys() & {"FLOOR", "UNVERIFIED"}}
+    needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
+    in_their_place = {name for item in plan.going.values() for name in (item.copy_of, item.part_of)}
+    staying = {item.id for item in plan.items if item.id not in plan.going and item.verdict != "failed"}
+    return in_floor | needed | (in_their_place & staying) | set(plan.standing_in)
+
+
+def _distrusted(entry: Entry, problem: Problem) -> Entry:
+    """Return a backup with a missing, damaged or unreadable file as one that neither counts nor is deleted."""
+    if problem.code == "UNREADABLE":
+        # It may be complete.
+        verdict = "unverified" if entry.usable else "failed"
+        return replace(entry, verdict=verdict, problems=[*entry.problems, problem])
+    return replace(entry, verdict="failed", problems=[*entry.problems, problem._replace(code="WRECK")])
+
+
+def _leaves_plan_valid(event: Event) -> bool:
+    """Return whether an event needs no new plan: it records a deletion, or a verification that succeeded."""
+    outcome = event.data.get("verdict") if event.kind == "verified" else event.kind
+    return outcome in ("ok", "pruned")
+
+
+def _refuse_if_a_staying_backup_failed(first: Plan, current: Plan) -> None:
+    """Raise :class:`Refused` (STAYING_FAILED) if a backup that the first plan keeps has failed since then."""
+    staying = {item.id for item in first.items if item.verdict != "failed" and item.id not in first.going}
+    for item in current.items:
+        if item.verdict == "failed" and item.id in staying:
+            message = f"{item.id}, which was to stay, has failed a verification: no more are deleted."
+            raise Refused(message, "STAYING_FAILED", _AGAIN)
+
+
+def _shown_verdict(item: Item) -> str:
+    """Return the verdict of a backup for people. It is only ``ok`` if the backup is complete and not suspect."""
+    if item.suspect and item.verdict != "failed":
+        return "suspect"
+    if item.verdict == "ok" and not item.complete:
+        return "unverified"
+    return item.verdict
+
+
+def _described(plan: Plan) -> dict[str, t.Any]:
+    """Return a plan as results of the module."""
+    described = []
+    rows = []
+    for item in plan.items:
+        verdict = _shown_verdict(item)
+        goes = item.id in plan.going
+        reasons = plan.reasons[item.id]
+        described.append(
+            {
+                "id": item.id,
+                "remove": goes,
+                "verdict": verdict,
+                "bytes": item.size.bytes,
+                "age": round(plan.ages[item.id]) if plan.ages else None,
+                "reasons": [reason._asdict() for reason in reasons],
+            }
+        )
+        why = "; ".join(f"{code}: {message}" for code, message in reasons)
+        rows.append(tables.Row(item.id, item.size.bytes, (verdict, "delete" if goes else "keep", why)))
+    return {
+        "plan": described,
+        "table": tables.lines(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.condensed(rows)),
+        "verified": sum(item.counts for item in plan.items),
+        "verified_after": sum(item.counts for item in plan.items if item.id not in plan.going),
+        "frozen": plan.frozen,
+        "missing": plan.missing.bytes,
+        "missing_inodes": plan.missing.files,
+        "next_expiry": utc_text(plan.next_expiry) if plan.next_expiry else None,
+    }

@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""How new the backups of one site are, and whether this store is behind the other site."""
+
+from __future__ import annotations
+
+import os
+import socket
+import time
+from typing import Any, Iterable, NamedTuple, Sequence
+
+from .._base.errors import DsmError
+from .._base.filesystem.disk import read_bytes, write_to_store
+from .._base.parsers.json_documents import Invalid, Problem, digest, load, utc_seconds, utc_text, with_checksum
+from .backups.backup_status import Entry, published
+from .store import ClusterStore
+
+
+class Copy(NamedTuple):
+    """One backup at one site: id, time of publication there (UTC, None if unknown), and its last verdict."""
+
+    id: str
+    published_at: str | None
+    verdict: str
+
+
+class Site(NamedTuple):
+    """How new the backups of one site are. Times are UTC text."""
+
+    site: str
+    looked_at: str
+    copies: int
+    verified: int
+    newest: str | None
+    newest_published_at: str | None
+    newest_verified: str | None
+    newest_verified_published_at: str | None
+    missing: int
+    missing_since: str | None
+
+
+def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Copy] = ()) -> Site:
+    """Return the status of a site.
+
+    ``copies``: oldest first. ``missing``: its good copies that this store should have.
+    """
+    good = [copy for copy in copies if copy.verdict == "ok"]
+    last = copies[-1] if copies else None
+    verified = good[-1] if good else None
+    return Site(
+        site=name,
+        looked_at=looked_at,
+        copies=len(copies),
+        verified=len(good),
+        newest=last.id if last else None,
+        newest_published_at=last.published_at if last else None,
+        newest_verified=verified.id if verified else None,
+        newest_verified_published_at=verified.published_at if verified else None,
+        missing=len(missing),
+        missing_since=min((copy.published_at for copy in missing if copy.published_at), default=None),
+    )
+
+
+def remember(store: ClusterStore, found: Site) -> None:
+    """Store the status of the other site."""
+    write_to_store(os.path.join(store.path, "other.json"), with_checksum({"schema": 1, **found._asdict()}))
+
+
+def other_site(store: ClusterStore) -> Site | None:
+    """Return the stored status of the other site; None if there is none or it cannot be read."""
+    try:
+        value = load(read_bytes(os.path.join(store.path, "other.json")), "other.json")
+        return Site(**value) if value.pop("checksum") == digest(value) and value.pop("schema") == 1 else None
+    except (FileNotFoundError, Invalid, DsmError, KeyError, TypeError):
+        return None
+
+
+def sites(store: ClusterStore, entries: Iterable[Entry] = ()) -> list[dict[str, Any]]:
+    """Return the status of this site, where equal backups count once, and the stored status of the other site."""
+    copies = []
+    for equal in published(entries or store.entries()):
+        best = min(equal, key=lambda entry: entry.verdict != "ok")
+        copies.append(Copy(best.id, equal[0].first[1], best.verdict))
+    own = site(socket.gethostname(), utc_text(time.time()), copies)
+    both = filter(None, (own, other_site(store)))
+    return [{"cluster_id": store.identity.cluster_id, "here": status is own, **status._asdict()} for status in both]
+
+
+def lag_problems(other: Site | None, now: float, max_lag: float) -> list[Problem]:
+    """Return why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN,
+    BEHIND."""
+    if other is None:
+        return [Problem("NOT_REPLICATED", "this store has never replicated from the other one")]
+    found = []
+    age = now - utc_seconds(other.looked_at)
+    if age > max_lag:
+        message = f"{other.site} was last checked {age:.0f} s ago; {max_lag:.0f} s are allowed"
+        found.append(Problem("UNSEEN", message))
+    behind = now - utc_seconds(other.missing_since) if other.missing_since else 0.0
+    if other.missing and (behind > max_lag or not other.missing_since):
+        since = f"the oldest for {behind:.0f} s" if other.missing_since else "and it is unknown since when"
+        found.append(Problem("BEHIND", f"{other.missing} backups of {other.site} are not here, {since}"))
+    return found

@@ -1,0 +1,97 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Which cluster a directory of the store belongs to (``store.json``), and the IDs of its backups. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass
+from typing import Any, Iterable, Mapping, Sequence
+
+from .._base.parsers.json_documents import Problem, utc_text
+from .backups.manifest import BACKUP_ID
+from .document_formats import HASH, TIME, Document, require
+
+_ORIGIN = {"run_id": str, "added_at": TIME, "because": str}
+_GENERATION = {"generation": int, "fingerprint": HASH, "uid": str, "members": [str], **_ORIGIN}
+_DOCUMENT = Document("kmsops.fortanix_dsm/store", {"cluster_id": str, "generations": [_GENERATION]})
+
+
+@dataclass(frozen=True)
+class Generation:
+    """One generation of the cluster: a restored cluster has a new Kubernetes CA and so a new fingerprint."""
+
+    generation: int
+    fingerprint: str
+    uid: str
+    members: tuple[str, ...]
+    run_id: str
+    added_at: str
+    because: str
+
+
+@dataclass(frozen=True)
+class StoreIdentity:
+    """The content of ``store.json``: the ID of a cluster is the beginning of its first fingerprint."""
+
+    cluster_id: str
+    generations: tuple[Generation, ...]
+
+    def generation_of(self, fingerprint: str) -> Generation | None:
+        """Return the generation with this fingerprint; None if the fingerprint is of another cluster."""
+        return next((generation for generation in self.generations if generation.fingerprint == fingerprint), None)
+
+    def with_generation(self, fingerprint: str, **facts: Any) -> StoreIdentity:
+        """Return the identity with one more generation (unchanged if it is known)."""
+        if self.generation_of(fingerprint):
+            return self
+        added = Generation(generation=len(self.generations) + 1, fingerprint=fingerprint, **facts)
+        return StoreIdentity(self.cluster_id, (*self.generations, added))
+
+
+def dump_identity(identity: StoreIdentity) -> bytes:
+    return _DOCUMENT.dump(asdict(identity))
+
+
+def parse_identity(data: bytes, directory: str) -> StoreIdentity:
+    """Parse ``store.json`` of the cluster directory with this name. Raises :class:`Invalid`."""
+    value, _checksum = _DOCUMENT.parse(data, "store.json", cluster_id=directory)
+    found = tuple(Generation(**dict(fields, members=tuple(fields["members"]))) for fields in value["generations"])
+    numbers = list(range(1, len({generation.fingerprint for generation in found}) + 1))
+    require(
+        "store.json",
+        (found, "EMPTY", "it has no generation"),
+        (
+            [generation.generation for generation in found] == numbers,
+            "INCONSISTENT",
+            "a generation is missing or listed twice",
+        ),
+        (not found or found[0].fingerprint[:16] == directory, "INCONSISTENT", "its ID is not its first fingerprint"),
+    )
+    return StoreIdentity(directory, found)
+
+
+def next_id(seen: Iterable[str], newest_mtime: int) -> str:
+    """Return the id of the next backup: the highest number seen plus one, and the time of the delivery as
+    information."""
+    numbers = [int(match.group(1)) for match in map(BACKUP_ID.match, seen) if match]
+    return f"{max(numbers, default=0) + 1:08d}-{stamp(newest_mtime)}"
+
+
+def stamp(seconds: int) -> str:
+    """Format a time like ``20261122T005300Z``, limited to the years 1970 to 9999."""
+    return utc_text(max(seconds, 0)).replace("-", "").replace(":", "")
+
+
+def store_problems(identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool) -> Sequence[Problem]:
+    """Return why backups of the cluster with ``fingerprint`` must not go into a store of ``identities``; empty if they
+    may.
+    """
+    if any(identity.generation_of(fingerprint) for identity in identities.values()) or may_create or not identities:
+        return ()
+    known = ", ".join(
+        f"{name} (now {identity.generations[-1].fingerprint[:16]})" for name, identity in identities.items()
+    )
+    message = f"this store belongs to {known}; the requested cluster has the fingerprint {fingerprint[:16]}..."
+    return [Problem("ANOTHER_CLUSTER", message)]

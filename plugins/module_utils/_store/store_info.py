@@ -1,0 +1,109 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The catalogue of a store, for playbooks and for people."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import typing as t
+
+from .._base.output import tables
+from . import packed_catalogue
+from .backups.backup_status import Entry
+from .backups.node_compatibility import describe
+from .bundles import missing, states
+from .site_lag import sites
+from .store import ClusterStore, identities
+
+#: Keys of the manifest in a list without details.
+_LISTED = ("sequence", "bytes", "version", "published_at", "snapshot_started")
+_HEADING = ("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "WORTH TO")
+
+
+def info(
+    root: str, cluster_id: str, fingerprint: str, details: bool = True, require: t.Sequence[str] = ()
+) -> dict[str, t.Any]:
+    """Return values of ``backup_info``. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
+    found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
+    for store in _stores(root, cluster_id, fingerprint):
+        entries = store.entries()
+        parts = states(store)
+        for entry in entries:
+            own_parts = parts[entry.manifest.fingerprint] if entry.manifest else {}
+            found["backups"].append(_described(store, entry, details, own_parts, require))
+        found["clusters"].append(dataclasses.asdict(store.identity))
+        found["incoming"] += store.incoming()
+        found["sites"] += sites(store, entries)
+    return {**found, "table": tables.lines(_HEADING, map(_row, found["backups"]))}
+
+
+def brief_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
+    """Like :func:`info`, with the backups in the form that only plans read."""
+    stores = _stores(root, cluster_id, fingerprint)
+    runs = [run for store in stores for run in packed_catalogue.pack(store.identity.cluster_id, store.entries())]
+    return {
+        "clusters": [dataclasses.asdict(store.identity) for store in stores],
+        "incoming": [name for store in stores for name in store.incoming()],
+        "packed": json.dumps(runs, separators=(",", ":")),
+        **{name: [] for name in ("backups", "sites", "table")},
+    }
+
+
+def _stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
+    if cluster_id or fingerprint:
+        return [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
+    return [ClusterStore(root, identity) for identity in identities(root).values()]
+
+
+def _described(
+    store: ClusterStore, entry: Entry, details: bool, parts: t.Mapping[str, str], require: t.Sequence[str]
+) -> dict[str, t.Any]:
+    manifest = entry.manifest
+    notes = entry.notes.as_dict()
+    lacks = missing(parts, require)
+    item: dict[str, t.Any] = {
+        "id": entry.id,
+        "cluster_id": store.identity.cluster_id,
+        "state": entry.state,
+        "published": manifest is not None,
+        "complete": entry.usable and not lacks,
+        "verdict": entry.verdict,
+        "verified": entry.verdict == "ok",
+        "not_checked": entry.not_checked,
+        "pin": notes["pin"],
+        "suspect": [problem._asdict() for problem in entry.suspect],
+        "reasons": [problem._asdict() for problem in entry.problems + lacks],
+    }
+    if details:
+        read = entry.record.get("verified_at")
+        item.update(notes, verified_at=read, last_full_read=read if item["verified"] else None)
+        item["parts"] = {"data": "ok" if entry.usable else "failed", **parts}
+    if manifest is None:
+        return item
+    # A changed manifest is followed by the pairs from the event log.
+    pairs = entry.pairs[: len(manifest.sealed_for)]
+    if details:
+        data = store.data_path(entry.id)
+        archive = manifest.archive
+        item.update(describe(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
+        item.update(first_published=entry.arrival, suspect=[problem._asdict() for problem in entry.suspect])
+    else:
+        item.update({name: getattr(manifest, name) for name in _LISTED})
+        item["pairs"] = [{"node": pair.node, "kind": pair.kind} for pair in pairs]
+    return item
+
+
+def _row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+    state = "incomplete" if item["verdict"] != "failed" and not item["complete"] else item["state"]
+    started = item.get("snapshot_started") or "unknown"
+    pin = item["pin"]["who"] if item["pin"] else "-"
+    worth = ", ".join(f"{pair['node']}: {pair['kind']}" for pair in item.get("pairs", ()))
+    problems = [reason["message"] for reason in (*item["reasons"], *item["suspect"])]
+    remarks = "; ".join(filter(None, (worth, *problems, item["not_checked"])))
+    state = "suspect" if item["suspect"] else state
+    verdict = "not checked" if item["not_checked"] else item["verdict"]
+    return item["id"], str(item.get("bytes", "-")), state, verdict, started, pin, remarks

@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Runs ``health_info`` for the controller in a thread, while another host runs it as a module.
+
+The hosts of a loop take turns, and each would wait for the same silent endpoints.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+import typing as t
+from concurrent.futures import Future, ThreadPoolExecutor
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from ...module_utils._base.module import Shell, result_of
+from ...modules import health_info
+
+Data = t.Dict[str, t.Any]
+
+
+def is_possible(environment: t.Iterable[t.Any] | None) -> bool:
+    """Return whether a thread does what the module would.
+
+    It cannot have the ``environment`` of a task. On macOS, looking up a name can crash a forked process.
+    """
+    return sys.platform == "linux" and not any(environment or ())
+
+
+def start_probe(arguments: t.Mapping[str, t.Any]) -> Future[Data]:
+    """Begin :func:`probe_endpoints`, with plain values as a module gets them."""
+    pool = ThreadPoolExecutor(max_workers=1)
+    probe = pool.submit(probe_endpoints, json.loads(json.dumps(arguments, default=str)))
+    pool.shutdown(wait=False)
+    return probe
+
+
+def probe_endpoints(arguments: Data) -> Data:
+    """Return the result of the module. It is empty after any error, which the module then reports in its own turn."""
+    checked = ArgumentSpecValidator(health_info.ARGUMENT_SPEC).validate(arguments)
+    if checked.error_messages:
+        return {}
+    try:
+        shell = Shell(checked.validated_parameters)
+        return result_of(health_info.body(shell), shell)
+    except Exception:
+        return {}

@@ -1,0 +1,260 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Runs a module, and keeps its result for plans and safety checks, as its row in ``module_table.py`` says.
+
+A module gets the arguments of its task, with durations in seconds. Only two things are added, for every task alike: the
+observations of this run, and the contents of ``dsm_api_ca``. A task asks for anything else with the variables below.
+"""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
+
+from ...module_utils._base.errors import Refused
+from .._output import summary, transfer_progress
+from .._settings import controller_files, duration_settings
+from .._settings.setting_lookup import Settings
+from . import api_ca, controller_probe, observation_reuse
+from .module_table import MODULES, Kind
+from .observation_cache import ObservationCache
+from .stopwatch import Stopwatch
+
+Data = t.Dict[str, t.Any]
+#: Reuse a result of the host that is at most this many seconds old, unless a cluster has changed since.
+#: A reused event log includes the events of this run. Hosts that did not respond within this time are skipped.
+REUSE = "__dsm_reuse_seconds"
+#: With REUSE: skip the host if one of these hosts has already described a healthy cluster.
+ONE_OF = "__dsm_one_of"
+#: Skip the host if this other one, which the same task has just asked, is still a healthy member of their cluster.
+SPOKEN_FOR_BY = "__dsm_spoken_for_by"
+#: Report a host that does not respond as skipped. Silence is expected in a disaster, and should not look like an error.
+SKIP_SILENT = "__dsm_skip_if_silent"
+#: The task asks the nodes, as the first part of an observation of the site.
+BEGINS_OBSERVATION = "__dsm_begins_observation"
+#: The task is repeated until the service name leads to a cluster. That time counts for the site.
+WAITS_FOR_SITE = "__dsm_waits_for_site"
+#: The loop of the task ends with localhost, which may ask while the host before it does.
+CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
+#: The task logs in anew, instead of using a connection that SSH has kept open.
+NEW_LOGIN = "__dsm_new_login"
+#: Keys that Ansible adds to the result of a module
+_OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
+
+
+class ModuleAction(ActionBase):
+    """The action of all modules but ``plan`` and ``show``."""
+
+    TRANSFERS_FILES = False
+    _supports_check_mode = True
+    _supports_async = True
+
+    def run(self, tmp: t.Any = None, task_vars: Data | None = None) -> Data:
+        result: Data = super().run(tmp, task_vars)
+        self._vars = task_vars or {}
+        self._cache = ObservationCache()
+        self._module = str(self._task.action).rpartition(".")[2]
+        self._handling = MODULES[self._module]
+        self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
+        self._task.args, unclear = duration_settings.convert_options(self._task.args, self._vars)
+        if unclear and not self._handling.reports_unclear_durations:
+            return {**result, **duration_settings.refused(unclear).as_result(), "failed": True, "changed": False}
+        if unclear:
+            self._task.args["unclear"] = [reason.as_dict() for reason in unclear]
+        handlers: dict[Kind, t.Callable[[], Data]] = {
+            Kind.REPORTS: self._report,
+            Kind.PROBES: self._probe,
+            Kind.CHANGES_CLUSTER: self._change_cluster,
+            Kind.CHANGES_STORE: self._change_store,
+            Kind.SHIPS: self._ship,
+            Kind.LISTS_BACKUPS: self._list_backups,
+            Kind.USES_CANARY: self._use_canary,
+            Kind.COUNTS_COPIES: self._count_copies,
+            Kind.UNRELATED: self._call,
+        }
+        if self._variable(WAITS_FOR_SITE):
+            Stopwatch().note_attempt(self._task._uuid)
+        if self._variable(NEW_LOGIN):
+            self._share_no_connection()
+        began = time.monotonic()
+        result.update(handlers[self._handling.kind]())
+        self._note_vendor_time(result, whole_call=time.monotonic() - began)
+        return result
+
+    def _share_no_connection(self) -> None:
+        """Put ``-S none`` after all arguments of the user. The last ``-S`` beats each other way to name a socket."""
+        if self._connection.transport == "ssh":
+            of_user = self._connection.get_option("ssh_extra_args") or ""
+            self._connection.set_option("ssh_extra_args", f"{of_user} -S none")
+
+    def _note_vendor_time(self, result: Data, whole_call: float) -> None:
+        """Note how long a module has waited for DSM. One that has failed does not say, so all of its time counts."""
+        if not self._handling.vendor_seconds or self._task.check_mode:
+            return
+        reported = result.get(self._handling.vendor_seconds) or 0.0
+        Stopwatch().note_vendor(whole_call if result.get("failed") else reported)
+
+    def _report(self) -> Data:
+        """Return the state that a module reports, and keep it unless the module fails or runs in the background."""
+        if self._variable(BEGINS_OBSERVATION):
+            self._cache.note_observation(self._task._uuid)
+        question = observation_reuse.question_of_report(self._module, self._task.args)
+        appends = observation_reuse.appends(self._task.args)
+        if question and not appends and (known := self._known_report(question)):
+            return known
+        try:
+            result = self._call()
+        except AnsibleConnectionFailure as error:
+            why = summary.reason(str(error))
+            self._cache.note_silence(self._host, why)
+            if self._module == "ledger":
+                # The next plan must not count on a store that was lost since it was read.
+                self._cache.put(self._module, self._host, {})
+            if not self._variable(SKIP_SILENT):
+                raise
+            return self._silence(why)
+        if "catalogue" in result:
+            self._keep_catalogue(result)
+        if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
+            as_if_read = {"changed": False, "events": []} if appends else {}
+            self._cache.put(self._module, self._host, {**_reported(result), **as_if_read}, question)
+        elif self._module == "cluster_info" and result.get("failed"):
+            self._cache.put("failed", self._host, {"msg": str(result.get("msg") or "")})
+        return result
+
+    def _keep_catalogue(self, log: Data) -> None:
+        """Take the list of backups out of a result of ``ledger``, and keep it as if ``backup_info`` had run."""
+        arguments = {"store": self._task.args.get("store"), "cluster_id": log["cluster_id"], "brief": True}
+        listed = {**log.pop("catalogue"), "changed": False}
+        self._cache.put("backup_info", self._host, listed, observation_reuse.question_of_list(arguments, log))
+        log["has_listed"] = True
+
+    def _probe(self) -> Data:
+        """Return what the endpoints answer to a host. If the task allows that, the controller asks them meanwhile."""
+        if not self._variable(CONTROLLER_PROBES_TOO) or not controller_probe.is_possible(self._task.environment):
+            return self._report()
+        if self._host == "localhost":
+            return self._cache.take("probed_ahead", self._vars["inventory_hostname"]) or self._report()
+        probe = controller_probe.start_probe(self._task.args)
+        result = self._report()
+        if answer := probe.result():
+            self._cache.put(self._module, "localhost", answer)
+            self._cache.put("probed_ahead", self._vars["inventory_hostname"], answer)
+        return result
+
+    def _known_report(self, question: str) -> Data:
+        """Return a result from what this run already knows, if the task allows that. Otherwise it is empty."""
+        speaker = self._variable(SPOKEN_FOR_BY)
+        if speaker and observation_reuse.speaks_for(self._cache, speaker, self._host):
+            return self._not_queried(speaker)
+        max_age = float(self._variable(REUSE) or 0)
+        if not max_age:
+            return {}
+        known = self._cache.recall(self._module, self._host, question, max_age)
+        if known is not None and (self._module != "ledger" or observation_reuse.is_about(known, self._task.args)):
+            return known
+        if (why := self._cache.silence(self._host, max_age)) is not None:
+            return self._silence(why)
+        if other := observation_reuse.healthy_member(self._cache, self._variable(ONE_OF) or (), max_age):
+            return self._not_queried(other)
+        return {}
+
+    def _not_queried(self, other: str) -> Data:
+        return {"skipped": True, "msg": f"{self._host} was not queried, because {other} has responded"}
+
+    def _silence(self, why: str) -> Data:
+        return {"skipped": True, "no_response": self._host, "msg": f"no response ({why})"}
+
+    def _change_cluster(self) -> Data:
+        gets_observations = self._handling.gets_observations
+        if gets_observations and "testimony" in self._task.args:
+            remedy = "Omit testimony, and run cluster_info (and ledger) for the required hosts before this."
+            message = f"testimony is collected from the results of this run and cannot be set. {remedy}"
+            return dict(Refused(message, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
+        observations = {"testimony": self._cache.for_guards()} if gets_observations else {}
+        try:
+            result = self._call(**observations)
+        finally:
+            if not self._task.check_mode:
+                self._cache.note_change()
+        if self._task.check_mode:
+            self._cache.put(self._module, self._host, _reported(result))
+        return result
+
+    def _change_store(self) -> Data:
+        result = self._call()
+        if not self._task.check_mode:
+            self._cache.note_change(self._host)
+        return result
+
+    def _ship(self) -> Data:
+        if not self._task.check_mode:
+            with transfer_progress.following(self._task, self._connection):
+                return self._change_store()
+        result = self._change_store()
+        # If there are no deliveries, it fails, but has listed them.
+        self._cache.put(self._module, self._host, _reported(result))
+        return result
+
+    def _list_backups(self) -> Data:
+        """Return the list of backups. If the task allows that, a brief one is reused while the log is the same."""
+        arguments = self._task.args
+        question = ""
+        if arguments.get("brief"):
+            question = observation_reuse.question_of_list(arguments, self._cache.last("ledger", self._host))
+            max_age = float(self._variable(REUSE) or 0)
+            if max_age and (known := self._cache.recall(self._module, self._host, question, max_age)):
+                return known
+        result = self._call()
+        serves_plans = arguments.get("brief") or boolean(arguments.get("details", True), strict=False)
+        if serves_plans and not result.get("failed"):
+            self._cache.put(self._module, self._host, _reported(result), question)
+        return result
+
+    def _use_canary(self) -> Data:
+        result = self._call()
+        checked = bool(self._task.check_mode)
+        wrote = self._task.args.get("state") == "written" and not checked
+        address = str((self._task.args.get("endpoint") or {}).get("address"))
+        writings = list(self._cache.last(self._module, address).get("writings", ()))
+        if wrote and result.get("writing"):
+            writings.append(result["writing"])
+        kept = {**_reported(result), "wrote": wrote, "checked": checked, "writings": writings}
+        self._cache.put(self._module, address, kept)
+        return result
+
+    def _count_copies(self) -> Data:
+        result = self._call()
+        self._cache.put(self._module, "", _reported(result))
+        return result
+
+    def _call(self, **more: t.Any) -> Data:
+        """Return the result of running the module on its host."""
+        arguments = {**self._task.args, **more}
+        if arguments.get("ca_path") or self._handling.gets_api_ca:
+            given = Settings(self._vars, self._templar.template).of_play(["dsm_api_ca"]).get("dsm_api_ca")
+            path = controller_files.path(given, self._vars.get("ansible_inventory_sources") or ())
+            arguments.update(api_ca.options(arguments, self._host, path, self._handling.gets_api_ca))
+        result: Data = self._execute_module(
+            module_name=f"kmsops.fortanix_dsm.{self._module}",
+            module_args=arguments,
+            task_vars=self._vars,
+            wrap_async=self._task.async_val,
+        )
+        return result
+
+    def _variable(self, name: str) -> t.Any:
+        return self._templar.template(self._vars.get(name))
+
+
+def _reported(result: t.Mapping[str, t.Any]) -> Data:
+    """Return what a module reported, without what Ansible adds."""
+    return {key: value for key, value in result.items() if key not in _OF_ANSIBLE}

@@ -1,0 +1,194 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Keeps the states that hosts reported in this run on the controller (safety rule "evidence of this run").
+
+The action plugin stores them in the private temporary directory that Ansible creates for each run and deletes at its
+end. It passes recent ones on to module ``plan``, and to the modules that can destroy data.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import pathlib
+import tempfile
+import time
+import typing as t
+
+from ansible import constants as C
+
+from ...module_utils._plan.observe.host_reports import Reports
+
+#: Seconds for which a collected state is valid.
+MAX_AGE = 120.0
+#: Results of ``cluster_info`` that need an option. A later run without the option does not forget them.
+_OPTIONAL = ("release", "schedule", "create_config")
+
+
+def _ends_with_a_change(entry: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a result says nothing once a cluster has changed. A restore brings the app that was refused."""
+    result = entry.get("result") or {}
+    is_failed_write = entry["kind"] == "canary" and bool(result.get("wrote") and result.get("failed"))
+    return is_failed_write or entry["kind"] == "cluster_copies"
+
+
+class Window(t.NamedTuple):
+    """The times after which results count for a plan.
+
+    All plans on the way to one goal have the window of the first. Slow steps make nothing expire, and what an earlier
+    playbook of the same run has seen does not come back.
+    """
+
+    results: float = 0.0
+    silences: float = 0.0
+
+
+WHOLE_RUN = Window()
+
+
+class ObservationCache:
+    """The stored results, which all workers of an Ansible process share. Ages are measured with the monotonic clock."""
+
+    def __init__(self, directory: str | None = None, clock: t.Callable[[], float] = time.monotonic) -> None:
+        self.directory = directory or os.path.join(C.DEFAULT_LOCAL_TMP, "kmsops_observations")
+        self._clock = clock
+
+    def put(self, kind: str, host: str, result: dict[str, t.Any], question: str = "") -> None:
+        """Store a result. It replaces an older one of the same kind and host.
+
+        :param kind: name of the module
+        :param host: inventory name of the host that the module ran on
+        :param question: the arguments of the module
+        """
+        known = self.last(kind, host)
+        kept = {name: known[name] for name in _OPTIONAL if known.get(name) is not None and result.get(name) is None}
+        self._write(kind, host, result={**result, **kept}, question=question)
+
+    def last(self, kind: str, host: str) -> dict[str, t.Any]:
+        """Return the last result, however old it is, or an empty one."""
+        return dict((self._read(kind, host) or {}).get("result") or {})
+
+    def take(self, kind: str, host: str) -> dict[str, t.Any]:
+        """Return the last result or an empty one, and forget it."""
+        result = self.last(kind, host)
+        self._write(kind, host)
+        return result
+
+    def recall(self, kind: str, host: str, question: str | None, max_age: float) -> dict[str, t.Any] | None:
+        """Return a result that is at most ``max_age`` seconds old and newer than the last change.
+
+        :param question: the arguments that the module must have had; any if None
+        """
+        report = self._read(kind, host)
+        if report is None or question not in (None, report.get("question")) or self._clock() - report["at"] > max_age:
+            return None
+        return dict(report["result"]) if report["at"] > max(self._changed(), self._changed(host)) else None
+
+    def note_change(self, store: str = "") -> None:
+        """Note that a cluster or a store may have changed, so that earlier results count as outdated."""
+        self._write("changed", store)
+
+    def _changed(self, store: str = "") -> float:
+        return float((self._read("changed", store) or {}).get("at", 0.0))
+
+    def note_observation(self, task: str) -> None:
+        """Note that an observation of the site begins. The first host that a task asks sets the time."""
+        if (self._read("observation", "") or {}).get("task") != task:
+            self._write("observation", "", task=task)
+
+    def note_silence(self, host: str, why: str) -> None:
+        """Note that a host could not be reached."""
+        self._write("silent", host, why=why)
+
+    def silence(self, host: str, max_age: float) -> str | None:
+        """Return why a host was unreachable; None if that is more than ``max_age`` seconds ago, or it has responded."""
+        silent = self._read("silent", host)
+        report = self._read("cluster_info", host)
+        if silent is None or (report is not None and report["at"] >= silent["at"]):
+            return None
+        return str(silent["why"]) if self._clock() - silent["at"] <= max_age else None
+
+    def _read(self, kind: str, host: str) -> dict[str, t.Any] | None:
+        try:
+            with open(self._path(kind, host), encoding="utf-8") as handle:
+                entry: dict[str, t.Any] = json.load(handle)
+        except FileNotFoundError:
+            return None
+        return entry if entry["at"] <= self._clock() else None
+
+    def _path(self, kind: str, host: str) -> str:
+        return os.path.join(self.directory, hashlib.sha256(f"{kind}\0{host}".encode()).hexdigest() + ".json")
+
+    def _write(self, kind: str, host: str, **more: t.Any) -> None:
+        os.makedirs(self.directory, mode=0o700, exist_ok=True)
+        with tempfile.NamedTemporaryFile("w", encoding="utf-8", dir=self.directory, delete=False) as handle:
+            # Ansible adds objects of its own to results of failed tasks.
+            json.dump({"kind": kind, "host": host, "at": self._clock(), **more}, handle, default=str)
+        os.replace(handle.name, self._path(kind, host))
+
+    def for_guards(self) -> dict[str, t.Any]:
+        """Return the option ``testimony``, with the valid results. ``outdated``: older than the last change."""
+        changed = self._changed()
+        found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
+        # Ansible gives the directory of each run a random name.
+        found.update(process=hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16], time=time.time())
+        for entry in self._entries():
+            if not 0 <= self._clock() - entry["at"] <= MAX_AGE:
+                continue
+            if entry["kind"] == "ledger":
+                found["ledger"] = entry["result"]
+            elif entry["kind"] == "health_info":
+                found["health"][entry["host"]] = entry["result"]
+            elif entry["kind"] == "cluster_info":
+                found["witnesses"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
+        return found
+
+    def window(self, expires: bool = True, just_observed: bool = False) -> Window:
+        """Return the window for the first plan of a goal. It begins after the last change of a cluster.
+
+        :param expires: whether only the results of the last :data:`MAX_AGE` seconds count
+        :param just_observed: whether the plan follows its observation. Ages are then taken at the beginning of that
+            observation, so that a slow host does not make the results of the others expire.
+        """
+        observation = self._read("observation", "") if just_observed else None
+        moment = observation["at"] if observation else self._clock()
+        oldest = moment - MAX_AGE if expires else 0.0
+        # No change of a cluster starts a host.
+        return Window(results=max(oldest, self._changed()), silences=oldest)
+
+    def for_plans(self, window: Window) -> Reports:
+        """Return the last results by module and host.
+
+        ``silent`` has the hosts that did not respond or could not run ``cluster_info``, each with the ``msg`` if known.
+        """
+        found: dict[str, dict[str, t.Any]] = {kind: {} for kind in Reports.__annotations__}
+        for entry in self._entries():
+            if entry["at"] <= (window.silences if entry["kind"] == "silent" else window.results):
+                # A host that has responded since is not silent any more.
+                if entry["kind"] == "cluster_info":
+                    found["silent"].pop(entry["host"], None)
+                continue
+            host = entry["host"]
+            kind = "silent" if entry["kind"] == "failed" else entry["kind"]
+            if kind in ("silent", "cluster_info"):
+                found["silent"].pop(host, None)
+                found["cluster_info"].pop(host, None)
+            if kind in found and (not _ends_with_a_change(entry) or entry["at"] > self._changed()):
+                found[kind][host] = entry.get("result", {})
+        # The keys are taken from the type, and the results are JSON that modules wrote.
+        return t.cast(Reports, found)
+
+    def _entries(self) -> list[dict[str, t.Any]]:
+        """Return all entries, the oldest first."""
+        found = [json.loads(path.read_bytes()) for path in pathlib.Path(self.directory).glob("*.json")]
+        return sorted(found, key=lambda entry: float(entry["at"]))
+
+
+def reported_cluster(host: str) -> str:
+    """Return the fingerprint of the cluster that a host has reported last in this run, or ""."""
+    return str(ObservationCache().last("cluster_info", host).get("fingerprint") or "")

@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Decides whether an observation of this run answers a task, so that its module does not have to run."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ...module_utils._base.settings import variables
+from ...module_utils._cluster.event_log import EventLog
+from ...module_utils._lifecycle.guards import member_responses
+from .observation_cache import WHOLE_RUN, ObservationCache
+
+Data = t.Dict[str, t.Any]
+#: Options that at most add to a result
+_ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv")
+
+
+def question(arguments: t.Mapping[str, t.Any]) -> str:
+    """Return the arguments of a module that its answer depends on, as text to compare."""
+    essential = {name: value for name, value in arguments.items() if name not in _ADDITIONS and value not in (None, {})}
+    return json.dumps(essential, sort_keys=True, default=str)
+
+
+def question_of_report(module: str, arguments: t.Mapping[str, t.Any]) -> str:
+    """Return the question that a module answers with its report. It is empty if no later task may reuse the report."""
+    if module == "cluster_info":
+        return question({"kubeconfig": variables.default_of("dsm_kubeconfig"), **arguments})
+    if module == "ledger" and (appends(arguments) or arguments.get("events", True) is False):
+        return question({"store": arguments.get("store")})
+    return ""
+
+
+def question_of_list(arguments: t.Mapping[str, t.Any], log: t.Mapping[str, t.Any]) -> str:
+    """Return the question that a list of backups answers. Each new event in the log makes it another one."""
+    return question({**arguments, "head": (log.get("head") or {}).get("hash")})
+
+
+def appends(arguments: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a task appends an event to the log. It has to run, and returns the log as a read would."""
+    return arguments.get("state") == "appended"
+
+
+def is_about(log: t.Mapping[str, t.Any], arguments: t.Mapping[str, t.Any]) -> bool:
+    """Return whether an event log that was read earlier belongs to the cluster that a task requests."""
+    if not log.get("known") or arguments.get("cluster_id") not in (None, log["cluster_id"]):
+        return False
+    wanted = arguments.get("fingerprint")
+    return not wanted or bool(EventLog(log["folded"]).generation(wanted))
+
+
+def healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: float) -> str | None:
+    """Return the first of these hosts that has lately described a healthy cluster, or None."""
+    for host in hosts:
+        if member_responses.is_healthy_member(cache.recall("cluster_info", host, None, max_age) or {}):
+            return host
+    return None
+
+
+def speaks_for(cache: ObservationCache, speaker: str, host: str) -> bool:
+    """Return whether two hosts were healthy members of one cluster when they were last asked."""
+    reports = cache.for_plans(WHOLE_RUN)["cluster_info"]
+    both = [reports.get(speaker, {}), reports.get(host, {})]
+    return all(map(member_responses.is_healthy_member, both)) and both[0]["fingerprint"] == both[1]["fingerprint"]

@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Notes on the controller for how long a run has waited for DSM and for the site. All other time is our own.
+
+The notes are in the private temporary directory that Ansible creates for each run and deletes at its end.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import time
+import typing as t
+
+from ansible import constants as C
+
+from ...module_utils._readiness.time_to_serve import RunTime
+
+Data = t.Dict[str, t.Any]
+
+
+class Stopwatch:
+    """The notes of all workers of an Ansible process. One that cannot be written or read is left out."""
+
+    def __init__(self, path: str | None = None, clock: t.Callable[[], float] = time.time) -> None:
+        self._path = path or os.path.join(C.DEFAULT_LOCAL_TMP, "kmsops_stopwatch")
+        self._clock = clock
+
+    def note_vendor(self, seconds: float) -> None:
+        """Note that the run has just waited so long for DSM."""
+        self._write(vendor=seconds)
+
+    def note_attempt(self, task: str) -> None:
+        """Note that a task looks whether the service name leads to a cluster. Until its last look, it has waited."""
+        self._write(task=task)
+
+    def since(self, began: float, command_seconds: float) -> RunTime:
+        """Return the time since a moment, in which commands of the site took ``command_seconds``."""
+        notes = [note for note in self._read() if note["at"] >= began]
+        attempts: dict[str, list[float]] = {}
+        for note in notes:
+            if "task" in note:
+                attempts.setdefault(note["task"], []).append(note["at"])
+        waited = sum(max(times) - min(times) for times in attempts.values())
+        return RunTime(
+            id=f"{began:.3f}",
+            seconds=self._clock() - began,
+            vendor=sum(note.get("vendor", 0.0) for note in notes),
+            site=command_seconds + waited,
+        )
+
+    def _write(self, **note: t.Any) -> None:
+        with contextlib.suppress(OSError), open(self._path, "a", encoding="utf-8") as handle:
+            handle.write(json.dumps({"at": self._clock(), **note}) + "\n")
+
+    def _read(self) -> list[Data]:
+        notes: list[Data] = []
+        with contextlib.suppress(OSError, ValueError), open(self._path, encoding="utf-8") as handle:
+            for line in handle:
+                notes.append(json.loads(line))
+        return notes
+
+
+def run_time(began: float | str, command_seconds: float | str) -> RunTime:
+    """Return the option ``run`` of module ``drill``. Before ansible-core 2.19, facts are texts."""
+    return Stopwatch().since(float(began), float(command_seconds))
+
+
+def seconds_of_commands(result: t.Mapping[str, t.Any]) -> float:
+    """Return how long the commands of a task of ``ansible.builtin.command`` ran, which may have a loop."""
+    return sum(_seconds(str(one.get("delta") or "")) for one in result.get("results", [result]))
+
+
+def _seconds(delta: str) -> float:
+    """Convert a duration such as ``0:01:02.5``. A command that did not start has none."""
+    try:
+        hours, minutes, seconds = map(float, delta.split(":"))
+    except ValueError:
+        return 0.0
+    return hours * 3600 + minutes * 60 + seconds

@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a run needs before its first step, such as a confirmation, and warnings about the site. Pure."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ....module_utils._base.names import items
+from ....module_utils._base.output.rerun_offers import adding
+from ....module_utils._base.reasons import Reason
+from ....module_utils._cluster.parsers.versions import is_older
+from ....module_utils._plan.facts.replica_count import ENOUGH
+from ....module_utils._plan.observe.host_reports import Result
+
+
+def checked(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
+    """Return all ``reasons`` to refuse, those of the calling role last, and the ``warnings``.
+
+    :param options: those of role ``preflight``
+    :param python: result of the command that prints the version of Python
+    :param config: result of module ``stat`` for ``config.yaml``
+    """
+    given = {name[len("preflight_") :]: value for name, value in options.items()}
+    found = (*_software(given, python), *_target(given, host), *_cluster(given, config.get("stat") or {}))
+    others = [*(check for check in given["checks"] if check["refuse"]), *given["reasons"]]
+    warnings = [f"Warning: {warning}." for warning in _warnings(given, host)]
+    return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
+
+
+def _software(given: Result, python: Result) -> t.Iterator[Reason]:
+    ansible = given["ansible_version"]
+    oldest = given["ansible_minimum"]
+    needed = given["python_minimum"]
+    if is_older(ansible, oldest):
+        remedy = f"run this with ansible-core {oldest} or newer, for example from a virtual environment"
+        yield Reason("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
+    if not is_older(ansible, "2.20") and is_older(needed, "3.9"):
+        needed = "3.9"
+    # A login may print a greeting first.
+    version = str(python.get("stdout") or "").strip().rpartition("\n")[2]
+    if python.get("unreachable"):
+        return
+    if python.get("rc") != 0:
+        remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
+        yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
+    elif is_older(version, needed):
+        remedy = f"set ansible_python_interpreter to Python {needed} or newer"
+        only_ansible_needs_it = not is_older(version, given["python_minimum"])
+        if only_ansible_needs_it:
+            remedy += ", or run this with an ansible-core before 2.20"
+        yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
+
+
+def _target(given: Result, host: str) -> t.Iterator[Reason]:
+    name = str(given["host_name"])
+    confirm = str(given["confirm"] or "")
+    allowed = items(given["allowed_hosts"])
+    confirming = adding("add", dsm_confirm=name)
+    if given["confirm_required"] and not confirm:
+        why = f"this changes {name} irreversibly and was not confirmed"
+        yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
+    elif given["confirm_required"] and confirm != name:
+        elsewhere = adding("also add", dsm_dr_host=confirm)
+        why = f"the confirmation names {confirm}, but this host is {name}"
+        remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
+        yield Reason("CONFIRM_OTHER_HOST", why, remedy, offers=(confirming, elsewhere))
+    if allowed and host not in allowed:
+        why = f"{host} is not declared for this task (declared: {', '.join(allowed)})"
+        remedy = "if this is the right host, add it to the inventory group of the hosts that this task is for"
+        yield Reason("HOST_NOT_DECLARED", why, remedy)
+
+
+def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
+    version = given["dsm_version"]
+    oldest = given["dsm_minimum"]
+    path = given["config_path"]
+    if version and is_older(version, oldest):
+        why = f"DSM {version} is older than {oldest}: it does not support disaster recovery"
+        yield Reason("DSM_TOO_OLD", why, f"upgrade DSM to {oldest} or newer first")
+    if path and not config.get("exists"):
+        yield Reason("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
+    if path and (config.get("roth") or config.get("woth")):
+        why = f"all users can read {path}, which may contain a password"
+        yield Reason("CONFIG_WORLD_READABLE", why, f"chmod 0600 {shlex.quote(path)}")
+    if missing := {
+        template["name"]: given["articles"] + template["article"]
+        for template in given["templates"]
+        if not template["value"]
+    }:
+        articles = " and ".join(dict.fromkeys(missing.values()))
+        yield Reason("TEMPLATE_MISSING", f"not set: {', '.join(missing)}", f"read {articles}")
+
+
+def _warnings(given: Result, host: str) -> t.Iterator[str]:
+    nodes = given["production_nodes"]
+    datacenters = {node["datacenter"] for node in nodes if node.get("datacenter")}
+    for who, datacenter in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):
+        if datacenter in datacenters:
+            yield f"{who} is in {datacenter}, like production: one disaster would hit both"
+    if 0 < len(nodes) < ENOUGH:
+        yield f"production has fewer than three nodes ({len(nodes)}): it cannot survive the loss of any"
+    if nodes and not datacenters:
+        yield "no node has a data centre label: without quorum, reads stop too"
+    elif nodes and len(datacenters) < ENOUGH:
+        named = " and ".join(sorted(datacenters))
+        yield f"production is only in {named}: it needs three data centres to survive the loss of one"
+    if 0 <= int(given["standby"]) < ENOUGH:
+        yield (
+            "a restored cluster needs three nodes to survive the loss of one, but DR and spare nodes "
+            f"add up to {given['standby']}. Add hosts to dsm_spare_nodes"
+        )

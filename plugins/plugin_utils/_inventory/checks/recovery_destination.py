@@ -1,0 +1,269 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks where a restored cluster would deliver its backups, and whether the store would find them. Pure."""
+
+from __future__ import annotations
+
+import fnmatch
+import posixpath
+import typing as t
+from dataclasses import replace
+
+from ....module_utils._base import names
+from ....module_utils._base.reasons import Reason, Reasons
+from ....module_utils._lifecycle import backup_config_rules
+from ....module_utils._ship.buckets import bucket_settings
+from ....module_utils._ship.recovery_places import AUDIT_BACKUP, BACKUP, SOURCES, Known, scp_of, sources
+from ....module_utils._ship.ship_plan import place_of
+from ..._settings import value_checks
+
+#: The variables that :func:`refused_settings` and :func:`destination_problems` read
+VARIABLES = (BACKUP, AUDIT_BACKUP, SOURCES, "dsm_backup", "dsm_backup_exclude")
+_COMPLETE = (
+    f"complete {BACKUP} in the inventory, with schedule, destination and password: a restored cluster inherits none "
+    "of them (step 7 of docs/first-day.md)"
+)
+_OWN_PLACE = (
+    f"set {BACKUP} and {SOURCES} to a directory of their own, on a host that outlives production, such as the store "
+    "(step 7 of docs/first-day.md)"
+)
+
+
+class Machine(t.NamedTuple):
+    """A host that backups can be delivered to."""
+
+    #: its name in the inventory, and its other names and addresses
+    called: tuple[str, ...] = ()
+    #: whether the inventory puts it into a data centre that production is not in
+    is_away: bool = False
+
+    def is_called(self, server: str) -> bool:
+        return any(names.alike(server, name) for name in self.called)
+
+    def may_be(self, server: str) -> bool:
+        """Whether a server may be this host. Nothing tells if one is only known by name, and the other by address."""
+        is_comparable = bool(names.address(server)) and any(map(names.address, self.called))
+        return self.is_called(server) or not is_comparable
+
+
+class Places(t.NamedTuple):
+    """Where production delivers, and the hosts that are known."""
+
+    production: t.Sequence[Known] = ()  # its sources
+    store: Machine = Machine()
+    delivery_hosts: t.Sequence[Machine] = ()
+
+    def machine(self, server: str) -> Machine:
+        """Return the host with a name or an address."""
+        known = (machine for machine in (self.store, *self.delivery_hosts) if machine.is_called(server))
+        return next(known, Machine((server,)))
+
+
+# -- what a failover would refuse --------------------------------------------------------------------------------------
+
+
+def refused_settings(given: Known, production: t.Iterable[Known] = ()) -> list[Reason]:
+    """Return why the backups of a restored cluster could not be enabled. Soft reasons only have to be accepted.
+
+    :param given: the variables of the DR node
+    :param production: the sources of production
+    """
+    name = BACKUP if given.get(BACKUP) else "dsm_backup"
+    reasons = [
+        *(reason for variable in (name, AUDIT_BACKUP) for reason in _misspelled(variable, given.get(variable))),
+        *value_checks.wrong(SOURCES, given.get(SOURCES)),
+        *_bucket_mistakes(sources(given)),
+    ]
+    if reasons:
+        return reasons
+    blocks = {"backup": _block(given.get(name)), "auditBackup": _block(given.get(AUDIT_BACKUP))}
+    subject = BACKUP if name == BACKUP else f"{BACKUP} is not set, and its default dsm_backup"
+    if not given.get(name):
+        return Reasons.of("TEMPLATE_MISSING", f"{BACKUP} is missing", _COMPLETE)
+    if not _has_destination(given[name]):
+        return Reasons.of("BACKUP_NOT_CONFIGURED", f"{subject} names no destination", _COMPLETE)
+    reasons = backup_config_rules.lint(blocks)
+    if not backup_config_rules.told_apart(given.get("dsm_backup_exclude"), production):
+        reasons += backup_config_rules.mixed_reasons(blocks)
+    return [_about_the_variable(reason, subject) for reason in reasons]
+
+
+def needed(given: Known) -> list[str]:
+    """Return the backup sections that a restored cluster gets. ``given``: the variables that can be read."""
+    return [BACKUP, AUDIT_BACKUP] if given.get(BACKUP) else [BACKUP, AUDIT_BACKUP, "dsm_backup"]
+
+
+def directories_on_the_store(given: Known) -> list[str]:
+    """Return the directories in which the store would look for the backups of a restored cluster on its own disk."""
+    paths = [str(source["path"]) for source in sources(given) if not source.get("address") and not source.get("bucket")]
+    directories = [posixpath.dirname(path) for path in paths]
+    return [directory for directory in directories if directory.startswith("/") and not _has_wildcard(directory)]
+
+
+def _misspelled(name: str, value: t.Any) -> list[Reason]:
+    """Return the wrong keys and types of a backup section. Its schedule is checked with the rest."""
+    return [reason for reason in value_checks.wrong(name, value) if not reason.code.startswith("CRON_")]
+
+
+def _bucket_mistakes(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
+    for bucket in (source["bucket"] for source in recovery if isinstance(source.get("bucket"), t.Mapping)):
+        if wrong := "; ".join(bucket_settings.mistakes(bucket)):
+            yield Reason("BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "write it as in docs/buckets.md")
+
+
+def _block(option: t.Any) -> dict[str, t.Any] | None:
+    """Return the section that an option makes in the ``config.yaml`` of a restored cluster, which has none."""
+    return backup_config_rules.desired(None, {"state": "present", **option}) if option else None
+
+
+def _has_destination(option: t.Any) -> bool:
+    """Whether a backup section delivers anywhere. The vendor's keys for buckets are not public, so any will do."""
+    if not option or option.get("state") == "absent":
+        return False
+    return any(option.get(key) for key in ("scp", "settings", "secret_settings"))
+
+
+def _about_the_variable(reason: Reason, subject: str) -> Reason:
+    """Return a reason against a section of ``config.yaml`` in the words of the inventory."""
+    if reason.code == "SCP_INCOMPLETE":
+        section, _lacks, keys = reason.message.partition(".scp lacks ")
+        if section == "backup":
+            return replace(reason, message=f"{subject} lacks {keys} below scp", remedy=_COMPLETE)
+        return replace(reason, message=f"{AUDIT_BACKUP} lacks {keys} below scp")
+    remedy = reason.remedy.replace("dsm_audit_backup", "audit_backup").replace("audit_backup", AUDIT_BACKUP)
+    return replace(reason, message=f"{subject} cannot be used as it is: {reason.message}", remedy=remedy)
+
+
+# -- what puts the backups at risk -------------------------------------------------------------------------------------
+
+
+def destination_problems(given: Known, places: Places) -> list[Reason]:
+    """Return why the backups of a restored cluster may be lost, or mixed up. None of this stops a failover."""
+    recovery = sources(given)
+    destination = scp_of(given.get(BACKUP) or given.get("dsm_backup"))
+    reasons = Reasons()
+    if why := _why_shared(given, recovery, places):
+        reasons.add("DIRECTORY_REUSED", f"a restored cluster has no place of its own for backups: {why}", _OWN_PLACE)
+    elif destination and _is_lost_with_production(destination, given, places):
+        server = destination["server_ip"]
+        message = f"a restored cluster would deliver its backups to the delivery host of production: {server}"
+        remedy = f"{_OWN_PLACE}. If that host is in another region, set its dsm_datacenter"
+        reasons.add("SAME_DATACENTER", f"{message} may be lost with it", remedy)
+    if recovery and given.get(BACKUP) and not _is_covered(given[BACKUP], recovery, places):
+        where = f"{destination['server_ip']}:{destination['path']}" if destination else "its bucket"
+        message = f"the store would not find the backups of a restored cluster: no entry of {SOURCES} covers {where}"
+        remedy = f"let a path in {SOURCES} match each backup there. A source without an address is on the store"
+        reasons.add("SOURCE_MISSING", message, remedy)
+    return [replace(reason, hard=False) for reason in reasons]
+
+
+def notes_on_second_store(given: Known, store: Machine) -> list[str]:
+    """Return what people should know who recover from the second store: backups may still go to the first one."""
+    server = scp_of(given.get(BACKUP) or given.get("dsm_backup")).get("server_ip")
+    if not server or store.is_called(server):
+        return []
+    note = (
+        f"This run uses the second store, but the recovery is to deliver its backups to {server}. If that host is "
+        f"lost, it makes none: point {BACKUP} and {SOURCES} to {store.called[0]}. Clients need not wait for that."
+    )
+    return [note]
+
+
+def _why_shared(given: Known, recovery: t.Iterable[Known], places: Places) -> str:
+    """Return how it shows that both clusters would deliver to one place, or an empty text."""
+    own, production = given.get(BACKUP), given.get("dsm_backup")
+    if not own:
+        return f"{BACKUP} is not set, so it would deliver where production does"
+    scp = scp_of(own)
+    is_read_as_production = bool(scp) and any(_covers(source, scp, places) for source in places.production)
+    if is_read_as_production or _same_destination(own, production, places):
+        return f"{BACKUP} has the destination of production"
+    used = {place_of(source) for source in places.production}
+    shared = [str(source["path"]) for source in recovery if place_of(source) in used]
+    return f"{SOURCES} has the source of production, {', '.join(shared)}" if shared else ""
+
+
+def _same_destination(first: t.Any, second: t.Any, places: Places) -> bool:
+    one, other = scp_of(first), scp_of(second)
+    if one and other:
+        is_same_server = places.machine(one["server_ip"]).is_called(other["server_ip"])
+        # A relative path begins in the home directory of the user.
+        is_same_start = one["path"].startswith("/") or one["username"] == other["username"]
+        return is_same_server and is_same_start and one["path"] == other["path"]
+    if not isinstance(first, t.Mapping) or not isinstance(second, t.Mapping):
+        return False
+    return bool(first.get("settings")) and first["settings"] == second.get("settings")
+
+
+def _is_lost_with_production(destination: Known, given: Known, places: Places) -> bool:
+    """Whether a destination is on the host that production delivers to, and nothing says that it is elsewhere."""
+    machine = places.machine(destination["server_ip"])
+    pulled_from = [str(source["address"]) for source in places.production if source.get("address")]
+    if machine is places.store or machine.is_away or not pulled_from:
+        return False
+    delivered_to = scp_of(given.get("dsm_backup")).get("server_ip", "")
+    return any(machine.is_called(server) for server in (*pulled_from, delivered_to))
+
+
+def _is_covered(backup: t.Any, recovery: t.Sequence[Known], places: Places) -> bool:
+    """Whether a source finds what is delivered to a destination. Which bucket one names is the vendor's secret."""
+    if scp := scp_of(backup):
+        return any(_covers(source, scp, places) for source in recovery)
+    goes_to_a_bucket = isinstance(backup, t.Mapping) and _has_destination(backup) and not backup.get("scp")
+    return not goes_to_a_bucket or any(source.get("bucket") for source in recovery)
+
+
+def _covers(source: Known, scp: Known, places: Places) -> bool:
+    """Whether a source takes the entries of the directory that DSM delivers to as backups."""
+    if source.get("bucket") or not _is_on(source, scp["server_ip"], places):
+        return False
+    return any(_names_backups(below) for below in _below(scp["path"], str(source.get("path"))))
+
+
+def _is_on(source: Known, server: str, places: Places) -> bool:
+    """Whether a source may be on a server."""
+    machine = places.machine(str(source["address"])) if source.get("address") else places.store
+    other = places.machine(server)
+    is_another_known_host = other is not machine and other in (places.store, *places.delivery_hosts)
+    return machine.may_be(server) and not is_another_known_host
+
+
+def _below(directory: str, pattern: str) -> t.Iterator[list[str]]:
+    """Yield the parts of a pattern that follow a directory.
+
+    The pattern may begin further up, because the path of DSM may begin in a home directory or in a chroot.
+    """
+    wanted = [part for part in directory.split("/") if part not in ("", ".", "~")]
+    parts = [part for part in pattern.split("/") if part]
+    for start in range(len(parts) - len(wanted) + 1):
+        these = parts[start : start + len(wanted)]
+        matches_from_the_root = start == 0 and all(map(fnmatch.fnmatchcase, wanted, these))
+        if matches_from_the_root or these == wanted:
+            yield parts[start + len(wanted) :]
+
+
+def _names_backups(parts: t.Sequence[str]) -> bool:
+    """Whether the rest of a pattern names entries of a directory, and not the directory itself or one inside it."""
+    return len(parts) == 1 or (bool(parts) and _has_wildcard(parts[0]))
+
+
+def _has_wildcard(text: str) -> bool:
+    return any(character in text for character in "*?[")
+
+
+def whole_directories(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Reason]:
+    """Find sources that match the very directory that DSM delivers to, so that all backups in it would count as one."""
+    scp = scp_of(backup)
+    reasons = Reasons()
+    for source in its_sources:
+        path = str(source.get("path") or "")
+        if source.get("bucket"):
+            is_whole = path.endswith("/") and not _has_wildcard(path)
+        else:
+            is_whole = bool(scp) and [] in _below(scp["path"], path)
+        if is_whole:
+            message = f"the source {path} names a directory, so everything in it would count as one backup"
+            reasons.add("BAD_SOURCE", message, "end its path with /*, so that each backup is a match", hard=False)
+    return reasons

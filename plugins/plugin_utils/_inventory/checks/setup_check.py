@@ -1,0 +1,465 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Finds setup problems in the variables of the inventory and in the results of the hosts. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from ....module_utils._api import canary_app
+from ....module_utils._base import names
+from ....module_utils._base.output.playbook_commands import command, prepare
+from ....module_utils._base.output.tables import grouped
+from ....module_utils._base.reasons import Reason, Reasons
+from ....module_utils._base.settings import site_task_files, unreadable_variables
+from ....module_utils._cluster import topology
+from ....module_utils._cluster.event_log import EventLog
+from ....module_utils._cluster.parsers import versions
+from ....module_utils._plan.facts.backup_choice import best, passed_over
+from ....module_utils._plan.observe import observed_appliance
+from ....module_utils._plan.observe.host_reports import Endpoint, NodeReport
+from ....module_utils._plan.observe.node_identities import Host, Identities
+from ....module_utils._plan.site import Node, Site
+from ....module_utils._report.formatting import count
+from ....module_utils._ship.buckets import bucket_settings
+from ....module_utils._ship.screening import merged_backups
+from ....module_utils._ship.ship_plan import place_of
+from ..._output import summary
+from ..._settings import derived_variables, value_checks
+from .. import connection_variables
+
+Known = t.Mapping[str, t.Any]
+
+#: Weak spots whose code accepts a risk in other playbooks. To silence them here, they have a code of their own.
+_FINDINGS = {"COPIES_UNKNOWN": "COPIES_NOT_SHOWN", "RING_UNKNOWN": "RING_NOT_SHOWN"}
+
+
+def variable_problems(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Reason]:
+    """Return unknown names, values of the wrong type, and templates that fail.
+
+    :param hosts: for each host its variables whose names begin like those of this collection
+    :param broken: for each host the variables that could not be read, and the reason
+    """
+    found = grouped((reason, host) for host in hosts for reason in _of_variables(hosts[host], broken.get(host, {})))
+    return [
+        reason if len(on) == len(hosts) else replace(reason, message=f"{reason.message} ({', '.join(on)})")
+        for reason, on in found.items()
+    ]
+
+
+def _of_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reason]:
+    """Yield the problems in the variables of one host."""
+    for name, value in known.items():
+        yield from value_checks.unknown(name) or value_checks.wrong(name, value)
+    files = [name for name in known if name.endswith(("_metrics", "_output")) and isinstance(known[name], str)]
+    for path, several in grouped((known[name].strip(), name) for name in files).items():
+        if path and len(several) > 1:
+            message = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
+            yield Reason("FILE_SHARED", message, "give each of them a file of its own")
+    for name, why in broken.items():
+        yield unreadable_variables.reason(name, why)
+
+
+def standby_problems(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
+    """Check that there are enough nodes for a restored cluster, which needs three."""
+    number = len({*dr_nodes, *spares})
+    if number >= 3:
+        return []
+    return Reasons.of(
+        "TOO_FEW_SPARES",
+        f"dsm_dr_nodes and dsm_spare_nodes have {count(number, 'node')} together, but a restored cluster "
+        "needs three to survive the loss of one",
+        f"add {count(3 - number, 'empty node')} with the same DSM release to dsm_spare_nodes",
+        hard=False,
+    )
+
+
+def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
+    """Find hosts with the same address, serial number or node name. A command for one of them may reach the other.
+
+    :param identities: the other names, addresses and serial numbers of each host
+    """
+    spelled = {host: names.spellings(filter(None, (host, *others))) for host, others in identities.items()}
+    found = grouped((spelling, host) for host in spelled for spelling in spelled[host])
+    return [
+        Reason(
+            "HOSTS_ALIKE",
+            f"{' and '.join(hosts)} are both known as {spelling}",
+            "correct ansible_host, dsm_address, dsm_serial or dsm_node_name of one of them, or remove it",
+        )
+        for spelling, hosts in found.items()
+        if len(hosts) > 1
+    ]
+
+
+def unreachable(host: str, result: Known) -> Reason:
+    """Return why no command runs on a host."""
+    if connection_variables.needs_terminal(result):
+        why = "sudo wants a terminal (requiretty), which pipelining does not give it"
+        return Reason("HOST_UNREACHABLE", f"{host}: {why}", "set ansible_pipelining: false for each of these hosts")
+    why = summary.reason(_said(result))
+    return Reason("HOST_UNREACHABLE", f"{host}: {why}", summary.access(why, ["all"]))
+
+
+def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Reason]:
+    """Return the problems that the results of a host show.
+
+    :param seen: results ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority`` (``stat``)
+    :param needs_config: whether the host is a DR node that was prepared, and so should have ``config.yaml``
+    """
+    user = seen.get("user") or {}
+    if "rc" not in user or user["rc"] != 0:
+        return [unreachable(host, user)]
+    if str(user.get("stdout")).strip() != "0":
+        return [Reason("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
+    reasons = Reasons()
+    cluster = seen.get("cluster") or {}
+    config = seen.get("config") or {}
+    authority = seen.get("authority") or {}
+    if cluster.get("error_code"):
+        reasons.add(str(cluster["error_code"]), f"{host}: {_said(cluster)}", str(cluster.get("remedy")))
+    has_its_own_config = bool((cluster.get("create_config") or {}).get("is_own"))
+    if needs_config and not has_its_own_config and "stat" in config and not config["stat"]["exists"]:
+        reasons.add(
+            "CONFIG_MISSING",
+            f"{host}: {config_path} is missing, which rehearse and fail_over need",
+            f"copy it from production with {prepare(host)}",
+            hard=False,
+        )
+    if "stat" in authority and not authority["stat"]["exists"]:
+        reasons.add(
+            "CA_MISSING",
+            f"{host}: the file that dsm_node_api_ca names is missing",
+            "copy it there, or remove dsm_node_api_ca: then the nodes get the contents of dsm_api_ca",
+        )
+    return reasons + _membership_problems(host, cluster)
+
+
+def _membership_problems(host: str, cluster: Known) -> list[Reason]:
+    """Return why the cluster of a host or its API cannot be read. ``cluster``: the result of ``cluster_info``."""
+    reasons = Reasons()
+    if cluster.get("membership") == "unknown":
+        reasons.add(
+            "MEMBERSHIP_UNKNOWN",
+            f"{host}: {str(cluster.get('membership_why')).rstrip('.')}",
+            "start its control plane, or correct dsm_kubeconfig",
+        )
+    elif cluster.get("membership") == "member" and not (cluster.get("cluster") or {}).get("nodes"):
+        reasons.add(
+            "MEMBERSHIP_UNKNOWN",
+            f"{host}: DSM responds there, and kubectl does not list its nodes",
+            "start its control plane, or correct dsm_kubeconfig",
+        )
+    answer = ((cluster.get("cluster") or {}).get("health") or {}).get("plain") or {}
+    if answer.get("failure") == "tls":
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{host}: {str(answer.get('why')).rstrip('.')}",
+            "set dsm_api_ca to a file on the controller with the CA of the certificate of the API, and "
+            "dsm_service_name to a name in it",
+        )
+    return reasons
+
+
+def create_problems(
+    nodes: t.Sequence[Host], dr_nodes: t.Container[str], reports: t.Mapping[str, Known], service: t.Sequence[Endpoint]
+) -> list[Reason]:
+    """Return what a plan would refuse in the file from which a DR node creates its cluster.
+
+    :param reports: results of ``cluster_info`` by host
+    :param service: where the service name leads
+    """
+    answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
+    known = Identities(nodes, answers, EventLog(None))
+    answering = [node for node in nodes if node.name in answers]
+    configs = {node.name: observed_appliance.configs(node, answers, service, known) for node in answering}
+    members = [host for host in configs if host not in dr_nodes and answers[host]["membership"] == "member"]
+    source = next((host for host in members if configs[host].of_node), "")
+    found: list[Reason] = []
+    for node in answering:
+        if node.name not in dr_nodes:
+            continue
+        own = configs[node.name]
+        if own.address and source:
+            # The next preparation or rehearsal replaces whatever the host has now.
+            objection = own.objection(configs[source].of_node, f"the config.yaml of {source}")
+            reasons = [objection] if objection else []
+        else:
+            reasons = list(observed_appliance.config_problems(node, answers, service, known))
+        found += [replace(reason, message=f"{node.name}: {reason.message}") for reason in reasons]
+    return found
+
+
+def release_problems(host: str, version: str, production: str) -> list[Reason]:
+    """Check that a DR or spare node runs the DSM release of production."""
+    if not versions.differ(version, production):
+        return []
+    return Reasons.of(
+        "VERSION",
+        f"{host}: it runs DSM {version}, but production runs {production}, so it can neither join production nor "
+        "decrypt its new backups",
+        "install the release of production on it, and prepare it again if it is a DR node",
+    )
+
+
+def backup_problems(node: Node, site: Site) -> list[Reason]:
+    """Check that a prepared DR node can still open a backup with its current hardware and DSM release."""
+    newest = next(passed_over(site, node, 0), None)
+    if best(site, node) or not newest:
+        return []
+    return Reasons.of(
+        newest.code,
+        f"{node.name}: it can no longer decrypt any backup; the newest is {newest.backup.name}, and {newest.why}",
+        prepare(node.name),
+    )
+
+
+def production_problems(shown: t.Iterable[Known]) -> list[Reason]:
+    """Return weak spots of production, as reported by one member, preferably one that knows the database ring.
+
+    :param shown: for each node of production what ``cluster_info`` returns as ``cluster``
+    """
+    with_nodes = [cluster for cluster in shown if cluster.get("nodes")]
+    if not with_nodes:
+        return []
+    fullest = next((cluster for cluster in with_nodes if cluster.get("ring_known")), with_nodes[0])
+    reasons = []
+    for spot in fullest.get("thin_spots") or ():
+        code = str(spot["code"])
+        remedy = topology.REMEDIES.get(code, topology.LOOK)
+        reasons.append(Reason(_FINDINGS.get(code, code), str(spot["message"]), remedy, hard=False))
+    version = str(fullest.get("version") or "")
+    if versions.too_old(version):
+        oldest = ".".join(map(str, versions.OLDEST))
+        message = f"production runs DSM {version}, and disaster recovery on other nodes needs {oldest} or newer"
+        reasons.append(Reason("DSM_TOO_OLD", message, "upgrade DSM first"))
+    return reasons
+
+
+def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence[Known]) -> list[Reason]:
+    """Check that a site without SGX stores and restores its Kubernetes secrets. Without them, no backup opens.
+
+    :param modes: ``server_mode`` of each node of production that reported it
+    :param steps: ``dsm_restore_steps`` of the DR nodes
+    """
+    if "Software" not in modes:
+        return []
+    without = "production runs without SGX, where a backup can only be decrypted with its Kubernetes secrets, and"
+    reasons = Reasons()
+    if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
+        remedy = "encrypt them and set dsm_secrets_bundle (docs/backups.md), then store them"
+        remedy += f": {command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
+        reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
+    if steps and "{secrets}" not in str(steps):
+        remedy = "use {secrets} in dsm_restore_steps, where the vendor's procedure puts them back"
+        reasons.add("SECRETS_NOT_RESTORED", f"{without} no restore step uses them", remedy, hard=False)
+    return reasons
+
+
+def recovery_directory_problems(store: str, looked: t.Iterable[Known]) -> list[Reason]:
+    """Find directories of ``dsm_recovery_sources`` that the store lacks. ``looked``: results of ``stat``."""
+    return [
+        Reason(
+            "SOURCE_UNREADABLE",
+            f"{store}: {result['__setup_check_directory']} is missing, to which a restored cluster would deliver",
+            "create it there, for the account that dsm_recovery_backup names",
+            hard=False,
+        )
+        for result in looked
+        if "stat" in result and not result["stat"]["exists"]
+    ]
+
+
+def audit_problems(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
+    """Find sources that would take backups of the audit log for backups of the database.
+
+    :param sources: of production and of a recovery
+    :param given: the variables of the site
+    :param configs: results of ``backup_config`` in check mode, with the sections that production has now
+    """
+    if given.get("dsm_backup_exclude"):
+        return []
+    sections = [
+        (given.get("dsm_backup"), given.get("dsm_audit_backup")),
+        (given.get("dsm_recovery_backup") or given.get("dsm_backup"), given.get("dsm_recovery_audit_backup")),
+        *(
+            (config["before"].get("backup"), config["before"].get("auditBackup"))
+            for config in configs
+            if config.get("before")
+        ),
+    ]
+    shared = [
+        source["path"]
+        for source in sources
+        if any(derived_variables.takes_audit_logs(source, *both) for both in sections)
+    ]
+    if not shared:
+        return []
+    return Reasons.of(
+        "AUDIT_LOG_IN_BACKUPS",
+        f"backups of the database and of the audit log are both delivered to {', '.join(dict.fromkeys(shared))}, so "
+        "that a recovery could restore one that has no keys",
+        "give the audit log a directory of its own (dsm_audit_backup, then configure_backup), or name its files in "
+        "dsm_backup_exclude",
+    )
+
+
+def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Reason]:
+    """Find buckets with wrong settings or without credentials, and then those that the store cannot read.
+
+    :param credentials: ``dsm_bucket_credentials``
+    :param listings: results of ``backup_ship`` with the state ``listed``
+    """
+    reasons = Reasons()
+    for bucket in (source["bucket"] for source in sources if source.get("bucket")):
+        if not isinstance(bucket, t.Mapping):
+            reasons.add("BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/buckets.md")
+            continue
+        name, wrong = bucket_settings.place(bucket), "; ".join(bucket_settings.mistakes(bucket))
+        its = credentials.get(bucket.get("name")) if isinstance(credentials, t.Mapping) and not wrong else None
+        lacking = [] if bucket.get("credentials_file") else bucket_settings.lacking(bucket, its)
+        if wrong:
+            reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "write it as in docs/buckets.md")
+        elif lacking:
+            remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
+            reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)
+    return reasons or [reason for listing in listings for reason in _listing_problems(listing)]
+
+
+def _listing_problems(listing: Known) -> t.Iterator[Reason]:
+    """Yield why a bucket could not be listed, or why the first shipment would refuse what is in it."""
+    if code := listing.get("error_code"):
+        # The first shipment installs the packages.
+        yield Reason(code, _said(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
+    elif listing.get("rc"):
+        what = f"the Python of the store has not listed a bucket: {_said(listing)}"
+        yield Reason("NO_RCLONE", what, f"this installs it: {command('ship_backups')}", hard=False)
+    for note in listing.get("notes") or ():
+        code, _colon, text = str(note).partition(": ")
+        usual = f"correct it in the bucket, exclude its name with dsm_backup_exclude, or let shipments accept {code}"
+        yield Reason(code, text, merged_backups.REMEDY if code == "STRAY_FILE" else usual, hard=False)
+
+
+def empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Reason]:
+    """Find sources of production in a bucket whose path matches nothing. Those of a recovery are empty until then."""
+    places = {place_of(source) for source in production}
+    listed = [at_source for listing in listings for at_source in listing.get("at_sources") or ()]
+    remedy = "check the path against the keys in the bucket, and whether the backup job of DSM has run"
+    return [
+        Reason("SOURCE_EMPTY", f"no backup was found at {one['place']}{one['path']}", remedy, hard=False)
+        for one in listed
+        if (one["place"], one["path"]) in places and not one["backups"]
+    ]
+
+
+def container_problems(given: Known) -> list[Reason]:
+    """Find commands and files that would be in an execution environment, which ends with the job.
+
+    :param given: the variables of the site
+    """
+    used = {
+        "dsm_isolate_host": ("dsm_isolate_argv", "dsm_unisolate_argv"),
+        "dsm_open_service_host": ("dsm_open_service_steps",),
+        "dsm_api_host": ("dsm_api_key",),
+        "dsm_control_host": ("dsm_report_directory",),
+    }
+    # Task files are meant to run there.
+    if not site_task_files.has_commands(given.get("dsm_open_service_steps")):
+        del used["dsm_open_service_host"]
+    here = [
+        name
+        for name, needed in used.items()
+        if any(given.get(variable) for variable in needed)
+        and (given.get(name) or given.get("dsm_control_host") or "localhost") == "localhost"
+    ]
+    if not here:
+        return []
+    listed = ", ".join(here)
+    return Reasons.of(
+        "CONTROL_HOST_MISSING",
+        f"localhost is an execution environment, which ends with the job, and these variables lead to it: {listed}",
+        "set dsm_control_host to a host that stays, for example the store",
+        hard=False,
+    )
+
+
+def place_problems(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Reason]:
+    """Find hosts in a data centre of production, and data centre names that cannot be used as labels.
+
+    :param production: data centres of its nodes, by their labels and by the inventory
+    :param standing_by: data centre of each DR node, spare node and store, as far as it is known
+    """
+    taken = {place.casefold() for place in production if place}
+    found = grouped((place, host) for host, place in standing_by.items() if place.casefold() in taken)
+    used = {place for place in (*production, *standing_by.values()) if place}
+    return [replace(reason, hard=False) for reason in topology.unusable(used) + topology.spelling(used)] + [
+        Reason(
+            "SAME_DATACENTER",
+            f"{', '.join(hosts)} and nodes of production are in the same data centre, {place}: one disaster would hit "
+            "all of them",
+            "keep DR nodes, spare nodes and the store in another data centre, or correct dsm_datacenter",
+            hard=False,
+        )
+        for place, hosts in found.items()
+    ]
+
+
+class ForeseenRefusal(t.NamedTuple):
+    """A reason for which a playbook would stop on a host, as its own checks give it."""
+
+    playbook: str
+    host: str
+    reason: Known
+
+
+def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.Any]]:
+    """Return each reason once, with the playbooks and hosts that it would stop."""
+    found: dict[tuple[str, str], list[ForeseenRefusal]] = {}
+    for refusal in refusals:
+        found.setdefault((refusal.reason["code"], refusal.reason["message"]), []).append(refusal)
+    reasons = []
+    for (_code, message), alike in found.items():
+        playbooks = " and ".join(dict.fromkeys(refusal.playbook for refusal in alike))
+        hosts = ", ".join(dict.fromkeys(refusal.host for refusal in alike))
+        reasons.append({**alike[0].reason, "message": f"{playbooks} would stop on {hosts}: {message}"})
+    return reasons
+
+
+def merged(reasons: t.Iterable[Reason]) -> list[Reason]:
+    """Merge equal reasons of several hosts into one. Messages begin with the host."""
+    found: dict[tuple[str, str, str, bool], list[str]] = {}
+    for reason in reasons:
+        host, _colon, text = reason.message.partition(": ")
+        found.setdefault((reason.code, text, reason.remedy, reason.hard), []).append(host)
+    return [
+        Reason(code, f"{', '.join(hosts)}: {text}", remedy, hard) for (code, text, remedy, hard), hosts in found.items()
+    ]
+
+
+def canary_problems(api_key: bool, asked: Known) -> list[Reason]:
+    """Check that the API key is set and has the permissions that the canary needs.
+
+    :param asked: result of module ``canary`` in check mode
+    """
+    if not api_key:
+        message = "dsm_api_key is not set, which a rehearsal needs. Set it before the DR node is prepared"
+        return [Reason("API_KEY_MISSING", message, canary_app.HOW, hard=False)]
+    if asked.get("failed") or asked.get("error_code"):
+        code = str(asked.get("error_code") or "CANARY_NOT_WRITTEN")
+        return Reasons.of(
+            code, f"the app of dsm_api_key: {_said(asked)}", f"{asked.get('remedy') or ''} Or {canary_app.HOW}".strip()
+        )
+    lacking = asked.get("lacking_permissions") or []
+    if lacking:
+        return Reasons.of(
+            "APP_PERMISSIONS", f"the app of dsm_api_key lacks {', '.join(lacking)} in its default group", canary_app.HOW
+        )
+    return []
+
+
+def _said(result: Known) -> str:
+    text = str(result.get("msg") or result.get("stderr") or "no response").strip()
+    return text.split("\n", 1)[0].rstrip(".")

@@ -1,0 +1,225 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks the inventory before any host is changed.
+
+Pure. Ansible skips a play that matches no host, and the job succeeds although nothing was done. A command of the
+operator that contains a fixed host name acts on that host, even if the playbook runs for another one.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ....module_utils._base.names import spelling, spellings
+from ....module_utils._base.reasons import Reason, Reasons
+
+Groups = t.Mapping[str, t.Sequence[str]]
+
+_MEANING = {
+    "dsm_backup_source": "set dsm_backup.scp to where DSM delivers, or the variable to {path: /var/backups/dsm/*}",
+    "dsm_datacenter": "set it to the name of the data centre in which the host is",
+    "dsm_address": "set it to the address of the node in the cluster's network; it identifies the node when it is "
+    "wiped",
+}
+_HOSTS = {
+    "dsm_nodes": "the nodes of production",
+    "dsm_dr_nodes": "your DR node",
+    "dsm_backup_sources": "the host that receives the backups of DSM",
+    "dsm_store": "your backup store",
+}
+_PLAIN_HOST = re.compile(r"^[A-Za-z0-9_.-]+\Z")
+
+
+def problems(
+    groups: Groups,
+    needed: t.Iterable[str],
+    *,
+    host: str = "",
+    in_play: t.Sequence[str] = (),
+    limit: str = "",
+    runs_on: t.Iterable[str] = (),
+    matched: t.Iterable[str] | None = None,
+    production: str = "",
+    set_aside: t.Iterable[str] = (),
+    hostvars: t.Mapping[str, t.Mapping[str, t.Any]] | None = None,
+    variables: t.Mapping[str, t.Iterable[str]] | None = None,
+    identities: t.Mapping[str, t.Iterable[str]] | None = None,
+) -> list[Reason]:
+    """Return everything that is wrong with the inventory.
+
+    :param needed: groups that must hold a host
+    :param host: the host that the operator named
+    :param in_play: hosts that ``limit`` (the option ``--limit``) leaves
+    :param runs_on: hosts and groups of which at least one must be left
+    :param matched: the hosts that Ansible finds for ``runs_on``, which may have patterns
+    :param production: group of production's nodes; none of them may be in one of the groups ``set_aside``
+    :param identities: for each host its other names, addresses and serial number
+    :param variables: variable -> hosts and groups for which ``hostvars`` must have it
+    """
+    runs_on = list(runs_on)
+    empty = [group for group in needed if not groups.get(group)]
+    found = Reasons(_empty_group_reasons(groups, empty))
+    is_plain_name = bool(_PLAIN_HOST.match(host))
+    is_in_inventory = host in groups.get("all", ()) or host in groups
+    if is_plain_name and not is_in_inventory:
+        found.add("HOST_UNKNOWN", f"the inventory has no host {host}", "write dsm_dr_host as the inventory spells it")
+    found += _overlap_reasons(groups, production, list(set_aside), identities or {})
+
+    wanted = _hosts_of(groups, runs_on)
+    unknown = _unknown_hosts(groups, wanted, host)
+    limit_excludes_all = bool(limit and wanted) and wanted.isdisjoint(in_play)
+    # An empty group is the better explanation of a host that is missing.
+    if unknown and not empty:
+        found.add(
+            "HOST_UNKNOWN",
+            f"the inventory has no host {', '.join(unknown)}, so nothing would be done",
+            "write the name as the inventory has it, or add the host",
+        )
+    elif limit_excludes_all:
+        found.add(
+            "HOST_NOT_IN_LIMIT",
+            f"--limit {limit} excludes {', '.join(sorted(wanted)[:5])}, so nothing would be done",
+            "omit --limit; name the DR node with -e dsm_dr_host=NAME",
+        )
+    patterns_match_nothing = matched is not None and set(matched).isdisjoint(in_play)
+    is_unexplained = not found
+    if patterns_match_nothing and is_unexplained:
+        found.add(
+            "HOST_UNKNOWN",
+            f"no host matches {', '.join(runs_on)}, so nothing would be done",
+            "write the name as the inventory has it, or add the host",
+        )
+    return found + _missing_variable_reasons(groups, variables or {}, hostvars or {})
+
+
+def _hosts_of(groups: Groups, names: t.Iterable[str]) -> set[str]:
+    """Return the hosts that names of groups and hosts stand for. The name of an empty group counts as a host."""
+    hosts: set[str] = set()
+    for name in names:
+        hosts.update(groups.get(name) or [name])
+    return hosts
+
+
+def _unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> list[str]:
+    """Return the wanted hosts if the inventory has none of them.
+
+    Patterns and localhost are left out, and so is the host that the operator named, which has a reason of its own.
+    """
+    inventory = groups.get("all")
+    if not inventory or not wanted.isdisjoint(inventory):
+        return []
+    return sorted(name for name in wanted - {"localhost", named_host} if _PLAIN_HOST.match(name))
+
+
+def _empty_group_reasons(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
+    """Return one reason for all needed groups that hold no host."""
+    if not empty:
+        return []
+    has_inventory = bool(groups.keys() - {"all", "ungrouped"})
+    if has_inventory:
+        added = " and ".join(f"{_HOSTS.get(group, 'hosts')} to {group}" for group in empty)
+        remedy = f"add {added} in the inventory (discover marks the place in hosts.yml as UNKNOWN)"
+        if any(group not in groups for group in empty):
+            remedy += ". If your groups have other names, set variables such as dsm_store_group"
+    else:
+        remedy = "add -i with your inventory, or write one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
+    message = f"the inventory has no host in {', '.join(empty)}, so nothing would be done there"
+    return Reasons.of("GROUP_EMPTY", message, remedy)
+
+
+def _missing_variable_reasons(
+    groups: Groups, variables: t.Mapping[str, t.Iterable[str]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> list[Reason]:
+    """Return a reason for each variable that some of its hosts lack."""
+    found = Reasons()
+    for variable, names in variables.items():
+        hosts = sorted(_hosts_of(groups, names))
+        without = [host for host in hosts if host in hostvars and not hostvars[host].get(variable)]
+        if without:
+            found.add(
+                "VARIABLE_MISSING",
+                f"{', '.join(without)} {'has' if len(without) == 1 else 'have'} no {variable}",
+                _MEANING.get(variable, "see the README of the role for its meaning"),
+            )
+    return found
+
+
+def _overlap_reasons(
+    groups: Groups, production: str, set_aside: t.Sequence[str], identities: t.Mapping[str, t.Iterable[str]]
+) -> list[Reason]:
+    """Return a reason if a node of production is also in one of the groups that are set aside."""
+    both = _in_both(groups, production, set_aside, identities)
+    if not both:
+        return []
+    verb = "is" if len(both) == 1 else "are"
+    return Reasons.of(
+        "HOST_IN_BOTH_GROUPS",
+        f"{', '.join(both)} {verb} in both {production} and {' or '.join(set_aside)}: a production node would be "
+        "removed from production and wiped",
+        "keep each host in one group only, and correct any name, address or serial number that two hosts share",
+    )
+
+
+def _in_both(
+    groups: Groups, production: str, set_aside: t.Iterable[str], identities: t.Mapping[str, t.Iterable[str]]
+) -> list[str]:
+    """Return the production hosts that are also in a ``set_aside`` group, by name, address or serial number."""
+
+    def known_as(host: str) -> frozenset[str]:
+        return spellings(filter(None, (host, *identities.get(host, ()))))
+
+    members = {host: known_as(host) for host in groups.get(production) or ()}
+    found = []
+    for host in sorted({host for group in set_aside for host in groups.get(group) or ()}):
+        same = next((member for member, names in members.items() if not names.isdisjoint(known_as(host))), None)
+        if same is not None:
+            found.append(host if same == host else f"{same} (as {host})")
+    return found
+
+
+def command_reasons(
+    commands: t.Mapping[str, t.Any], host: str, hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> list[Reason]:
+    """Return the reasons against commands that name another host than the one that they are run for.
+
+    A command without any host name is accepted: it may find the host by itself, or act on a whole site.
+
+    :param commands: variable -> the command, or a list of steps with one each
+    :param hosts: hosts that such a command may be meant for
+    """
+    found = Reasons()
+    for variable, command in commands.items():
+        words = " ".join(_words(command)).lower()
+        named = [name for name in dict.fromkeys([host, *hosts]) if _named(words, host_names(name, hostvars))]
+        if named and host not in named:
+            found.add(
+                "COMMAND_NAMES_OTHER_HOST",
+                f"{variable} names {', '.join(named)}, but this run is for {host}",
+                f"write {{{{ inventory_hostname }}}} or {{{{ dsm_address }}}} in {variable} instead of the fixed "
+                "name; accept this if the command is right for this host, too",
+                hard=False,
+            )
+    return found
+
+
+def host_names(host: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[str]:
+    """Return the names and the address of an inventory host."""
+    known = hostvars[host]
+    return [str(name) for name in (host, known.get("dsm_node_name"), known.get("dsm_address")) if name]
+
+
+def _words(command: t.Any) -> list[str]:
+    """Return every word of a command, or of a list of steps."""
+    if isinstance(command, t.Mapping):
+        return _words(command.get("argv"))
+    if isinstance(command, (list, tuple)):
+        return [word for part in command for word in _words(part)]
+    return [str(command)] if command else []
+
+
+def _named(words: str, names: t.Iterable[str]) -> bool:
+    """Whether the text has one of the names as a whole word: ``dr1`` is neither in ``dr10`` nor in ``old-dr1``."""
+    return any(re.search(rf"(?<![\w.-]){re.escape(spelling(name))}(?![\w-]|\.\d)", words) for name in names)

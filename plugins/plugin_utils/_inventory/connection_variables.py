@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Chooses the connection variables that save SSH round trips, from what was tried on each host. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.tables import grouped
+
+Result = t.Mapping[str, t.Any]
+
+PYTHON, PIPELINING = "ansible_python_interpreter", "ansible_pipelining"
+#: Each variable with all names under which an inventory can set it
+_SPELLINGS = {PYTHON: (PYTHON,), PIPELINING: (PIPELINING, "ansible_ssh_pipelining")}
+
+
+def propose_variables(host: str, known: Result) -> dict[str, t.Any]:
+    """Return the variables to add for a host. An attempt without a clear answer adds none.
+
+    :param known: its variables, with the results of ``try_connections.yml``
+    """
+    found: dict[str, t.Any] = {}
+    python = _find_result(known.get("__discover_pythons"), host)
+    if python.get("rc") == 0 and python["stdout"].startswith("/"):
+        found[PYTHON] = python["stdout"].strip()
+    pipelined = _find_result(known.get("__discover_pipelining"), host)
+    # A command that has not run as root says nothing about sudo.
+    if pipelined.get("rc") == 0 and pipelined["stdout"].strip() == "0":
+        found[PIPELINING] = True
+    elif needs_terminal(pipelined):
+        found[PIPELINING] = False
+    return {name: value for name, value in found.items() if not any(one in known for one in _SPELLINGS[name])}
+
+
+def needs_terminal(result: Result) -> bool:
+    """Whether sudo has refused a module because of ``requiretty``."""
+    return any("must have a tty" in str(result.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
+
+
+def describe_slow_hosts(hosts: t.Mapping[str, Result]) -> list[str]:
+    """Return which variables an existing inventory should add. ``hosts``: the variables of each host."""
+    lacking = grouped((line, host) for host, known in hosts.items() for line in _list_lacking(host, known))
+    return [f"For a faster failover, set this for {', '.join(names)}: {line}" for line, names in lacking.items()]
+
+
+def _list_lacking(host: str, known: Result) -> t.Iterator[str]:
+    """Yield the YAML of each variable that would help, unless the configuration of Ansible has the same effect."""
+    proposed = propose_variables(host, known)
+    configured = known.get("__setup_check_configured") or {}
+    if proposed.get(PIPELINING) and not configured.get("pipelining"):
+        yield f"{PIPELINING}: true"
+    if PYTHON in proposed and str(configured.get("python")).startswith("auto"):
+        yield f"{PYTHON}: {proposed[PYTHON]}"
+
+
+def _find_result(loop: Result | None, host: str) -> Result:
+    results = (loop or {}).get("results") or ()
+    return next((result for result in results if result["__discover_tried"] == host), {})

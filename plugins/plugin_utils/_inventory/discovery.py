@@ -1,0 +1,884 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Generates the inventory from the responses of the hosts, and updates it after production was replaced. Pure."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import typing as t
+
+from ...module_utils._base import names
+from ...module_utils._base.output.rerun_offers import adding
+from ...module_utils._base.parsers import certificate
+from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.settings import variables
+from ...module_utils._cluster.config import config_yaml
+from ...module_utils._cluster.parsers import ca_fingerprint
+from ...module_utils._lifecycle import backup_config_rules
+from ...module_utils._report.formatting import count
+from .checks.setup_check import merged, unreachable
+
+Result = t.Mapping[str, t.Any]
+#: For each group its hosts with their variables
+Groups = t.Dict[str, t.Dict[str, Result]]
+
+#: Default names of the inventory groups, and their purposes
+GROUPS = {
+    "dsm_nodes": "the members of production; nodes that are down stay in the list",
+    "dsm_dr_nodes": "DR nodes; only these hosts may be wiped or restored on",
+    "dsm_spare_nodes": "empty nodes of the same DSM release that join the restored cluster",
+    "dsm_backup_sources": "where DSM delivers its backups",
+    "dsm_store": "pulls backups from the delivery hosts and keeps them, out of region",
+}
+#: The group and the variable that the way home needs
+HOME, FORMER = "dsm_home_nodes", "dsm_former_sources"
+#: Examples for groups without hosts
+_EXAMPLES = {
+    "dsm_nodes": "dsm1: {ansible_host: 192.0.2.11}",
+    "dsm_dr_nodes": "oor-dsm1: {ansible_host: 203.0.113.11, dsm_datacenter: madrid}",
+    "dsm_spare_nodes": "oor-dsm2: {ansible_host: 203.0.113.12, dsm_datacenter: madrid}",
+    "dsm_backup_sources": "landing: {ansible_host: 192.0.2.50}",
+    "dsm_store": "oor-store: {ansible_host: 203.0.113.50, dsm_datacenter: madrid}",
+}
+_PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
+#: Strings that need no quotes in YAML, not even in braces, except for the words below
+_PLAIN = re.compile(r"[A-Za-z_/][A-Za-z0-9_./-]*|\d+\.\d+\.\d+\.\d+")
+_WORDS = ("y", "n", "yes", "no", "on", "off", "true", "false", "null")
+HOSTS_FILE, VARIABLES_FILE, CA_FILE = "hosts.yml", "group_vars/all/dsm.yml", "group_vars/dsm-ca.pem"
+#: First line of files that playbook ``discover`` writes. Files without it belong to the user.
+_AT_HOME = "# The value before the failover, for the way home:"
+_HEADER = "# Written by playbook discover."
+#: The end of that line, which shows whether the lines below it were edited
+_CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
+EXAMPLE = "# UNKNOWN, for example:  hosts: "
+#: Matches the output of :func:`_cluster_lines`.
+_CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .*(\n# [A-Z_]+: .*)*", re.MULTILINE)
+#: Lines of ``dsm_appliance`` with arguments for the vendor's commands, and for the address that people have to choose
+_ARGUMENTS = re.compile(r" +\w+_args: ")
+_RECOVERY_ADDRESS = re.compile(r" +# recovery_address: UNKNOWN")
+_BACKUP_ARTICLE = "fortanix-dsm-backup-for-audit-log"
+#: Keys of a backup section that say nothing about its destination
+_SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
+#: The account and the directory on the store that the guide proposes for the backups of a restored cluster
+_RECOVERY_USER, _RECOVERY_PATH = "dsmbackup", "/home/dsmbackup/recovery"
+_RECOVERY_VARIABLES = ("dsm_recovery_backup", "dsm_recovery_sources")
+#: The results that role ``discover`` registers for each host, and what they tell
+_QUESTIONS = {
+    "__discover_cluster": "its cluster",
+    "__discover_dsm": "whether DSM is installed",
+    "__discover_tls": "the certificate of the API",
+    "__discover_config": "config.yaml",
+}
+_EXIT_CODE_OF_TIMEOUT = 124
+_BUCKET_LINES = (
+    "# The bucket that DSM delivers to: UNKNOWN, see docs/buckets.md. Its settings in config.yaml stay as they are.",
+    "# dsm_backup_source:",
+    "#   bucket: {type: s3, name: dsm-backups, region: eu-west-1}",
+    "#   path: /backups/*",
+    '# dsm_bucket_credentials: "{{ vault_dsm_bucket_credentials }}"',
+)
+
+
+class Seen(t.NamedTuple):
+    """A host and its responses.
+
+    :param name: its name in the inventory
+    :param address: what Ansible connects to
+    :param cluster: result of ``cluster_info``
+    :param config: result of ``backup_config`` in check mode
+    :param tls: output of ``openssl s_client`` for its API, followed by the CA of the certificate if the host has it
+    :param dsm: whether the software of DSM is installed there; None if it has not answered that
+    :param given: variables of the inventory that are kept
+    """
+
+    name: str
+    address: str = ""
+    groups: t.Sequence[str] = ()
+    cluster: Result = {}
+    config: Result = {}
+    tls: str = ""
+    dsm: bool | None = False
+    given: Result = {}
+
+    @property
+    def called(self) -> list[str]:
+        """All names and addresses of the host."""
+        host = self.cluster.get("host") or {}
+        return [name for name in (host.get("name"), self.name, self.address, *host.get("addresses", ())) if name]
+
+    @property
+    def production(self) -> Result:
+        """The cluster of the host, unless it is a trial, or a recovery to which clients were not redirected."""
+        marker = self.cluster.get("marker")
+        living = self.cluster.get("membership") == "member" and (not marker or marker.get("opened"))
+        return self.cluster.get("cluster") or {} if living else {}
+
+
+class Successor(t.NamedTuple):
+    """Production after a failover or a move, while the inventory still has the former nodes.
+
+    :param hosts: hosts of the inventory that are production now
+    :param former: hosts that hold a replaced production
+    :param sources: ``dsm_recovery_sources``, to which the recovered cluster delivers its backups
+    :param backup: whether the inventory has ``dsm_recovery_backup``
+    :param groups: the new hosts of groups of other nodes, by their default names
+    :param former_sources: where the replaced production delivers, from where ``fail_back`` fetches its last backup
+    :param scp: that section of ``dsm_recovery_backup``, as Ansible reads it from all files of the inventory
+    """
+
+    hosts: t.Sequence[str]
+    former: t.Sequence[str] = ()
+    sources: t.Sequence[Result] = ()
+    backup: bool = False
+    groups: t.Mapping[str, t.Sequence[str]] = {}
+    former_sources: t.Sequence[Result] = ()
+    scp: Result = {}
+
+    @property
+    def replaced_groups(self) -> list[str]:
+        """The groups whose hosts are all replaced."""
+        groups = ["dsm_nodes", *self.groups]
+        if self.sources:
+            groups.append("dsm_backup_sources")
+        return groups
+
+
+class Inventory(t.NamedTuple):
+    """Hosts of each group with their variables, and values for all hosts.
+
+    :param anew: groups whose hosts are all replaced, because production was replaced
+    :param store_address: an IP address of the store, if one is known
+    """
+
+    hosts: t.Mapping[str, t.Mapping[str, Result]]
+    cluster: Result
+    service_name: str = ""
+    ca: str = ""
+    signed_by: str = ""
+    backup: Result | None = None
+    config_on: str = ""
+    leftover: t.Sequence[str] = ()
+    anew: t.Sequence[str] = ()
+    audit_backup: Result | None = None
+    store_address: str = ""
+
+
+def hosts_to_read(groups: t.Mapping[str, t.Sequence[str]], production: str, others: t.Iterable[str]) -> list[str]:
+    """Return the groups whose hosts are read. For a list of hosts without groups (``-i dsm1,``), this is ``all``."""
+    if not groups.get(production) and groups.get("all") and set(groups["all"]) == set(groups.get("ungrouped") or ()):
+        return ["all"]
+    return [production, *(group for group in others if groups.get(group) and group != production)]
+
+
+def problems(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Reason]:
+    """Return why no inventory can be written."""
+    asked = _asked(seen, production, successor)
+    if not asked:
+        return Reasons.of(
+            "NO_MEMBER",
+            "no host of the inventory is a node of the present production",
+            "add one of its nodes to the inventory, for example to the DR nodes, and run discover again",
+        )
+    found = {str(host.production.get("fingerprint")): host.name for host in asked if host.production}
+    if len(found) == 1:
+        return []
+    if found:
+        return Reasons.of(
+            "SEVERAL_CLUSTERS",
+            f"{' and '.join(found.values())} are members of different clusters",
+            "name the nodes of one cluster only",
+        )
+    return merged(_unread(host) for host in asked)
+
+
+def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Successor | None = None) -> Inventory:
+    """Return the contents of the new inventory.
+
+    :param groups: name of each of :data:`GROUPS` in the inventory that was read
+    """
+    member = next(host for host in _asked(seen, groups["dsm_nodes"], successor) if host.production)
+    cluster = member.production
+    if successor:
+        # Nodes of the former production may run again. Prefer the responses of all other hosts.
+        seen = sorted(seen, key=lambda host: host.production != cluster)
+    with_config = [host for host in seen if "config" in host.config]
+    backup = _first_section(with_config, "backup")
+
+    members, others = _split_members(cluster["nodes"], seen)
+    hosts: Groups = {group: {} for group in (*GROUPS, HOME)}
+    hosts["dsm_nodes"] = members
+    anew = successor.replaced_groups if successor else []
+    leftover = _sort_into_groups(hosts, others, groups, backup, anew)
+    if successor:
+        for group, wanted in successor.groups.items():
+            hosts[group] = dict(_other(host) for host in others if host.name in wanted)
+
+    if successor and successor.sources:
+        store = next((host for host in seen if groups["dsm_store"] in host.groups), Seen("store"))
+        hosts["dsm_backup_sources"] = _delivery_hosts(successor.sources, seen, store)
+    elif not hosts["dsm_backup_sources"]:
+        hosts["dsm_backup_sources"] = _configured_delivery_hosts(backup, hosts["dsm_store"])
+
+    service_name, ca, signed_by = _certificates(member)
+    return Inventory(
+        hosts=hosts,
+        cluster=cluster,
+        service_name=service_name,
+        ca=ca,
+        signed_by=signed_by,
+        backup=backup,
+        config_on=with_config[0].name if with_config else "",
+        leftover=leftover,
+        anew=anew,
+        audit_backup=_first_section(with_config, "auditBackup"),
+        store_address=_store_address(hosts["dsm_store"], others),
+    )
+
+
+def _store_address(stores: t.Container[str], others: t.Sequence[Seen]) -> str:
+    """Return an IP address of the store, or an empty string."""
+    store = next((host for host in others if _other(host)[0] in stores), None)
+    return _own_address(store) if store else ""
+
+
+def _first_section(with_config: t.Sequence[Seen], key: str) -> Result | None:
+    """Return a backup section of ``config.yaml``, from the first host that has it."""
+    sections = (host.config["before"].get(key) for host in with_config)
+    return next(filter(None, sections), None)
+
+
+def _scp_server(backup: Result | None) -> str:
+    """Return the host to which a backup section delivers by SCP, or an empty string."""
+    scp = (backup or {}).get("scp") or {}
+    return str(scp["server_ip"]) if _is_whole(scp.get("server_ip")) else ""
+
+
+def _is_whole(value: t.Any) -> bool:
+    """Whether a value of ``config.yaml`` is set, and has no hidden part, which must never be written back."""
+    return bool(value) and backup_config_rules.HIDDEN not in str(value)
+
+
+def _split_members(nodes: t.Iterable[Result], seen: t.Sequence[Seen]) -> tuple[dict[str, Result], list[Seen]]:
+    """Return the variables of each node of the cluster by its name, and the hosts that are none of these nodes."""
+    members = {}
+    others = list(seen)
+    for node in nodes:
+        matching = [host for host in others if _is_node(host, node)]
+        others = [host for host in others if host not in matching]
+        name, host_variables = _member(node, matching)
+        members[name] = host_variables
+    return members, others
+
+
+def _sort_into_groups(
+    hosts: Groups, others: t.Sequence[Seen], groups: t.Mapping[str, str], backup: Result | None, anew: t.Container[str]
+) -> list[str]:
+    """Add the hosts outside of production to ``hosts``, and return the names of those whose group the user must choose.
+
+    A host keeps the groups that it has, except for those in ``anew``. For a host without any, the group is guessed.
+    """
+    by_order = _groups_by_order(others, backup)
+    leftover = []
+    for host in others:
+        own_groups = [default for default, actual in groups.items() if actual in host.groups]
+        if not own_groups:
+            guessed = by_order.get(host.name) or _guess(host, _scp_server(backup), hosts)
+            if not guessed:
+                leftover.append(host.name)
+                continue
+            own_groups = [guessed]
+        for group in own_groups:
+            if group not in anew:
+                hosts[group].update([_other(host)])
+    return leftover
+
+
+def _groups_by_order(others: t.Sequence[Seen], backup: Result | None) -> dict[str, str]:
+    """Return the groups of hosts without DSM, if nothing but their order tells them apart."""
+    plain = [
+        host.name
+        for host in others
+        if host.dsm is False and not host.groups and host.cluster.get("membership") == "none"
+    ]
+    if _delivers_to_bucket(backup):
+        return dict.fromkeys(plain[:1], "dsm_store")
+    # Before backups are configured, the first of two other hosts is the delivery host, the second the store.
+    if not _scp_server(backup) and len(plain) == 2:
+        return dict(zip(plain, ("dsm_backup_sources", "dsm_store")))
+    return {}
+
+
+def _configured_delivery_hosts(backup: Result | None, stores: t.Mapping[str, Result]) -> dict[str, Result]:
+    """Return the hosts of ``dsm_backup_sources`` that follow from the backup section alone."""
+    server = _scp_server(backup)
+    if server:
+        return {_landing(server): {"ansible_host": server}}
+    if _delivers_to_bucket(backup):
+        # The store reads a bucket itself.
+        return dict(stores)
+    return {}
+
+
+def hosts_text(found: Inventory) -> str:
+    """Return the text of ``hosts.yml``."""
+    lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---", "all:", "  children:"]
+    for group, meaning in {**GROUPS, **({HOME: "where fail_back returns to"} if found.hosts[HOME] else {})}.items():
+        lines += [f"    {group}:  # {meaning}"]
+        if found.hosts[group]:
+            lines.append("      hosts:")
+            lines += [f"        {host_text(name, given)}" for name, given in found.hosts[group].items()]
+        else:
+            lines += ["      hosts: {}", f"      {example(group)}"]
+    if found.leftover:
+        lines.append(f"# UNKNOWN: the group of {', '.join(map(_comment, found.leftover))}")
+    return "\n".join(lines) + "\n"
+
+
+def variables_text(
+    found: Inventory,
+    set_already: t.Container[str],
+    connection: Result,
+    config_path: str,
+    appliance: t.Sequence[str] = (),
+) -> str:
+    """Return the text of ``group_vars/all/dsm.yml``.
+
+    :param set_already: variables that are set in the inventory that was read
+    :param connection: connection variables that all hosts have in common
+    :param appliance: the lines that set ``dsm_appliance``
+    """
+    lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---"]
+    lines += [f"{name}: {scalar(value)}" for name, value in connection.items()]
+    lines += ["", *_cluster_lines(found.cluster)]
+    if found.service_name:
+        lines.append(f"dsm_service_name: {scalar(found.service_name)}  # from the certificate of the API")
+    else:
+        lines.append("# dsm_service_name: UNKNOWN, the name under which clients reach DSM")
+    if found.ca:
+        lines.append(f'dsm_api_ca: "{{{{ inventory_dir }}}}/{CA_FILE}"  # {_comment(found.signed_by)}')
+    elif found.signed_by:
+        lines.append(f"# dsm_api_ca: UNKNOWN, a file with the CA {_comment(found.signed_by)}")
+    where = f"on {_comment(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
+    lines += [f"dsm_config_path: {scalar(config_path)}  # {where}", "", *_backup_lines(found.backup)]
+    if found.audit_backup:
+        lines += _audit_lines(found.backup, found.audit_backup)
+    if _delivers_to_bucket(found.backup):
+        lines += ["", *_BUCKET_LINES]
+    if appliance:
+        lines += ["", "# What differs from the guesses of the collection (docs/appliance.md):"]
+        lines += map(_with_advice, appliance)
+    for purpose, needed in variables.NEEDED.items():
+        lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
+        for name in needed:
+            if name not in _RECOVERY_VARIABLES:
+                state = "set already" if name in set_already else f"UNKNOWN, {variables.wanted(name)}"
+                lines.append(f"# {name}: {state}")
+    lines += ["", *_recovery_lines(found, set_already)]
+    return "\n".join(lines) + "\n"
+
+
+def _with_advice(line: str) -> str:
+    """Return a line of ``dsm_appliance`` with a comment if a person has to look at it."""
+    if _ARGUMENTS.match(line):
+        return f"{line}  # CHECK: from the vendor's help; may accept a licence or skip a question"
+    return line
+
+
+def appliance_steps(appliance: t.Sequence[str]) -> list[str]:
+    """Return what a person has to do about the lines that set ``dsm_appliance``."""
+    steps = []
+    if arguments := [line.strip() for line in appliance if _ARGUMENTS.match(line)]:
+        steps.append(
+            "Check these arguments in dsm_appliance. They are from the vendor's help, and may accept a licence or skip "
+            f"a question: {'; '.join(arguments)}"
+        )
+    if any(map(_RECOVERY_ADDRESS.match, appliance)):
+        steps.append("Set recovery_address in dsm_appliance to a free address at the DR site (docs/appliance.md)")
+    return steps
+
+
+def describe_unanswered(host: str, known: Result) -> list[str]:
+    """Return which questions a host has left open after it had responded. ``known``: its variables."""
+    if (known.get("__dsm_appliance_read") or {}).get("unreachable"):
+        return []
+    subjects = [subject for name, subject in _QUESTIONS.items() if _is_unanswered(known.get(name) or {})]
+    if not subjects:
+        return []
+    return [f"No answer in time from {host} about {', '.join(subjects)}. Settings may be missing, so run this again."]
+
+
+def _is_unanswered(result: Result) -> bool:
+    return bool(result.get("unreachable") or result.get("no_response")) or result.get("rc") == _EXIT_CODE_OF_TIMEOUT
+
+
+def files(found: Inventory, directory: str, variables_yaml: str) -> dict[str, str]:
+    """Return the text of each inventory file by path. The hosts come last, because they complete the inventory."""
+    texts = {
+        CA_FILE: found.ca,
+        VARIABLES_FILE: _with_checksum(variables_yaml),
+        HOSTS_FILE: _with_checksum(hosts_text(found)),
+    }
+    return {f"{directory.rstrip('/')}/{name}": text for name, text in texts.items() if text}
+
+
+def is_ours(text: str) -> bool:
+    """Whether playbook ``discover`` wrote this text."""
+    return text.startswith(_HEADER)
+
+
+def is_unedited(text: str) -> bool:
+    """Whether a file is still as playbook ``discover`` wrote it."""
+    first, _line_end, rest = text.partition("\n")
+    written = _CHECKSUM.search(first)
+    return is_ours(text) and written is not None and written[1] == _checksum(rest)
+
+
+def _with_checksum(text: str) -> str:
+    first, _line_end, rest = text.partition("\n")
+    return f"{first} (as written: {_checksum(rest)})\n{rest}" if is_ours(text) else text
+
+
+def _checksum(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:12]
+
+
+def regrouped(
+    there: t.Mapping[str, t.Mapping[str, t.Iterable[str]]], found: Inventory
+) -> dict[str, dict[str, Result | None]] | None:
+    """Return the hosts that each group should have, with the variables of new hosts, and None for existing hosts, whose
+    variables stay. Returns None if the inventory belongs to another cluster.
+
+    Hosts stay in the groups that the user chose, unless production was replaced.
+
+    :param there: for each existing group its hosts with their other names and addresses
+    """
+    known = {host: names.spellings([host, *others]) for hosts in there.values() for host, others in hosts.items()}
+
+    def named(name: str, given: Result) -> str:
+        """Return the name of a host in the existing inventory, or an empty string if it is new."""
+        if name in known:
+            return name
+        aliases = [str(given[key]) for key in ("ansible_host", "dsm_address", "dsm_node_name") if key in given]
+        own = names.spellings(aliases)
+        return next((host for host, all_names in known.items() if own & all_names), "")
+
+    def keeping_variables(hosts: t.Mapping[str, Result]) -> dict[str, Result | None]:
+        """Return the hosts, with None for the variables of those that the inventory has."""
+        return {name: None if name in known else given for name, given in hosts.items()}
+
+    members = {named(name, given) or name: given for name, given in found.hosts["dsm_nodes"].items()}
+    was_replaced = bool(found.anew)
+    shares_a_member = not set(members).isdisjoint(there.get("dsm_nodes", ()))
+    if not was_replaced and not shares_a_member:
+        return None
+
+    # Hosts that became production leave their other groups.
+    leaving = set(members) if was_replaced else set()
+
+    def extended(group: str) -> dict[str, Result | None]:
+        """Return the hosts that stay in a group, and those that were found and are in no group yet."""
+        staying = [name for name in there.get(group, ()) if name not in leaving]
+        added = {name: given for name, given in found.hosts[group].items() if not named(name, given)}
+        return {**dict.fromkeys(staying), **added}
+
+    wanted: dict[str, dict[str, Result | None]] = {}
+    for group, hosts in found.hosts.items():
+        keeps_its_hosts = group not in found.anew
+        gets_new_variables = group == "dsm_backup_sources"
+        if keeps_its_hosts:
+            wanted[group] = extended(group)
+        elif gets_new_variables:
+            wanted[group] = dict(hosts)
+        else:
+            wanted[group] = keeping_variables(hosts)
+    if was_replaced:
+        wanted["dsm_nodes"] = keeping_variables(members)
+    return wanted
+
+
+def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
+    """Update ``group_vars/all/dsm.yml`` after production was replaced: copy ``dsm_recovery_backup`` to ``dsm_backup``.
+
+    The former value stays as a comment. Returns None if that is impossible, because the variable is in another file
+    or refers to ``dsm_backup``.
+    """
+    text = _without_overridden_proposals(text)
+    lines = text.split("\n")
+    if successor.backup:
+        try:
+            blocks = {block.key: block for block in config_yaml.blocks(text)}
+        except config_yaml.ConfigTextError:
+            return None
+        new = blocks.get("dsm_recovery_backup")
+        if not new or re.search(r"\bdsm_backup\b", re.sub(" #.*", "", "\n".join(lines[new.start : new.end]))):
+            return None
+        old = blocks.get("dsm_backup") or new._replace(end=new.start)
+        copied = lines[new.start : new.end]
+        replaced = [f"# {line}" for line in lines[old.start : old.end] if line]
+        is_first_change = cluster["fingerprint"] not in text and bool(replaced)
+        lines[old.start : old.end] = [
+            *([_AT_HOME, *replaced] if is_first_change else []),
+            copied[0].replace("dsm_recovery_backup", "dsm_backup", 1),
+            *copied[1:],
+        ]
+    # A repeated run would derive them from the new dsm_backup.
+    if successor.former_sources and cluster["fingerprint"] not in text:
+        lines = [line for line in lines if not line.startswith(f"{FORMER}: [")]
+        lines += [f"{FORMER}: {json.dumps(successor.former_sources)}", ""]
+    comments = "\n".join(_cluster_lines(cluster))
+    return _CLUSTER_LINES.sub(lambda _found: comments, "\n".join(lines), 1)
+
+
+def _without_overridden_proposals(text: str) -> str:
+    """Remove what was proposed for a recovery if the same variable was added below it. Ansible reads the last one."""
+    for name in _RECOVERY_VARIABLES:
+        block = re.compile(rf"^{name}:.*\n?(?:[ -].*\n?)*", re.MULTILINE)
+        overridden = len(block.findall(text)) - 1
+        if overridden > 0:
+            text = block.sub("", text, count=overridden)
+    return text
+
+
+def conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
+    """Return a reason if existing files would be replaced. ``foreign``: why they cannot be kept, by path."""
+    if not foreign:
+        return []
+    why = "; ".join(dict.fromkeys(foreign.values()))
+    elsewhere = adding("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
+    replacing = adding("or replace the files, keeping a copy of each, with", dsm_discover_replace="true")
+    message = f"{' and '.join(foreign)} would be replaced ({why}), and nothing was written"
+    return [Reason("FILE_EXISTS", message, f"{elsewhere.text}, {replacing.text}", offers=(elsewhere, replacing))]
+
+
+def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor, why: str) -> list[str]:
+    """Return what the user must change after production was replaced, if ``discover`` cannot change the inventory."""
+    lines = [f"Nothing was written: {why}. Change the inventory yourself:"]
+    for group, hosts in found.hosts.items():
+        lines.append(f"{groups.get(group, group)}: {', '.join(hosts) or 'no host'}")
+    if successor.sources:
+        lines += [
+            f"dsm_backup_source of {name}: {json.dumps(given['dsm_backup_source'])}"
+            for name, given in found.hosts["dsm_backup_sources"].items()
+        ]
+        lines.append(f"{FORMER}: {json.dumps(successor.former_sources)}")
+    if successor.backup:
+        lines.append("dsm_backup: the value that dsm_recovery_backup has")
+    return [*lines, *_afterwards(successor)]
+
+
+def _afterwards(successor: Successor) -> list[str]:
+    """Return notes for the time after the inventory has the new production."""
+    lines = []
+    if successor.former:
+        lines.append(f"Do not start: {', '.join(successor.former)}. Their cluster would run beside production.")
+    if successor.backup or successor.sources:
+        lines.append(
+            "Before the next disaster, set dsm_recovery_backup and dsm_recovery_sources to a host that survives the "
+            "loss of this production"
+        )
+    return lines
+
+
+def next_steps(
+    texts: t.Mapping[str, str],
+    directory: str,
+    successor: Successor | None = None,
+    host: str = "localhost",
+    to_do: t.Sequence[str] = (),
+) -> list[str]:
+    """Return which files were written, how much in them is unknown, what else is ``to_do``, and the next command."""
+    unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
+    lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
+    lines += [f"Fill in {count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
+    lines += to_do
+    if successor:
+        lines = [f"The inventory in {directory} now has the new production.", *_afterwards(successor)]
+    if host != "localhost":
+        lines.append(f"These files are on {host}. Copy them to where your playbooks run, in AWX to the project.")
+    following = "report_readiness" if successor else "check_setup"
+    return [*lines, f"Next: ansible-playbook -i {directory} kmsops.fortanix_dsm.{following}"]
+
+
+def example(group: str) -> str:
+    """Return the comment for a group without hosts."""
+    return f"{EXAMPLE}{{{_EXAMPLES[group]}}}"
+
+
+def host_text(name: str, given: Result) -> str:
+    """Return the YAML of a host with its variables."""
+    pairs = ", ".join(f"{key}: {scalar(value)}" for key, value in given.items())
+    return f"{scalar(name)}: {{{pairs}}}"
+
+
+def scalar(value: t.Any) -> str:
+    """Return the YAML of a value. Text that looks like a template is marked, so that Ansible does not evaluate it."""
+    if not isinstance(value, str):
+        return json.dumps(value)
+    if _PLAIN.fullmatch(value) and value.lower() not in _WORDS:
+        return value
+    quoted = json.dumps(_comment(value), ensure_ascii=False)
+    return f"!unsafe {quoted}" if re.search("{[{%#]", value) else quoted
+
+
+def _comment(text: str) -> str:
+    """Replace line ends and control characters in text from another host."""
+    return "".join(character if character.isprintable() else "?" for character in str(text))
+
+
+def _asked(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Seen]:
+    """Return the hosts of production, or all hosts if the inventory does not name any."""
+    if successor:
+        return [host for host in seen if host.name in successor.hosts]
+    return [host for host in seen if production in host.groups] or list(seen)
+
+
+def _unread(host: Seen) -> Reason:
+    """Return why a host did not show its cluster."""
+    result = host.cluster
+    if result.get("unreachable") or result.get("no_response") or not result or "sudo password" in result.get("msg", ""):
+        return unreachable(host.name, result)
+    if "membership" not in result:
+        message = str(result.get("msg") or "module cluster_info failed").strip()
+        remedy = str(result.get("remedy") or "run it again with -vvv")
+        return Reason(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
+    if result["membership"] == "none" or result.get("marker"):
+        return Reason(
+            "NO_MEMBER", f"{host.name}: not a member of production", "name a node of the cluster that serves clients"
+        )
+    return Reason(
+        "CLUSTER_SILENT",
+        f"{host.name}: no cluster is shown: {result.get('membership_why') or 'its control plane does not respond'}",
+        f"run kubectl get nodes on {host.name}, or name another node of the cluster",
+    )
+
+
+def _is_node(host: Seen, node: Result) -> bool:
+    """Whether a host is this node of the cluster."""
+    theirs = [str(node["name"]), *node["addresses"]]
+    return any(names.alike(name, other) for name in host.called for other in theirs)
+
+
+def _guess(host: Seen, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
+    """Guess the group of a host that has none in the inventory. Returns an empty string if the user must choose."""
+    if host.cluster.get("membership") != "none" or host.dsm is None:
+        return ""
+    if host.dsm:
+        return "dsm_spare_nodes" if hosts["dsm_dr_nodes"] else "dsm_dr_nodes"
+    if not target:
+        return ""
+    if any(names.alike(target, name) for name in host.called):
+        return "dsm_backup_sources"
+    return "" if hosts["dsm_store"] else "dsm_store"
+
+
+def _member(node: Result, ours: t.Sequence[Seen]) -> tuple[str, Result]:
+    """Return name and variables of a production node, also if it is not in the inventory that was read."""
+    host = ours[0] if ours else Seen(str(node["name"]), str((node["addresses"] or [""])[0]))
+    address = next((names.address(text) for text in node["addresses"] if names.address(text)), "")
+    return _host(host, str(node["name"]), address or "", node.get("datacenter"))
+
+
+def _other(other: Seen) -> tuple[str, Result]:
+    """Return name and variables of a host that is not a production node."""
+    identity = other.cluster.get("host") or {}
+    dsm_address = _own_address(other) if other.dsm else ""
+    return _host(other, str(identity.get("name") or other.name), dsm_address, None)
+
+
+def _own_address(host: Seen) -> str:
+    """Return the IP address by which Ansible reaches a host if the host has it, else its first one, else ""."""
+    addresses = list((host.cluster.get("host") or {}).get("addresses") or ())
+    reached = names.address(host.address)
+    if reached in names.spellings(addresses) or not addresses:
+        return reached or ""
+    return str(addresses[0])
+
+
+def _host(host: Seen, calls_itself: str, address: str, datacenter: str | None) -> tuple[str, Result]:
+    """Return name and variables of a host. A host without a group gets its own host name."""
+    name = host.name if host.groups else calls_itself
+    given = {
+        "ansible_host": host.address if host.address != name else "",
+        "dsm_address": address,
+        "dsm_node_name": calls_itself if address and calls_itself != name else "",
+        "dsm_datacenter": datacenter or host.given.get("dsm_datacenter"),
+        "dsm_serial": (host.cluster.get("host") or {}).get("serial") if address else "",
+        **{key: value for key, value in host.given.items() if key != "dsm_datacenter"},
+    }
+    return name, {key: value for key, value in given.items() if value not in (None, "")}
+
+
+def _landing(address: str) -> str:
+    """Return a name for a delivery host of which only the address is known."""
+    return f"landing-{address.replace(':', '-')}" if names.address(address) else address
+
+
+def _delivery_hosts(sources: t.Sequence[Result], seen: t.Sequence[Seen], store: Seen) -> dict[str, Result]:
+    """Return a host for each backup source."""
+    hosts: dict[str, Result] = {}
+    for source in sources:
+        host = _host_of_source(source, seen, store)
+        name = str(source.get("name") or host.name)
+        if name in hosts:
+            name = f"{name}-{len(hosts) + 1}"
+        reached = {"ansible_host": host.address} if host.address not in ("", name) else {}
+        hosts[name] = {**reached, **host.given, "dsm_backup_source": source}
+    return hosts
+
+
+def _host_of_source(source: Result, seen: t.Sequence[Seen], store: Seen) -> Seen:
+    """Return the host with the name or address of a source. A source without an address is a directory of the store."""
+    for host in seen:
+        if host.name == source.get("name"):
+            return host
+    address = str(source.get("address") or "")
+    if not address:
+        return store
+    for host in seen:
+        if any(names.alike(address, name) for name in host.called):
+            return host
+    return Seen(_landing(address), address)
+
+
+def _cluster_lines(cluster: Result) -> list[str]:
+    """Return comment lines about the cluster."""
+    nodes = len(cluster["nodes"])
+    fingerprint = _comment(cluster["fingerprint"])
+    return [
+        f"# {nodes} node{'s' if nodes != 1 else ''}, fingerprint of the Kubernetes CA: {fingerprint}",
+        *(f"# {spot['code']}: {_comment(spot['message'])}" for spot in cluster.get("thin_spots") or ()),
+    ]
+
+
+def _certificates(member: Seen) -> tuple[str, str, str]:
+    """Return the service name, the CA certificate and the name of the CA, from the TLS handshake of a node and its CA
+    files. CA and name are empty if the system trusts the certificate."""
+    pems = _PEM.findall(member.tls)
+    try:
+        ders = [ca_fingerprint.der_of(pem) for pem in pems]
+        certified_names = certificate.read(ders[0]).names
+        issuers = [certificate.fields(der)[2].whole for der in ders]
+        subjects = [certificate.fields(der)[4].whole for der in ders]
+    except (ValueError, IndexError):
+        return "", "", ""
+    service_name = _service_name(certified_names, member)
+    if "Verify return code: 0 " in member.tls:
+        return service_name, "", ""
+    top = _top_of_chain(issuers, subjects)
+    is_root = issuers[top] == subjects[top]
+    ca = f"{pems[top]}\n" if is_root else ""
+    return service_name, ca, f"of {certificate.read(ders[top]).issuer}"
+
+
+def _service_name(certified_names: t.Iterable[str], member: Seen) -> str:
+    """Return the first full DNS name in a certificate that is not the name of a node, or an empty string."""
+    node_names = [str(node["name"]) for node in member.production["nodes"]]
+    node_names += [*member.called, "localhost"]
+    for name in certified_names:
+        is_dns_name = "." in name and "*" not in name and not names.address(name)
+        if is_dns_name and not any(names.alike(name, node_name) for node_name in node_names):
+            return name
+    return ""
+
+
+def _top_of_chain(issuers: t.Sequence[bytes], subjects: t.Sequence[bytes]) -> int:
+    """Return the index of the last certificate that is reached from the first by following the issuers."""
+    top = 0
+    visited = {top}
+    while issuers[top] != subjects[top] and issuers[top] in subjects:
+        parent = subjects.index(issuers[top])
+        if parent in visited:
+            break
+        top = parent
+        visited.add(top)
+    return top
+
+
+def _delivers_to_bucket(backup: Result | None) -> bool:
+    """Whether a backup section has another destination than SCP. The vendor's keys for buckets are not public."""
+    return bool(backup) and "scp" not in (backup or {}) and any(key not in _SCHEDULE for key in backup or {})
+
+
+def _backup_lines(backup: Result | None) -> list[str]:
+    """Return the YAML of variable ``dsm_backup`` with the current values of ``config.yaml``."""
+    if not backup:
+        return [
+            f"# When DSM makes backups, and where it delivers them: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
+            "# dsm_backup:",
+            '#   cron_schedule: "10 * * * *"  # in UTC',
+            "#   backup_mode: snapshot",
+            "#   scp:",
+            "#     server_ip: 192.0.2.50",
+            "#     authmode: password",
+            "#     username: dsmbackup",
+            '#     password: "{{ vault_dsm_scp_password }}"',
+            "#     path: /home/dsmbackup/backup",
+        ]
+    return _section_lines("dsm_backup", backup)
+
+
+def _recovery_lines(found: Inventory, set_already: t.Container[str]) -> list[str]:
+    """Return the YAML that lets a restored cluster deliver to the store, which outlives the site of production."""
+    if any(name in set_already for name in _RECOVERY_VARIABLES):
+        states = {name: "set already" if name in set_already else "UNKNOWN" for name in _RECOVERY_VARIABLES}
+        return [f"# {name}: {state}" for name, state in states.items()]
+    schedule = (found.backup or {}).get("cron_schedule") or "10 * * * *"
+    server = f"server_ip: {scalar(found.store_address)}  # the store"
+    if not found.store_address:
+        server = "# server_ip: UNKNOWN, the address of the store"
+    proposal = [
+        "dsm_recovery_backup:",
+        f"  cron_schedule: {scalar(schedule)}  # in UTC",
+        "  scp:",
+        f"    {server}",
+        "    authmode: password",
+        f"    username: {_RECOVERY_USER}",
+        '    # password: "{{ vault_dsm_recovery_scp_password }}"  # UNKNOWN: add it to the vault, then uncomment',
+        f"    path: {_RECOVERY_PATH}",
+        "dsm_recovery_sources:  # where the store finds them; without an address, in a directory of its own",
+        f"  - path: {_RECOVERY_PATH}/*",
+    ]
+    return [
+        "# Where a restored cluster delivers its backups: out of region, and not into the directory of production.",
+        "# Create this account and this directory on the store.",
+        *(proposal if found.hosts["dsm_store"] else (f"# {line}" for line in proposal)),
+    ]
+
+
+def _audit_lines(backup: Result | None, audit: Result) -> list[str]:
+    """Return the YAML of variable ``dsm_audit_backup``, and what to do if both kinds of backups share a directory."""
+    lines = _section_lines("dsm_audit_backup", audit)
+    if directory := backup_config_rules.shared_directory({"backup": backup, "auditBackup": audit}):
+        lines += [
+            f"# UNKNOWN: how to tell these from the backups of the database, which are in {_comment(directory)}, too.",
+            f"# {backup_config_rules.SEPARATE}",
+        ]
+    return lines
+
+
+def _section_lines(variable: str, backup: Result) -> list[str]:
+    lines = [f"{variable}:  # as config.yaml has it; production keeps its password if none is given here"]
+    for key, value in backup.items():
+        if key in _SCHEDULE and backup_config_rules.HIDDEN not in str(value):
+            lines.append(f"  {key}: {scalar(value)}")
+    scp = backup.get("scp") or {}
+    scp_keys = [key for key in ("server_ip", "authmode", "username", "path") if _is_whole(scp.get(key))]
+    if scp_keys:
+        lines.append("  scp:")
+        lines += [f"    {key}: {scalar(scp[key])}" for key in scp_keys]
+    return lines
+
+
+def unnamed(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[str]:
+    """Return the addresses of members that are not in the inventory."""
+    nodes = next((host.production["nodes"] for host in _asked(seen, production, successor) if host.production), ())
+    addresses = []
+    for node in nodes:
+        is_named = any(_is_node(host, node) for host in seen)
+        if node["addresses"] and not is_named:
+            addresses.append(str(node["addresses"][0]))
+    return addresses

@@ -1,0 +1,63 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Finds the variables of the inventory that select hosts, because ``hosts`` of a play does not see them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.rerun_offers import adding
+from ...module_utils._base.reasons import Reason
+from ...module_utils._base.settings import variables
+from .._settings import host_variables
+
+#: Variables that have one value in a run
+_OF_RUN = (
+    *(name for name in variables.BY_NAME if name.endswith("_group")),
+    "dsm_dr_host",
+    "dsm_broken_node",
+    "dsm_new_node",
+    "dsm_move_to",
+)
+#: Variables that may differ between hosts. They select hosts only if they do not.
+_OF_HOST = ("dsm_confirm", "dsm_rehearsal_host", "dsm_also_dead", "dsm_api_host", "dsm_control_host")
+
+
+def selection(
+    hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Iterable[str], in_limit: t.Collection[str]
+) -> dict[str, t.Any]:
+    """Return the variables that select hosts, wherever the inventory sets them, and the ``problems`` with them.
+
+    :param in_limit: the hosts that ``--limit`` leaves. Their values count first.
+    """
+    known = {host: host_variables.evaluated(hostvars[host], (*_OF_RUN, *_OF_HOST)) for host in hosts}
+    selected: dict[str, t.Any] = {}
+    problems = []
+    for name in (*_OF_RUN, *_OF_HOST):
+        everywhere = {host: _stripped(given[name]) for host, given in known.items() if given.get(name)}
+        values = {host: value for host, value in everywhere.items() if host in in_limit} or everywhere
+        first_host_of = {str(value): host for host, value in reversed(values.items())}
+        if len(first_host_of) == 1:
+            selected[name] = next(iter(values.values()))
+        elif first_host_of and name in _OF_RUN:
+            problems.append(_ambiguous(name, first_host_of).as_dict())
+    return {**selected, "problems": problems}
+
+
+def _stripped(value: t.Any) -> t.Any:
+    return value.strip() if isinstance(value, str) else value
+
+
+def _ambiguous(name: str, first_host_of: t.Mapping[str, str]) -> Reason:
+    values = " and ".join(f"{value} for {host}" for value, host in sorted(first_host_of.items()))
+    choosing = adding("choose with", **{name: min(first_host_of)})
+    return Reason(
+        "SELECTION_AMBIGUOUS",
+        f"{name} is {values}, so it is not clear which hosts this run is for",
+        f"set it once in the inventory, or {choosing.text}",
+        offers=(choosing,),
+    )

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Collects variables of DR nodes, spare nodes and former production for module ``report_readiness``."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._settings import host_variables
+
+HostVars = t.Mapping[str, t.Mapping[str, t.Any]]
+
+
+def standby(
+    hosts: t.Mapping[str, t.Iterable[str]],
+    hostvars: HostVars,
+    planned: t.Sequence[t.Any] = (),
+    production: t.Container[str] = (),
+) -> list[dict[str, t.Any]]:
+    """Return name, role, data centre and state of each host.
+
+    :param hosts: by role (``dr``, ``spare``, ``former``); the first role of a host counts
+    :param planned: results of module ``plan`` with goal ``status``, from a loop over the hosts. Without them, the
+        facts of role ``node_state`` count.
+    :param production: hosts that are production now
+    """
+    if planned and isinstance(planned[0], str):
+        planned, production = (), planned  # One release has the hosts of production in this place.
+    states = {result["__readiness_node"]: result.get("state") or {} for result in planned}
+    found: dict[str, dict[str, t.Any]] = {}
+    for role, names in hosts.items():
+        for host in names:
+            if host not in production and host not in found:
+                state = states[host] if planned else hostvars[host].get("node_state_found") or {}
+                found[host] = {"role": role, **_host(host, hostvars[host], state)}
+    return list(found.values())
+
+
+def _host(host: str, known: t.Mapping[str, t.Any], state: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    given = host_variables.read(known, ("dsm_node_name", "dsm_datacenter"))
+    silence = str(state.get("silence") or ("" if state else "it was not queried"))
+    return {
+        "name": str(given.get("dsm_node_name") or host),
+        "datacenter": str(given.get("dsm_datacenter") or ""),
+        "state": {} if silence else state,
+        "silence": silence,
+    }

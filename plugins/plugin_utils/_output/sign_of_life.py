@@ -1,0 +1,62 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Prints a line every minute while a task is running. Ansible prints nothing until a join or a restore has ended."""
+
+from __future__ import annotations
+
+import queue
+import threading
+import typing as t
+
+from . import transfer_progress
+
+
+class SignOfLife:
+    """One thread for the whole run, which only wakes when a task begins or a minute is over.
+
+    :param minute: its length in seconds
+    """
+
+    def __init__(self, display: t.Callable[[str], None], minute: float = 60.0) -> None:
+        self._display = display
+        self._minute = minute
+        #: names of the tasks that begin; None ends the thread
+        self._tasks: queue.SimpleQueue[str | None] = queue.SimpleQueue()
+        #: the task that runs now, if it shares its minutes with those before it
+        self._later_task = ""
+        self._thread = threading.Thread(target=self._follow, daemon=True)
+        self._thread.start()
+
+    def begin(self, task: str) -> None:
+        """Note that the next task begins."""
+        self._later_task = ""
+        self._tasks.put(task)
+
+    def go_on(self, task: str) -> None:
+        """Note that the next task begins, and that the minutes so far count for it."""
+        self._later_task = task
+
+    def end(self) -> None:
+        """Print nothing from now on."""
+        self._tasks.put(None)
+        self._thread.join()
+
+    def _follow(self) -> None:
+        task = self._tasks.get()
+        while task is not None:
+            task = self._task_after(task)
+
+    def _task_after(self, task: str) -> str | None:
+        """Return the next task once it begins, and print a line every minute until then."""
+        minutes = 0
+        while True:
+            try:
+                return self._tasks.get(timeout=self._minute)
+            except queue.Empty:
+                minutes += 1
+                doing = filter(None, (self._later_task or task, transfer_progress.last_line()))
+                self._display(f"Still running after {minutes} min: {'. '.join(doing)}")

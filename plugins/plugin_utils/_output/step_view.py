@@ -1,0 +1,309 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""What callback ``steps`` prints in place of Ansible's usual output. It goes by results, never by names of tasks."""
+
+from __future__ import annotations
+
+import os
+import sys
+import textwrap
+import threading
+import time
+import typing as t
+from dataclasses import dataclass
+
+from ansible import constants, context
+from ansible.utils.display import Display
+
+from ...module_utils._base.output import terminal
+from ...module_utils._base.output.command_lines import pieces
+from ...module_utils._base.output.line_wrapping import for_the_screen
+from ...module_utils._base.output.run_notes import Part
+from ...module_utils._report.formatting import duration
+from . import summary
+from .summarizer import Summarizer
+from .task_results import facts_of, host_of, message_of, part, shown_by
+
+#: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
+ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
+#: The file that copies a backup, and the variable of the loop in which it includes the rest of its round
+COPY_FILE, LATER_FILE = "copy_first", "__carry_out_later_part"
+#: On a terminal, the first line takes its place.
+_PLACEHOLDER = "Asking the hosts ..."
+#: So many characters show that a message repeats another one. It may leave out the remedy at the end.
+_OPENING = 20
+PAUSE = ("ansible.builtin.pause", "ansible.legacy.pause", "pause")
+#: What a role says about its own work. Within a step, the line of that step says it.
+_OF_A_ROLE = (Part.PLAN, Part.ANSWER)
+#: What the summary is likely to repeat, and nobody has to act on before
+_RESULTS = (Part.STANDING, Part.OUTCOME)
+
+
+@dataclass(eq=False)
+class Step:
+    """A step that is under way."""
+
+    title: str
+    #: the number of the last step of its round, and that of all steps
+    position: list[int]
+    began: float
+
+
+class Failure(t.NamedTuple):
+    """A task that has failed. Only the end of the run shows whether that was the end of its host, too."""
+
+    #: the host of the play, and the one on which the task ran
+    host: str
+    place: str
+    task: str
+    message: str
+    facts: list[str]
+    #: whether a module of this collection has reported it, so that a role may have expected it
+    has_code: bool
+
+    def is_replaced_by(self, host: str, message: str) -> bool:
+        """Return whether a later failure stands in its place."""
+        return self.has_code and not self.facts and self.host == host and self.message[:_OPENING] not in message
+
+
+class Shown(t.NamedTuple):
+    """A message for people."""
+
+    part: Part
+    lines: list[str]
+
+
+class StepView(Summarizer):
+    """Prints the steps of one playbook, and ends with its summary.
+
+    A message waits until the run prints something else. If the run ends first, what the summary repeats is left out.
+    """
+
+    def __init__(self) -> None:
+        self._display = Display()
+        #: The sign of life comes from another thread.
+        self._lock = threading.RLock()
+        #: host -> its last plan, and the step that it is in
+        self._plans: dict[str, t.Mapping[str, t.Any]] = {}
+        self._steps: dict[str, Step] = {}
+        #: the step whose line still lacks its time
+        self._open: Step | None = None
+        self._waiting: list[Shown] = []
+        self._failures: list[Failure] = []
+        self._has_printed = False
+        self._has_placeholder = os.isatty(1)
+
+    # -- events --------------------------------------------------------------------------------------------------------
+
+    def v2_playbook_on_start(self, playbook: t.Any) -> None:
+        """Somebody who watches should not wait for the time-outs of lost hosts before an empty screen."""
+        super().v2_playbook_on_start(playbook)
+        self._sign_of_life.begin(self._task)
+        if self._has_placeholder:
+            self._display.display(f"{_PLACEHOLDER}\r", newline=False, screen_only=True)
+            sys.stdout.flush()
+
+    def v2_playbook_on_play_start(self, play: t.Any) -> None:
+        """No step outlasts its play."""
+        for host in list(self._steps):
+            self._end_step(host, is_done=False)
+        super().v2_playbook_on_play_start(play)
+
+    def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
+        """The sign of life names the task, and goes on counting."""
+        self._task = terminal.as_text(task.name or task.action)
+        self._sign_of_life.go_on(self._task)
+        if task.action in PAUSE:
+            self.make_room()
+
+    def v2_playbook_on_handler_task_start(self, task: t.Any) -> None:
+        """A handler begins."""
+        self.v2_playbook_on_task_start(task, False)
+
+    def v2_runner_item_on_ok(self, result: t.Any) -> None:
+        """A step begins when its file is included."""
+        super().v2_runner_item_on_ok(result)
+        found = part(result, "result")
+        host, variable = part(result, "host").name, found.get("ansible_loop_var")
+        if variable == ROUND_FILE and found[variable].startswith((STEP_FOLDER, COPY_FILE)):
+            self._begin_step(host, self._plans[host]["round"]["title"])
+        elif variable == LATER_FILE and found[variable].startswith(STEP_FOLDER):
+            self._end_step(host, is_done=True)
+            self._begin_step(host, self._plans[host]["round"]["then"]["title"])
+
+    def v2_runner_on_ok(self, result: t.Any) -> None:
+        """A task succeeded."""
+        super().v2_runner_on_ok(result)
+        found, action, host = part(result, "result"), part(result, "task").action, part(result, "host").name
+        # The status of the site, as after a failure, ends no step.
+        if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
+            self._note_plan(host, found)
+        for kind, lines in shown_by(result).items():
+            if not (kind is Part.DETAILS and found.get("details_are_extra")):
+                self._show(host, Shown(kind, lines))
+
+    def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
+        """A task failed."""
+        super().v2_runner_on_failed(result, ignore_errors)
+        if not ignore_errors:
+            self._note_failure(result)
+
+    def v2_runner_on_unreachable(self, result: t.Any) -> None:
+        """The summary names the hosts that the run could do without."""
+        super().v2_runner_on_unreachable(result)
+        if not part(result, "task").ignore_unreachable:
+            self._note_failure(result)
+
+    # -- steps ---------------------------------------------------------------------------------------------------------
+
+    def _note_plan(self, host: str, planned: t.Mapping[str, t.Any]) -> None:
+        """A step is done when the run plans what comes after it. Any other plan after a failure begins anew."""
+        self._plans[host] = planned
+        if host not in self._steps:
+            return
+        if planned["previous"].get("position") == self._steps[host].position:
+            self._failures = [failure for failure in self._failures if failure.host != host]
+            self._end_step(host, is_done=True)
+        elif any(failure.host == host for failure in self._failures):
+            self._end_step(host, is_done=False)
+
+    def _begin_step(self, host: str, title: str) -> None:
+        with self._lock:
+            if host in self._steps:
+                self._end_step(host, is_done=False)
+            self._end_line()
+            # The run goes on, perhaps with a long clean-up. People want to know why.
+            self._print_failures(repeated=(), failed=())
+            self.make_room()
+            position = self._plans[host]["round"]["after"]["position"]
+            step = Step(terminal.as_text(title), position, time.monotonic())
+            self._steps[host] = self._open = step
+            self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+            self._has_printed = True
+            sys.stdout.flush()
+        self._sign_of_life.begin(self._task)
+
+    def _end_step(self, host: str, is_done: bool, why: str = "") -> None:
+        self._sign_of_life.begin(self._task)
+        with self._lock:
+            step = self._steps.pop(host)
+            took = duration(max(1.0, time.monotonic() - step.began))
+            end = took if is_done else why or f"stopped after {took}"
+            color = constants.COLOR_OK if is_done else constants.COLOR_CHANGED
+            if self._open is not step:
+                self._end_line()
+                self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+            self._open = None
+            self._display.display(f" {end}", color=color, screen_only=True)
+            self._display.display(f"{step.title} ... {end}", log_only=True)
+            sys.stdout.flush()
+
+    # -- messages ------------------------------------------------------------------------------------------------------
+
+    def _show(self, host: str, shown: Shown) -> None:
+        is_in_a_step = host in self._steps
+        if is_in_a_step and shown.part in _OF_A_ROLE:
+            return
+        with self._lock:
+            if shown not in self._waiting:
+                self._waiting.append(shown)
+        announces_work = shown.part is Part.PLAN and not self._run.check
+        if announces_work or (is_in_a_step and shown.part not in _RESULTS):
+            self.make_room()
+
+    def make_room(self) -> None:
+        """Print the messages that wait, so that what comes next has a line of its own."""
+        with self._lock:
+            self._end_line()
+            self._print_messages(repeated=())
+
+    def print_differences(self, result: t.Any, differences: str) -> None:
+        """Print what a task has changed, for ``--diff``."""
+        with self._lock:
+            self.make_room()
+            self._print([f"On {_place(result)}: {_name(result)}", differences.rstrip("\n")])
+
+    def _print_messages(self, repeated: t.Collection[str]) -> None:
+        for shown in self._waiting:
+            lines = [pieces(line) for line in shown.lines if line not in repeated]
+            color = constants.COLOR_WARN if shown.part is Part.WARNING else None
+            self._print(for_the_screen(self._run, lines, self._run.columns), color)
+        self._waiting = []
+
+    def _say_alive(self, line: str) -> None:
+        with self._lock:
+            self.make_room()
+            self._print(self._wrapped(f"  {line}"))
+
+    # -- failures ------------------------------------------------------------------------------------------------------
+
+    def _note_failure(self, result: t.Any) -> None:
+        found, host = part(result, "result"), part(result, "host").name
+        message = summary.plain(message_of(found))
+        # A role that answers an error of its own module with other words has said what that error means.
+        self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
+        failure = Failure(host, _place(result), _name(result), message, facts_of(found), "error_code" in found)
+        self._failures.append(failure)
+
+    def _print_failures(self, repeated: t.Collection[str], failed: t.Collection[str]) -> None:
+        """Print what the failures add to the summary, and to each other. They are red if their host has failed."""
+        said = list(repeated)
+        for failure in self._failures:
+            lines = failure.message.split("\n")
+            if all(any(line in text for text in said) for line in lines):
+                lines = []
+            if not lines and not failure.facts:
+                continue
+            said += lines
+            color = constants.COLOR_ERROR if failure.host in failed else constants.COLOR_CHANGED
+            self._print(self._wrapped(f"Failed on {failure.place}: {failure.task}"), color)
+            self._print(for_the_screen(self._run, [pieces(f"  {line}") for line in lines], self._run.columns), color)
+            self._print([f"  {line}" for line in failure.facts], color)
+        self._failures = []
+
+    # -- the screen ----------------------------------------------------------------------------------------------------
+
+    def _print_summary(self, failed: t.Collection[str]) -> None:
+        why = "waits for you" if summary.waits_for_people(self._run, failed) else ""
+        for host in list(self._steps):
+            self._end_step(host, is_done=False, why=why)
+        self._end_line()
+        repeated = summary.texts(self._run, failed)
+        self._print_messages(repeated)
+        self._print_failures(repeated, failed)
+        if self._run.check or context.CLIARGS.get("diff"):
+            self._print([row for line in summary.changes(self._run) for row in self._wrapped(line)])
+        banner = summary.BANNER if self._has_printed else f"\n{summary.BANNER}"
+        self._print([banner, *summary.lines(self._run, failed)])
+
+    def _wrapped(self, line: str) -> list[str]:
+        return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)
+
+    def _end_line(self) -> None:
+        if self._has_placeholder:
+            self._has_placeholder = False
+            self._display.display(f"{' ' * len(_PLACEHOLDER)}\r", newline=False, screen_only=True)
+        if self._open:
+            self._open = None
+            self._display.display("", screen_only=True)
+
+    def _print(self, lines: t.Iterable[str], color: str | None = None) -> None:
+        for line in lines:
+            self._display.display(line, color=color)
+            self._has_printed = True
+        # A pipe to tee would get the lines only at the end.
+        sys.stdout.flush()
+
+
+def _name(result: t.Any) -> str:
+    task = part(result, "task")
+    return terminal.without_time_limit(terminal.as_text(task.name or task.action))
+
+
+def _place(result: t.Any) -> str:
+    """Return the host on which a task ran, or that of the play if a loop had several."""
+    return str(part(result, "host").name if "{{" in host_of(result) else host_of(result))

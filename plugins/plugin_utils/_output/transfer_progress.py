@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Brings the progress of a transfer from the store to the sign of life. A module returns nothing before its end.
+
+The module keeps its last line in a file on the store. Beside it, the action reads that file twice a minute, and leaves
+the line in the private temporary directory of the run. No task waits for that, and a short transfer is never asked.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import secrets
+import threading
+import typing as t
+from pathlib import Path
+
+from ansible import constants as C
+from ansible.errors import AnsibleError
+
+from ...module_utils._base.output import terminal
+from ...module_utils._store.progress import FILE_VARIABLE, LONGEST
+
+#: Seconds between two looks at the store
+INTERVAL = 28.0
+
+
+def last_line() -> str:
+    """Return how far the transfer is that runs now, or ""."""
+    try:
+        return _note().read_text("utf-8")
+    except OSError:
+        return ""
+
+
+@contextlib.contextmanager
+def following(task: t.Any, connection: t.Any, interval: float = INTERVAL) -> t.Iterator[None]:
+    """Follow the transfer of a task while its module runs."""
+    path = f"/tmp/kmsops-progress-{secrets.token_hex(16)}"
+    of_task = task.environment or []
+    task.environment = [*(of_task if isinstance(of_task, list) else [of_task]), {FILE_VARIABLE: path}]
+    # A connection keeps the state of one command at a time.
+    follower = _Follower(copy.copy(connection), path, interval)
+    follower.start()
+    try:
+        yield
+    finally:
+        follower.end()
+        task.environment = of_task
+
+
+class _Follower(threading.Thread):
+    """Copies the line from the store until the module has ended."""
+
+    def __init__(self, connection: t.Any, path: str, interval: float) -> None:
+        super().__init__(daemon=True)
+        self._connection = connection
+        self._path = path
+        self._interval = interval
+        self._has_ended = threading.Event()
+        self._lock = threading.Lock()
+
+    def run(self) -> None:
+        while not self._has_ended.wait(self._interval):
+            # The transfer does not depend on this.
+            with contextlib.suppress(AnsibleError, OSError):
+                self._keep(self._read())
+
+    def end(self) -> None:
+        with self._lock, contextlib.suppress(OSError):
+            self._has_ended.set()
+            _note().unlink()
+
+    def _read(self) -> str:
+        code, output, _errors = self._connection.exec_command(f"cat {self._path}", sudoable=False)
+        # The scripts of a login may print something first.
+        line = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
+        return "" if code else terminal.as_text(line[:LONGEST])
+
+    def _keep(self, line: str) -> None:
+        with self._lock:
+            if not self._has_ended.is_set():
+                _note().write_text(line, "utf-8")
+
+
+def _note() -> Path:
+    return Path(C.DEFAULT_LOCAL_TMP, "kmsops_progress")

@@ -1,0 +1,299 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""What a recovery kit needs for the task files that isolate nodes and redirect clients, and what it cannot have.
+
+The variables stay as they are, with their vaults. A run from the kit finds the copies through ``task_files.py``.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ...module_utils._base import names
+from ...module_utils._base.settings import site_task_files
+from .._redirect import task_files
+from .._settings import host_variables
+from . import kit_collections
+from .kit_values import as_written, direct, named, raw, texts
+
+Hostvars = t.Mapping[str, t.Mapping[str, t.Any]]
+
+_STEPS = ("dsm_open_service_steps", "dsm_home_service_steps")
+_CONTROLLER = ("localhost", "127.0.0.1", "::1")
+#: Variables of a host that name plugins
+_PLUGINS_OF_HOST = ("ansible_connection", "ansible_network_os", "ansible_become_method")
+_BUILTIN = re.compile(r"^ansible\.(builtin|legacy)\.")
+#: Modules that read a file on the controller, and the argument that names it
+_READ_FILES = {"template": "src", "copy": "src", "unarchive": "src", "script": "cmd", "include_vars": "dir"}
+_LOOKUP_OF_FILE = re.compile(
+    r"""\b(?:lookup|query|q)\(\s*["'](?:ansible\.builtin\.)?(?:file|template|unvault)["']\s*,\s*([^,)]+)"""
+)
+#: Templates that give another path on another host
+_OF_THIS_CONTROLLER = re.compile(r"\b(lookup|query|q)\(|playbook_dir|ansible_config_file")
+
+
+class _Step(t.NamedTuple):
+    """A step without a command, as one host has it."""
+
+    variable: str
+    #: a ready step, ``firewall``, or the path of a file
+    name: str
+    settings: t.Mapping[str, t.Any]
+
+    @property
+    def kind(self) -> t.Literal["own", "ready", "firewall", "by_hand"]:
+        if self.variable == site_task_files.ISOLATION:
+            return "firewall" if self.name == site_task_files.FIREWALL else "own"
+        if self.name == site_task_files.BY_HAND:
+            return "by_hand"
+        return "ready" if self.name in site_task_files.READY else "own"
+
+
+class Needs:
+    """What the steps of a site need. All of it is shown on pages that are not encrypted, so it has no settings."""
+
+    def __init__(self, hostvars: Hostvars, inventories: t.Sequence[str]) -> None:
+        #: the hosts of the inventory that tasks are delegated to
+        self.hosts: list[str] = []
+        #: a warning for each thing that the kit cannot have
+        self.gaps: list[str] = []
+        #: the steps that the kit can run
+        self.steps: list[dict[str, str]] = []
+        self._hostvars = hostvars
+        self._inventories = inventories
+        self._seen: list[_Step] = []
+        #: the real path of each own file, by its name in a variable
+        self._names: dict[str, str] = {}
+        #: those files and what they include, each with the full paths by which it includes others
+        self._files: dict[str, list[str]] = {}
+        self._collections: dict[str, str] = {}
+        self._packages: set[str] = set()
+
+    def as_dict(self) -> dict[str, t.Any]:
+        return {
+            "names": self._names,
+            "files": self._files,
+            "collections": self._collections,
+            "packages": sorted(self._packages),
+        }
+
+    def add(self, variable: str, hosts: t.Iterable[str]) -> None:
+        """Add what a variable of these hosts needs."""
+        written = {host: as_written(self._hostvars, host, variable) for host in hosts}
+        values = {host: host_variables.evaluated(self._hostvars[host], (variable,)) for host in written}
+        # A setting may have a variable that only DR nodes define, or only a recovery.
+        understood = [written[host] for host in written if values[host]]
+        for host, text in written.items():
+            if values[host]:
+                self._add_value(variable, values[host][variable], text)
+            elif text not in understood and raw(self._hostvars, host, variable) is not None:
+                self._add_unevaluated(variable, text)
+
+    def _add_value(self, variable: str, value: t.Any, written: t.Any) -> None:
+        for step in _steps(variable, value):
+            if step not in self._seen:
+                self._seen.append(step)
+                self._add_step(step, written)
+                self._add_plugins(variable, kit_collections.plugins((), texts(written)), is_own=True)
+        for step in _steps(variable, written):
+            if "{{" in step.name and _OF_THIS_CONTROLLER.search(step.name):
+                self._warn(
+                    f"{step.name} in {variable} is another path on another host, so the kit does not find its copy; "
+                    "write the path relative to the inventory"
+                )
+
+    def _add_unevaluated(self, variable: str, written: t.Any) -> None:
+        """Add the steps that have a fixed name. Of a variable with a closed vault, not even these are known."""
+        if written is None or any("{{" in step.name for step in _steps(variable, written)):
+            self._warn(
+                f"the kit cannot tell which task files {variable} names, and does not have them; "
+                "give this run the passwords of all vaults, and define the variables in there"
+            )
+        else:
+            self._add_value(variable, written, written)
+
+    def _add_step(self, step: _Step, written: t.Any) -> None:
+        try:
+            if step.kind == "own":
+                self._add_own(step, written)
+            elif step.kind == "ready":
+                self._add_ready(step)
+        except task_files.Unusable as error:
+            self._warn(f"the kit cannot run {step.name} of {step.variable}: {error}; correct that")
+            return
+        listed = {"variable": step.variable, "name": step.name, "kind": step.kind}
+        if listed not in self.steps:
+            self.steps.append(listed)
+
+    def _add_ready(self, step: _Step) -> None:
+        if package := site_task_files.READY[step.name].package:
+            self._packages.add(package)
+        for host in names.items(step.settings.get("hosts")):
+            self._add_host(step.name, str(host))
+        for file in task_files.contents(task_files.path_of(step.name)).files:
+            self._add_plugins(step.name, _plugins_in(file), is_own=False)
+
+    def _add_own(self, step: _Step, written: t.Any) -> None:
+        is_isolation = step.variable == site_task_files.ISOLATION
+        path = (task_files.isolation_file if is_isolation else task_files.path_of)(step.name, self._inventories)
+        path = direct(path) if os.path.exists(path) else path
+        files = task_files.contents(path).files
+        self._names[step.name] = path
+        for file in files:
+            if file not in self._files:
+                self._add_file(file)
+        for text, file in named(step.settings).items():
+            if not self._moves_with_inventory(file) or text in texts(written):
+                self._lacks(f"{text}, which the settings of {step.name} name")
+
+    def _moves_with_inventory(self, file: str) -> bool:
+        return any(file.startswith(f"{direct(source)}/") for source in self._inventories)
+
+    def _add_file(self, file: str) -> None:
+        """Add one file of the site's own tasks."""
+        self._files[file] = []
+        shown, document = os.path.basename(file), task_files.document(file)
+        for module, arguments in task_files.actions(file):
+            self._add_action(file, _BUILTIN.sub("", module), arguments)
+            if kit_collections.is_outside_collections(module):
+                self._warn(f"the kit does not have the module {module} of {shown}; move it into a collection")
+        for text in texts(document):
+            for name in _LOOKUP_OF_FILE.findall(text):
+                self._lacks(f"{name.strip()}, which {shown} reads")
+        for host in texts(_values_of("delegate_to", document)):
+            self._add_host(shown, host)
+        self._add_plugins(shown, _plugins_in(file), is_own=True)
+
+    def _add_action(self, file: str, module: str, arguments: t.Any) -> None:
+        """Add the file that a task reads on the controller, or say that the kit lacks it."""
+        shown = os.path.basename(file)
+        if module in ("include_tasks", "import_tasks"):
+            name = _argument(arguments, "file")
+            if "{{" in name:
+                self._warn(f"the kit does not have {name}, which {shown} includes; include it by a fixed name")
+            elif os.path.isabs(name):
+                self._files[file].append(name)
+        elif module in ("include_role", "import_role"):
+            name = _argument(arguments, "name")
+            if "{{" in name or not kit_collections.directory_of(kit_collections.collection_of(name)):
+                self._warn(f"the kit does not have the role {name} of {shown}; name one of an installed collection")
+        elif module == "include_vars" and (name := _argument(arguments, "file")):
+            self._add_variables(file, name)
+        elif name := _file_read_by(module, arguments):
+            self._lacks(f"{name}, which {shown} reads")
+
+    def _add_variables(self, file: str, name: str) -> None:
+        places = [os.path.normpath(os.path.join(os.path.dirname(file), below, name)) for below in ("vars", "")]
+        path = next(filter(os.path.isfile, places), "")
+        if not path:
+            self._lacks(f"{name}, which {os.path.basename(file)} reads")
+            return
+        self._files.setdefault(path, [])
+        if os.path.isabs(name):
+            self._files[file].append(name)
+
+    def _add_host(self, user: str, host: str) -> None:
+        # The nodes in dsm_step are hosts of the kit anyway.
+        if host in (*_CONTROLLER, *self.hosts) or re.search(r"dsm_step\.(nodes|leaving)|inventory_hostname", host):
+            return
+        if "{{" in host or host not in self._hostvars:
+            remedy = "write its name there" if "{{" in host else "add it to the inventory"
+            self._warn(f"the kit may lack the address and the SSH host key of {host}, which {user} uses; {remedy}")
+            return
+        self.hosts.append(host)
+        plugins = texts(host_variables.evaluated(self._hostvars[host], _PLUGINS_OF_HOST))
+        self._add_plugins(f"the host {host}", kit_collections.plugins((), plugins), is_own=True)
+
+    def _add_plugins(self, user: str, plugins: t.Sequence[str], is_own: bool) -> None:
+        """Add the collections of plugins. The kit has pinned Python libraries only for the ready files."""
+        collections = kit_collections.with_dependencies(map(kit_collections.collection_of, plugins))
+        for collection, directory in collections.items():
+            if directory:
+                self._collections[collection] = directory
+            else:
+                self._warn(
+                    f"the kit does not have {collection}, which {user} needs; install it on the controller that "
+                    f"builds the kit: ansible-galaxy collection install {collection}"
+                )
+        libraries = [library for plugin in plugins for library in kit_collections.libraries(plugin)] if is_own else []
+        if libraries:
+            self._warn(
+                f"the kit does not pack what the plugins of {user} require: {', '.join(dict.fromkeys(libraries))}; "
+                "the host that runs the kit needs that installed"
+            )
+
+    def _lacks(self, what: str) -> None:
+        self._warn(f"the kit does not have {what}; put its content into the tasks or into a variable")
+
+    def _warn(self, gap: str) -> None:
+        if gap not in self.gaps:
+            self.gaps.append(gap)
+
+
+def needs(hostvars: Hostvars, hosts: t.Collection[str], inventories: t.Sequence[str]) -> Needs:
+    """Return what the task files of these hosts need."""
+    found = Needs(hostvars, inventories)
+    for variable in (site_task_files.ISOLATION, *_STEPS):
+        found.add(variable, hosts)
+    return found
+
+
+def hosts_of(
+    hostvars: Hostvars, groups: t.Mapping[str, t.Sequence[str]], wanted: t.Sequence[str], inventories: t.Sequence[str]
+) -> list[str]:
+    """Return the hosts that the task files of the hosts in the ``wanted`` groups delegate to."""
+    hosts = dict.fromkeys(host for group in wanted for host in groups.get(group, ()) if host in hostvars)
+    return needs(hostvars, hosts, inventories).hosts
+
+
+def _steps(variable: str, value: t.Any) -> list[_Step]:
+    if variable == site_task_files.ISOLATION:
+        return [_Step(variable, value.strip(), {})] if isinstance(value, str) and value.strip() else []
+    listed = site_task_files.with_tasks(value)
+    return [_Step(variable, str(step["tasks"]).strip(), site_task_files.settings_of(step)) for step in listed]
+
+
+def _plugins_in(file: str) -> list[str]:
+    """Return the modules, roles, lookups and filters of other collections that one file names."""
+    document = task_files.document(file)
+    modules = [module for module, _arguments in task_files.actions(file)]
+    loops = [key for key, _value in _entries(document) if key.startswith("with_")]
+    listed = texts(_values_of("collections", document))
+    searched = [f"{collection}.{module}" for collection in listed for module in modules]
+    return kit_collections.plugins(modules, [*texts(document), *loops, *searched])
+
+
+def _entries(value: t.Any) -> t.Iterator[tuple[str, t.Any]]:
+    """Yield the keys of nested dictionaries with their values."""
+    if isinstance(value, dict):
+        yield from value.items()
+    inner = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    for item in inner:
+        yield from _entries(item)
+
+
+def _values_of(keyword: str, document: t.Any) -> list[t.Any]:
+    return [value for key, value in _entries(document) if key == keyword]
+
+
+def _argument(arguments: t.Any, name: str) -> str:
+    """Return an argument of a module, also from ``name=value``, or the text that stands in place of its arguments."""
+    if isinstance(arguments, dict):
+        return str(arguments.get(name) or "")
+    given = re.search(rf"\b{name}=((?:\{{\{{.*?\}}\}}|\S)+)", str(arguments))
+    return given[1] if given else "" if re.match(r"\w+=", str(arguments)) else str(arguments)
+
+
+def _file_read_by(module: str, arguments: t.Any) -> str:
+    """Return the file on the controller that a task reads, or an empty text."""
+    if module not in _READ_FILES or _argument(arguments, "remote_src").lower() in ("true", "yes"):
+        return ""
+    name = _argument(arguments, _READ_FILES[module])
+    # The arguments of a script may be secrets.
+    return "".join(re.findall(r"^(?:\{\{.*?\}\}|\S)+", name)) if module == "script" else name

@@ -1,0 +1,403 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Collects the data of a site for its recovery kit: hosts, connection variables, and files on the controller."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import typing as t
+
+from ...module_utils._base import names
+from ...module_utils._base.process import site_commands
+from ...module_utils._base.settings import site_task_files, variables
+from ...module_utils._cluster import local_node
+from .._settings import controller_files, host_variables
+from . import kit_task_files
+from .kit_values import OPTION, as_written, direct, is_file, named, texts
+
+Hostvars = t.Mapping[str, t.Mapping[str, t.Any]]
+
+#: Variables that name a file or a directory on the controller.
+FILES = (
+    "ansible_ssh_private_key_file",
+    "dsm_api_ca",
+    "dsm_escrow_recipients",
+    "dsm_evidence_key",
+    "dsm_secrets_bundle",
+    "dsm_store_wheelhouse",
+)
+#: Variables that may contain paths: options of ssh, and commands that run on the controller by default
+COMMANDS = (
+    "ansible_ssh_common_args",
+    "ansible_ssh_extra_args",
+    *(variable.name for variable in variables.VARIABLES if variable.runs_on == "controller"),
+)
+#: Variables with the host that a command runs on, if that is not ``dsm_isolate_host``
+_ELSEWHERE = dict.fromkeys(("dsm_open_service_steps", "dsm_home_service_steps"), "dsm_open_service_host")
+#: Variables that name a host which works for the controller. The jobs of AWX have them, and its inventory does not.
+_HELPERS = ("dsm_control_host", "dsm_isolate_host", "dsm_open_service_host", "dsm_api_host", "dsm_client_host")
+#: The usual name of a program
+_PROGRAM = re.compile(r"[\w./~+-]+")
+_TEMPLATE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
+_VARIABLE = re.compile(r"\{\{ *(?P<name>\w+) *\}\}")
+#: A path that begins with a variable, such as ``{{ inventory_dir }}/bin/isolate``
+_BELOW_VARIABLE = re.compile(rf"(?<![\w./~}}-]){_VARIABLE.pattern}(?P<rest>[\w.@+/-]*)(?![\w.@+/{{-])")
+_PASSWORDS = ("ansible_password", "ansible_ssh_pass", "ansible_ssh_password")
+_CONNECTION = (
+    *(name for name in (*FILES, *COMMANDS) if name.startswith("ansible_")),
+    *_PASSWORDS,
+    "ansible_host",
+    "ansible_connection",
+)
+
+
+class _Files:
+    """The files on the controller that go into the kit."""
+
+    def __init__(self) -> None:
+        self.paths: set[str] = set()
+        #: the real path for each path as a variable has it
+        self.written: dict[str, str] = {}
+
+    def add(self, paths: t.Mapping[str, str]) -> None:
+        """Add files, given by their paths as written in a variable."""
+        self.paths.update(paths.values())
+        self.written.update(paths)
+
+
+class _Command(t.NamedTuple):
+    """A variable of a host with a command, or with steps."""
+
+    variable: str
+    runs_on: str
+    #: its value in this run, which may have secrets. None if it cannot be evaluated.
+    value: t.Any
+    #: its value for the kit: the paths of files are spelled out, other templates stay. None if it has a vault.
+    for_kit: t.Any
+
+    @property
+    def _written(self) -> t.Any:
+        return _without_task_files(self.for_kit)
+
+    @property
+    def _evaluated(self) -> t.Any:
+        return _without_task_files(self.value)
+
+    @property
+    def movable(self) -> dict[str, str]:
+        """The files whose paths the kit replaces by those of its copies, by their paths as written."""
+        if self.runs_on != "localhost":
+            return {}
+        return named([_TEMPLATE.sub(_stand_in, text) for text in texts(self._written)])
+
+    @property
+    def immovable(self) -> list[str]:
+        """The files that a recovery still looks for where the controller has them."""
+        if self.runs_on != "localhost":
+            return []
+        templates = [template for text in texts(self._written) for template in _TEMPLATE.findall(text)]
+        only_evaluated = set(named(self._evaluated).values()) - set(self.movable.values())
+        return sorted({*only_evaluated, *named(templates).values()})
+
+    @property
+    def programs(self) -> list[tuple[str, bool]]:
+        """Each program, and whether it runs from the kit. Its name is "" if that is unknown, or may be a secret."""
+        if not self.variable.startswith("dsm_"):
+            return []
+        for_kit = _first_words(self._written)
+        words = for_kit if self.value is None else _first_words(self._evaluated)
+        if self.value is None and self._written and not words:
+            return [("", False)]
+        from_kit = set(self.movable).intersection(for_kit)
+        return [(word if _is_program(word) else "", word in from_kit) for word in words]
+
+
+def _without_task_files(value: t.Any) -> t.Any:
+    """Return a command as it is, and of steps only the commands."""
+    with_tasks = site_task_files.with_tasks(value)
+    return [step for step in value if step not in with_tasks] if with_tasks else value
+
+
+def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = "") -> str:
+    """Return the site as JSON in Base64, so that Ansible does not evaluate templates that are for the recovery.
+
+    :param used_as: the hosts by purpose
+    """
+    purposes: dict[str, list[str]] = {}
+    for purpose, given in used_as.items():
+        for host in dict.fromkeys(names.items(given)):
+            purposes.setdefault(host, []).append(purpose)
+    task_files = kit_task_files.needs(hostvars, list(purposes), inventories)
+    runs_on = _helpers(hostvars, list(purposes))
+    for helper in runs_on:
+        if helper in hostvars:
+            purposes.setdefault(helper, ["control_host"])
+    files = _Files()
+    commands = {host: _commands(hostvars, host) for host in purposes}
+    for host in task_files.hosts:
+        purposes.setdefault(host, ["host_of_task_file"])
+    hosts = [_host(hostvars, host, purposes[host], commands.get(host, ()), inventories, files) for host in purposes]
+    description = {
+        "name": name or "this site",
+        # After a recovery, a host in the group of DR nodes may be production.
+        "node": next((str(host["name"]) for host in hosts if host["used_as"][0] == "dr_node"), ""),
+        "hosts": hosts,
+        "files": sorted(files.paths),
+        "written": files.written,
+        "runs_on": runs_on,
+        "for_all": _common_helpers(hosts),
+        "programs": _programs([command for of_host in commands.values() for command in of_host]),
+        "uses_buckets": any(_has_a_bucket(hostvars[host]) for host in purposes),
+        "steps": task_files.steps,
+        "task_files": task_files.as_dict(),
+        "gaps": [*_gaps(commands, purposes), *task_files.gaps],
+        **_login(hosts),
+    }
+    return base64.b64encode(json.dumps(description, default=str).encode()).decode()
+
+
+def vault_passwords(hostvars: t.Any) -> list[str]:
+    """Return the vault passwords of this run in Base64, however it has got them.
+
+    Ansible has no public interface for that. Where this finds none, the kit needs a password of its own.
+    """
+    vault = getattr(getattr(hostvars, "_loader", None), "_vault", None)
+    secrets = getattr(vault, "secrets", None) or ()
+    return [base64.b64encode(secret.bytes).decode() for _label, secret in secrets if secret.bytes]
+
+
+def _has_a_bucket(known: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a source in the variables of a host is a bucket, for which the store needs more wheels."""
+    given = host_variables.evaluated(
+        known, ("dsm_backup_source", "dsm_recovery_sources", "dsm_former_sources")
+    ).values()
+    sources = [source for value in given for source in (value if isinstance(value, list) else [value])]
+    return any(isinstance(source, t.Mapping) and source.get("bucket") for source in sources)
+
+
+def _helpers(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, list[str]]:
+    """Return the hosts that work for the controller, each with the variables that name it."""
+    found: dict[str, set[str]] = {}
+    for host in hosts:
+        for variable, helper in host_variables.evaluated(hostvars[host], _HELPERS).items():
+            if helper and helper != "localhost":
+                found.setdefault(str(helper), set()).add(variable)
+    return {helper: sorted(named_by, key=_HELPERS.index) for helper, named_by in found.items()}
+
+
+def _helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
+    """Return the helpers of a host as this run has them. One that follows ``dsm_control_host`` goes on to do so."""
+    found = {}
+    for variable, helper in host_variables.evaluated(hostvars[host], _HELPERS).items():
+        written = as_written(hostvars, host, variable)
+        if helper:
+            found[variable] = written if "dsm_control_host" in str(written) else helper
+    return found
+
+
+def _common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
+    """Return the helpers that all hosts have. They also count for hosts that the kit does not list."""
+    common = {}
+    for variable in _HELPERS:
+        values = {host["variables"].get(variable) for host in hosts}
+        if len(values) == 1 and None not in values:
+            common[variable] = values.pop()
+    return common
+
+
+def _commands(hostvars: Hostvars, host: str) -> list[_Command]:
+    """Return the commands of a host."""
+    known = hostvars[host]
+    settings = host_variables.evaluated(known, (*COMMANDS, *_HELPERS))
+    found = []
+    for variable in COMMANDS:
+        value, runs_on = settings.get(variable), _runs_on(variable, settings)
+        for_kit = as_written(hostvars, host, variable)
+        same_as = _VARIABLE.fullmatch(for_kit) if isinstance(for_kit, str) else None
+        if same_as and same_as["name"] in COMMANDS:
+            for_kit = as_written(hostvars, host, same_as["name"])
+        if runs_on == "localhost":
+            for_kit = _spelled_out(for_kit, value, known)
+        found.append(_Command(variable, runs_on, value, for_kit))
+    return found
+
+
+def _spelled_out(written: t.Any, value: t.Any, known: t.Mapping[str, t.Any]) -> t.Any:
+    """Return a variable as written, but with the path of a file for each template that gives no more than that.
+
+    Other templates may give secrets, or something else in a recovery. ``value``: the evaluated variable, if known.
+    """
+    if isinstance(written, dict):
+        by_key = value if isinstance(value, dict) else {}
+        return {key: _spelled_out(item, by_key.get(key), known) for key, item in written.items()}
+    if isinstance(written, list):
+        values = value if isinstance(value, list) and len(value) == len(written) else [None] * len(written)
+        return [_spelled_out(item, its_value, known) for item, its_value in zip(written, values)]
+    if not isinstance(written, str):
+        return written
+    if isinstance(value, str) and is_file(OPTION.sub("", value)):
+        return value
+
+    def path_or_template(found: re.Match[str]) -> str:
+        start = host_variables.evaluated(known, (found["name"],)).get(found["name"])
+        exists = isinstance(start, str) and is_file(start + found["rest"])
+        return f"{start}{found['rest']}" if exists else found[0]
+
+    return _BELOW_VARIABLE.sub(path_or_template, written)
+
+
+def _stand_in(template: re.Match[str]) -> str:
+    """Return what counts for a template among paths: a value is a part of the path that it touches."""
+    return "_" if template[0].startswith("{{") else " "
+
+
+def _programs(commands: t.Sequence[_Command]) -> list[dict[str, t.Any]]:
+    """Return the programs that isolate nodes and redirect clients, and where each runs. :func:`_gaps` has the rest."""
+    found = []
+    for command in commands:
+        for name, is_packed in command.programs:
+            program = {"variable": command.variable, "name": name, "host": command.runs_on, "is_packed": is_packed}
+            is_gap = not name or (not is_packed and direct(name) in command.immovable)
+            if not is_gap and program not in found:
+                found.append(program)
+    return found
+
+
+def _gaps(commands: t.Mapping[str, t.Sequence[_Command]], purposes: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+    """Return a warning for each program that the kit does not know, and for each copy that it cannot use."""
+    found = []
+    for host, of_host in commands.items():
+        for command in of_host:
+            found += [
+                f"{command.variable} uses {path}, not its copy in the kit, so the host that runs the kit needs that "
+                "file; to use the copy, make the path an argument of its own, in a variable without !vault"
+                for path in command.immovable
+            ]
+            # A command that is meant for DR nodes may have variables that other hosts lack.
+            applies = command.value is not None or "dr_node" in purposes[host]
+            if applies and not all(name for name, _is_packed in command.programs):
+                found.append(
+                    f"the kit cannot tell which program {command.variable} runs, and does not have it; "
+                    "make its path the first item of the command, and define the variables in the command"
+                )
+    return list(dict.fromkeys(found))
+
+
+def _first_words(value: t.Any) -> list[str]:
+    """Return the first word of a command, or those of a list of steps. A template for a whole command counts as one."""
+    if not isinstance(value, list):
+        return []
+    commands = [step.get("argv") for step in value if isinstance(step, dict)] or [value]
+    return [str(argv[0] if isinstance(argv, list) else argv) for argv in commands if argv]
+
+
+def _is_program(word: str) -> bool:
+    """Return whether the first word of a command is no more than a program, so that the pages may show it."""
+    is_path_with_blanks = " " in word.strip() and site_commands.shown_program(word) == word
+    return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or is_file(word)
+
+
+def _host(
+    hostvars: Hostvars,
+    host: str,
+    purposes: list[str],
+    commands: t.Sequence[_Command],
+    inventories: t.Sequence[str],
+    files: _Files,
+) -> dict[str, t.Any]:
+    """Return what the kit needs to know about a host, and add the files that its variables name to ``files``."""
+    known = hostvars[host]
+    connection = known.get("__recovery_kit_connection") or {}
+    # The kit sets these itself: what the inventory lacks, and what has a path on the controller.
+    kit_variables = _not_in_inventory(connection, known)
+    ours, _broken = host_variables.ours(known)
+    settings = {**kit_variables, **ours, **host_variables.read(known, _CONNECTION)}
+
+    for variable in FILES:
+        if paths := _there(settings.get(variable), inventories):
+            files.add(paths)
+            kit_variables[variable] = settings[variable]
+    for command in commands:
+        files.paths.update(command.immovable)
+        if paths := command.movable:
+            files.add(paths)
+            kit_variables[command.variable] = command.for_kit
+    kit_variables.update(_helper_variables(hostvars, host))
+
+    asked = str(settings.get("ansible_host") or host)
+    address = _address(asked, is_local=settings.get("ansible_connection") == "local")
+    if address and address != asked:
+        kit_variables["ansible_host"] = address
+    has_key = bool(kit_variables.get("ansible_ssh_private_key_file"))
+    has_password = any(settings.get(variable) for variable in _PASSWORDS)
+    return {
+        "name": host,
+        "address": address,
+        "asked": asked,
+        "port": str(known.get("ansible_port") or connection.get("ansible_port") or ""),
+        "user": str(known.get("ansible_user") or connection.get("ansible_user") or ""),
+        "used_as": purposes,
+        "keys": (known.get("__recovery_kit_host_keys") or {}).get("stdout_lines") or [],
+        "variables": kit_variables,
+        "logs_in": has_key or has_password,
+    }
+
+
+def _not_in_inventory(connection: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the settings with which this run has reached a host, and which are no variables of that host."""
+    return {
+        key: value for key, value in connection.items() if value and not host_variables.read(known, (key,)).get(key)
+    }
+
+
+def _runs_on(variable: str, settings: t.Mapping[str, t.Any]) -> str:
+    """Return the host on which the command in a variable runs. The options of ssh always apply on the controller."""
+    if not variable.startswith("dsm_"):
+        return "localhost"
+    own_host = settings.get(_ELSEWHERE.get(variable, "dsm_isolate_host"))
+    return str(own_host or settings.get("dsm_control_host") or "localhost")
+
+
+def _address(name: str, is_local: bool) -> str:
+    """Return the address of a host, "" if its name cannot be resolved. A local connection needs none."""
+    if address := names.address(name):
+        return address
+    return name if is_local else _resolved(name)
+
+
+def _login(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
+    """Return how the kit logs in to the hosts, and notes for the person who builds it."""
+    without = [str(host["name"]) for host in hosts if not host["logs_in"]]
+    unresolved = [str(host["asked"]) for host in hosts if not host["address"]]
+    notes = []
+    if unresolved:
+        notes.append(f"no address is known of {', '.join(unresolved)}; set ansible_host to it, as the kit has no DNS")
+    if not without:
+        return {"login": "The kit has the SSH keys or passwords of all hosts.", "notes": notes}
+    who = "any host" if len(without) == len(hosts) else ", ".join(without)
+    notes.append(f"the kit has no SSH key for {who}; set ansible_ssh_private_key_file, or bring a key to the recovery")
+    return {
+        "login": f"The kit has **no SSH key for {who}**. Bring one that is accepted there: load it with `ssh-add`, or "
+        "add `--private-key FILE` to each command.",
+        "notes": notes,
+    }
+
+
+def _there(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
+    """Return the absolute paths of existing files in a variable, by the paths as written there."""
+    if not given:
+        return {}
+    texts = given if isinstance(given, (list, tuple)) else [given]
+    paths = {str(text): controller_files.path(text, inventories) for text in texts}
+    return {text: direct(path) for text, path in paths.items() if os.path.exists(path)}
+
+
+def _resolved(name: str) -> str:
+    return (local_node.resolve(name) or [""])[0]

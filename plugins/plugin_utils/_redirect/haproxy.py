@@ -1,0 +1,341 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Decides which servers ``roles/carry_out/tasks/redirect/haproxy.yml`` enables and disables. Pure."""
+
+from __future__ import annotations
+
+import collections
+import csv
+import typing as t
+
+from ...module_utils._base import names
+from ...module_utils._base.settings.site_task_files import Findings, why_failed
+
+Data = t.Mapping[str, t.Any]
+
+#: Bits of ``srv_admin_state``
+_DISABLED = 0x01
+_DISABLED_BY_TRACK = 0x02
+_DISABLED_IN_FILE = 0x04  # stays set when the server is enabled
+_DRAINED_BY_TRACK = 0x10
+_UNRESOLVED = 0x20
+
+_UNTRIED = (
+    "that HAProxy reaches the nodes and finds them healthy, and has servers for the spare nodes",
+    "that HAProxy keeps the switch after a reload (server-state-file), and ends its old processes (hard-stop-after)",
+)
+
+
+class Server(t.TypedDict):
+    """A server of one HAProxy."""
+
+    balancer: str  # as the inventory calls it
+    backend: str
+    name: str
+
+
+class Switch(t.TypedDict):
+    """What to change. With a problem, and in a trial, that is nothing."""
+
+    problem: str
+    findings: Findings
+    enable: list[Server]
+    disable: list[Server]
+
+
+class _Row(t.NamedTuple):
+    """What HAProxy says about a server. What it lacks is an empty text."""
+
+    backend: str
+    name: str
+    address: str
+    fqdn: str
+    weight: str
+    state: int
+    tracked: str  # the path of the server whose state it follows
+
+    @property
+    def path(self) -> str:
+        return f"{self.backend}/{self.name}"
+
+    @property
+    def targets(self) -> frozenset[str]:
+        return names.spellings((self.address, self.fqdn)) - {""}
+
+
+class _Balancer(t.NamedTuple):
+    """The servers of one HAProxy, by what the step does with them."""
+
+    name: str
+    enable: list[_Row]
+    disable: list[_Row]
+    #: those of the backends that the step does not name
+    others: list[_Row]
+
+    def servers(self, rows: t.Iterable[_Row]) -> list[Server]:
+        return [Server(balancer=self.name, backend=row.backend, name=row.name) for row in rows]
+
+
+class _Unusable(Exception):
+    """A balancer responds, but cannot be switched. Each argument is a reason."""
+
+
+def switch(results: t.Sequence[Data], step: Data) -> Switch:
+    """Plan ``dsm_step`` from what each balancer has answered to ``show cli level; show servers state; show stat``."""
+    answers = {str(result["__carry_out_balancer"]): result for result in results}
+    lost = [name for name, result in answers.items() if result.get("unreachable")]
+    problems: list[str] = []
+    balancers: list[_Balancer] = []
+    for name, result in answers.items():
+        if name not in lost:
+            try:
+                balancers.append(_plan_balancer(name, _parse_rows(result), step))
+            except _Unusable as error:
+                problems += [f"HAProxy on {name} {reason}." for reason in error.args]
+        elif step["trial"] or len(lost) == len(answers):
+            problems.append(f"{name} is unreachable: {why_failed(result)}.")
+    if not answers or not _backends(step):
+        problems.append("The step haproxy needs at least one name in each of the settings hosts and backend.")
+
+    warnings = [*_warn_of_other_backends(balancers, step), *_warn_of_templates(balancers)]
+    if problems or step["trial"]:
+        findings = Findings(warnings=warnings, untried=list(_UNTRIED), ttl=0)
+        return Switch(problem=" ".join(problems), findings=findings, enable=[], disable=[])
+    warnings += [*_warn_of_lost(lost, step), *_warn_of_reload(balancers), *_warn_of_old_processes(balancers, step)]
+    return Switch(
+        problem="",
+        findings=Findings(warnings=warnings, untried=[], ttl=0),
+        enable=[server for balancer in balancers for server in balancer.servers(balancer.enable)],
+        disable=[server for balancer in balancers for server in balancer.servers(balancer.disable)],
+    )
+
+
+def _backends(step: Data) -> list[str]:
+    given = step["settings"]["backend"]
+    return list(dict.fromkeys(names.several(given if isinstance(given, (list, tuple)) else str(given))))
+
+
+# -- what a balancer has answered --------------------------------------------------------------------------------------
+
+
+def _parse_rows(result: Data) -> list[_Row]:
+    """Return the servers of all backends."""
+    if result.get("rc") != 0:
+        raise _Unusable(f"cannot be asked ({why_failed(result)}): check that it runs, and the setting socket")
+    states, header, statistics = result["stdout"].partition("# pxname,")
+    lines = [line.split() for line in states.splitlines() if line.strip()]
+    if lines[:1] in ([["user"]], [["operator"]]):
+        raise _Unusable(f"has the level {lines[0][0]} on this socket: add 'level admin' to its 'stats socket'")
+    columns = next((line[1:] for line in lines if line[:2] == ["#", "be_id"]), None)
+    if lines[:1] != [["admin"]] or not columns:
+        raise _Unusable("does not list its servers: set socket to a 'stats socket' of HAProxy 2.0 or newer")
+    table = csv.DictReader((header + statistics).splitlines())
+    tracked = {(line["# pxname"], line["svname"]): line.get("tracked") for line in table}
+    servers = [dict(zip(columns, line)) for line in lines if len(line) == len(columns)]
+    return [
+        _Row(
+            backend=server["be_name"],
+            name=server["srv_name"],
+            address="" if server["srv_addr"] == "-" else server["srv_addr"],
+            fqdn="" if server["srv_fqdn"] == "-" else server["srv_fqdn"],
+            weight=server["srv_uweight"],
+            state=int(server["srv_admin_state"]),
+            tracked=tracked.get((server["be_name"], server["srv_name"])) or "",
+        )
+        for server in servers
+    ]
+
+
+# -- what to change ----------------------------------------------------------------------------------------------------
+
+
+def _plan_balancer(name: str, rows: list[_Row], step: Data) -> _Balancer:
+    backends = _backends(step)
+    reasons: list[str] = []
+    wanted: list[_Row] = []
+    for backend in backends:
+        try:
+            wanted += _find_wanted(rows, backend, step)
+        except _Unusable as error:
+            reasons += error.args
+    balancer = _Balancer(
+        name,
+        # A server cannot be enabled before the one that it tracks.
+        enable=sorted(wanted, key=lambda row: bool(row.tracked)),
+        disable=[row for row in rows if row.backend in backends and row not in wanted],
+        others=[row for row in rows if row.backend not in backends],
+    )
+    reasons += [f"cannot enable {row.path}, {why}" for row in wanted if (why := _why_stuck(row, balancer))]
+    if reasons:
+        raise _Unusable(*reasons)
+    return balancer
+
+
+def _find_wanted(rows: list[_Row], backend: str, step: Data) -> list[_Row]:
+    """Return the servers of a backend that lead to the nodes which get the clients."""
+    of_backend = [row for row in rows if row.backend == backend]
+    if not of_backend:
+        known = ", ".join(sorted({row.backend for row in rows}))
+        raise _Unusable(f"has no backend {backend} with servers (it has: {known or 'none'})")
+    found = [(node, _of_node(of_backend, node, step["leaving"])) for node in step["nodes"]]
+    missing = [f"{node['name']} ({node['address'] or 'no address'})" for node, servers in found if not servers]
+    if missing or not found:
+        raise _Unusable(
+            f"has no server for {', '.join(missing) or 'the cluster'} in the backend {backend}: "
+            "add one with that address or name, marked 'disabled', and reload HAProxy"
+        )
+    wanted = list(dict.fromkeys(row for _node, servers in found for row in servers))
+    if all(row.weight == "0" for row in wanted):
+        weightless = ", ".join(row.name for row in wanted)
+        raise _Unusable(f"would send no client to {weightless} in the backend {backend}: raise the weight above 0")
+    return wanted
+
+
+def _of_node(rows: list[_Row], node: Data, others: t.Iterable[Data]) -> list[_Row]:
+    """Return the servers with the address of a node, else those with its whole name that lead to none of the others.
+
+    A name without its domain is not enough, because each site may have a ``dsm1``.
+    """
+    by_address = [row for row in rows if names.spelling(node["address"]) in row.targets]
+    called = names.spellings((node["name"], node["host"]))
+    foreign = names.spellings(other["address"] for other in others)
+    by_name = [row for row in rows if called & {names.spelling(row.name), *row.targets}]
+    return by_address or [row for row in by_name if not foreign & row.targets]
+
+
+def _why_stuck(row: _Row, balancer: _Balancer) -> str:
+    """Return why a server would get no client although HAProxy accepts ``enable server``, or an empty text."""
+    if row.state & _UNRESOLVED or (row.fqdn and not row.address):
+        return f"because {row.fqdn or 'its name'} has no address: give it one in DNS, or write it into the server line"
+    if row.tracked in (other.path for other in balancer.disable):
+        return f"because it tracks {row.tracked}, which this step disables: give it a 'check' of its own"
+    is_held = row.state & (_DISABLED_BY_TRACK | _DRAINED_BY_TRACK)
+    if is_held and row.tracked not in (other.path for other in balancer.enable):
+        return (
+            f"because it tracks {row.tracked}, which is disabled or drained: "
+            f"add {row.tracked.partition('/')[0]} to the setting backend, or give it a 'check' of its own"
+        )
+    return ""
+
+
+def replaced(disable: t.Iterable[Server], enabled: Data) -> list[Server]:
+    """Return those servers to disable whose backend has a new one, after the loop that enables them.
+
+    So a failure leaves each backend with one cluster: never with none, and never with two.
+    """
+    working = [result["__carry_out_server"] for result in _results(enabled) if not _why_unswitched(result, "enabled")]
+    served = {(server["balancer"], server["backend"]) for server in working}
+    return [server for server in disable if (server["balancer"], server["backend"]) in served]
+
+
+def unswitched(enabled: Data, disabled: Data) -> str:
+    """Return which servers the two loops over the module ``haproxy`` have not switched, or an empty text."""
+    problems = [_why_unswitched(result, "enabled") for result in _results(enabled)]
+    problems += [_why_unswitched(result, "disabled") for result in _results(disabled)]
+    return " ".join(dict.fromkeys(filter(None, problems)))
+
+
+def _results(registered: Data) -> t.Sequence[Data]:
+    return registered.get("results") or ()
+
+
+def _why_unswitched(result: Data, state: t.Literal["disabled", "enabled"]) -> str:
+    """The module reports success when HAProxy refuses a command."""
+    server = result["__carry_out_server"]
+    if result.get("unreachable"):
+        return f"{server['balancer']} has become unreachable: {why_failed(result)}."
+    has_not = f"HAProxy on {server['balancer']} has not {state} {server['backend']}/{server['name']}"
+    if not result.get("state_after"):
+        return f"{has_not}: {why_failed(result)}."
+    status = result["state_after"][0]["status"]
+    is_switched = status.startswith("MAINT") if state == "disabled" else not status.startswith(("MAINT", "DRAIN"))
+    return "" if is_switched else f"{has_not}, whose status is {status}."
+
+
+# -- what the switch leaves open ---------------------------------------------------------------------------------------
+
+
+def _warn_of_other_backends(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
+    return [
+        f"HAProxy on {hosts} also has the nodes in {backends}, which the step does not switch, so the clients of "
+        "another port, such as KMIP, do not follow. What to do: list each backend of DSM in the setting backend"
+        f"{'' if step['trial'] else ', and switch its servers by hand now'}."
+        for backends, hosts in _group_balancers(balancers, lambda balancer: _left_out(balancer, step))
+    ]
+
+
+def _left_out(balancer: _Balancer, step: Data) -> list[str]:
+    """Return the other backends in which a node that leaves is enabled, or one that gets the clients is not."""
+
+    def of_nodes(nodes: t.Iterable[Data], others: t.Iterable[Data]) -> list[_Row]:
+        # A balancer may reach a node at an address that only its servers tell.
+        rows = [*balancer.enable, *balancer.disable, *balancer.others]
+        found = [row for node in nodes for one in rows for row in _of_node([one], node, others)]
+        targets = {target for row in found for target in row.targets}
+        return [row for row in balancer.others if row in found or row.targets & targets]
+
+    old = [row for row in of_nodes(step["leaving"], step["nodes"]) if not row.state & _DISABLED]
+    new = [row for row in of_nodes(step["nodes"], step["leaving"]) if row.state & _DISABLED]
+    return [row.backend for row in (*old, *new)]
+
+
+def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[str]:
+    def sharing_a_name(balancer: _Balancer) -> list[str]:
+        disabled = {(row.backend, row.fqdn) for row in balancer.disable if row.fqdn}
+        return [row.backend for row in balancer.enable if (row.backend, row.fqdn) in disabled]
+
+    return [
+        f"HAProxy on {hosts} fills the servers of {backends} from one name in DNS, so an enabled one may get the "
+        "address of another node. What to do: give each node a server line in place of the server-template."
+        for backends, hosts in _group_balancers(balancers, sharing_a_name)
+    ]
+
+
+def _warn_of_lost(lost: list[str], step: Data) -> list[str]:
+    warning = (
+        f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may send clients to other nodes. "
+        f"What to do: before it gets clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
+        f"enabled in {', '.join(_backends(step))}."
+    )
+    return [warning] if lost else []
+
+
+def _warn_of_reload(balancers: t.Iterable[_Balancer]) -> list[str]:
+    def kept_if_the_file_differs(balancer: _Balancer) -> list[str]:
+        loses_new = any(row.state & _DISABLED_IN_FILE for row in balancer.enable)
+        gets_old = any(not row.state & _DISABLED_IN_FILE for row in balancer.disable)
+        return [row.path for row in balancer.enable] if loses_new or gets_old else []
+
+    return [
+        f"A reload or restart of HAProxy on {hosts} undoes the switch, unless it saves and loads a server-state-file. "
+        f"What to do: in its configuration, remove 'disabled' from {servers}, and add it to the other servers there."
+        for servers, hosts in _group_balancers(balancers, kept_if_the_file_differs)
+    ]
+
+
+def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
+    """The socket leads to the newest process only, which knows nothing of the others."""
+
+    def destinations(balancer: _Balancer) -> list[str]:
+        addresses = [row.address for row in balancer.disable if row.address and step["leaving"]]
+        return [f"dst [{address}]" if ":" in address else f"dst {address}" for address in addresses]
+
+    return [
+        f"Old processes of HAProxy on {hosts}, from before a reload, keep their clients on the old nodes until "
+        "hard-stop-after. What to do: end each haproxy that this lists there, except the newest: "
+        f"sudo ss -tnp '{condition}'"
+        for condition, hosts in _group_balancers(balancers, destinations, " or ")
+    ]
+
+
+def _group_balancers(
+    balancers: t.Iterable[_Balancer], find: t.Callable[[_Balancer], list[str]], separator: str = ", "
+) -> list[tuple[str, str]]:
+    """Return each thing that is found, with the balancers that have it, so that equal ones share a warning."""
+    hosts = collections.defaultdict(list)
+    for balancer in balancers:
+        if found := find(balancer):
+            hosts[separator.join(dict.fromkeys(found))].append(balancer.name)
+    return [(listed, ", ".join(having)) for listed, having in hosts.items()]

@@ -1,0 +1,56 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Lists the hosts that an isolated node is kept from, so that it can warn if ``dsm_isolation_allow`` has one."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._lifecycle.firewall import firewall_policy
+from ...module_utils._lifecycle.firewall.firewall_policy import Destination
+from .._settings import derived_variables, host_variables
+
+Variables = t.Mapping[str, t.Any]
+Hostvars = t.Mapping[str, Variables]
+_SSH = 22
+
+
+def endpoints(
+    hostvars: Hostvars, production: t.Iterable[Variables], delivery_hosts: t.Iterable[str], store: str
+) -> list[dict[str, t.Any]]:
+    """Return the option ``kept_from`` of module ``node_firewall``.
+
+    :param production: its endpoints. All their ports count, because those between nodes are the vendor's.
+    """
+    places = {
+        "production": [Destination(str(endpoint["address"])) for endpoint in production],
+        "production's delivery host": [one for host in delivery_hosts for one in _deliveries(host, store, hostvars)],
+    }
+    return [
+        {"what": what, "address": destination.host, "port": destination.port}
+        for what, destinations in places.items()
+        for destination in dict.fromkeys(destinations)
+        if destination.host
+    ]
+
+
+def _deliveries(host: str, store: str, hostvars: Hostvars) -> list[Destination]:
+    """Return where DSM delivers to a host. It may use another address than Ansible and the store do."""
+    known = host_variables.read(hostvars[host])
+    source = derived_variables.source(host, known)
+    if bucket := source.get("bucket"):
+        server = firewall_policy.destination(bucket.get("endpoint") if isinstance(bucket, t.Mapping) else None)
+        return [server] if server else []
+    addresses = [
+        source.get("address"),
+        derived_variables.address(host, known),
+        derived_variables.delivery_address(known),
+    ]
+    is_on_store = bool(source and store) and not source.get("address")
+    if is_on_store:
+        addresses.append(derived_variables.address(store, host_variables.read(hostvars[store])))
+    return [Destination(str(address), int(source.get("port") or _SSH)) for address in addresses if address]

@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Estimates how large backups will be, and how many of them retention keeps. Pure; times are arguments.
+
+The vendor's guideline: a backup of 100,000 security objects, 10,000 groups, 2,000 apps and 1,000 accounts has 800 MB,
+and each backup is a full one.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from datetime import datetime, timedelta
+
+from ...module_utils._base.parsers import cron, durations
+from ...module_utils._base.reasons import Reason
+from ...module_utils._report.formatting import size as readable
+from ...module_utils._store.retention import free_space, retention_history
+
+GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "accounts": 1_000}
+GUIDELINE_BYTES = 800_000_000
+#: Additional free space, as a fraction of the size of the backups
+HEADROOM = 0.1
+#: In seconds. A longer limit makes no difference, and may lead beyond the last date that Python has.
+_CENTURY = 36500 * durations.DAY
+
+
+def backup_size(
+    objects: t.Mapping[str, float], seen: t.Sequence[int] = (), objects_then: t.Mapping[str, float] | None = None
+) -> int:
+    """Estimate the size of one backup in bytes.
+
+    :param objects: expected number of objects of each kind in :data:`GUIDELINE`
+    :param seen: sizes of existing backups, the newest last. If there are any, they replace the guideline.
+    :param objects_then: number of objects in the newest of these backups, to estimate growth
+    """
+    wrong = sorted({*objects, *(objects_then or {})} - set(GUIDELINE))
+    if wrong:
+        raise ValueError(f"{', '.join(wrong)} is none of {', '.join(GUIDELINE)}")
+    ahead = _by_guideline(objects)
+    if not seen:
+        return ahead
+    then = _by_guideline(objects_then or {})
+    return math.ceil(seen[-1] * max(1.0, ahead / then)) if then else max(seen[-3:])
+
+
+def copies(known: t.Mapping[str, t.Any], now: datetime) -> int | None:
+    """Return how many backups retention keeps at most, or None if it does not delete any.
+
+    :param known: the variables of retention, and ``schedule``
+    """
+    keep, most = (int(known.get(name) or 0) for name in ("dsm_keep", "dsm_max_copies"))
+    max_age, keep_within = (_duration(known, name) for name in ("dsm_max_age", "dsm_keep_within"))
+    counts = history_counts(known)
+    schedule = cron.parse(str(known["schedule"])) if known.get("schedule") else None
+    limits = [max(most, _firings(schedule, now, keep_within) if schedule else 0)] if most else []
+    if max_age and schedule:
+        limits.append(_firings(schedule, now, max_age))
+    if not limits:
+        return None
+    recent = max(keep or 3, min(limits))
+    interval = _interval(schedule, now) if schedule and counts else 0.0
+    return recent + retention_history.count_beyond(counts, recent * interval, interval)
+
+
+def history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
+    """Return ``dsm_keep_history`` with numbers. Raises ValueError if it is wrong."""
+    counts = known.get("dsm_keep_history") or {}
+    for problem in retention_history.problems("dsm_keep_history", counts):
+        raise ValueError(problem)
+    return {kind: int(count or 0) for kind, count in counts.items()}
+
+
+def _duration(known: t.Mapping[str, t.Any], name: str) -> timedelta:
+    """Return a variable that is a duration, 0 if it has no value. Raises ValueError if it is unclear."""
+    if durations.is_unclear(known.get(name)):
+        raise ValueError(durations.refusal(name, known[name]).message)
+    return timedelta(seconds=min(durations.seconds(known.get(name)) or 0, _CENTURY))
+
+
+def _interval(schedule: cron.Schedule, now: datetime) -> float:
+    """Return the mean number of seconds between two backups, over four weeks."""
+    period = timedelta(weeks=4)
+    return period.total_seconds() / max(1, _firings(schedule, now, period))
+
+
+def _firings(schedule: cron.Schedule, now: datetime, within: timedelta) -> int:
+    """Count how often a schedule fires in a period that begins now."""
+    if schedule.every:
+        return int(within / schedule.every)
+    fired = 0
+    moment = schedule.next_after(now)
+    while moment <= now + within and fired < 100_000:
+        fired += 1
+        moment = schedule.next_after(moment)
+    return fired
+
+
+def forecast(
+    size: int, kept: int | None, free: int, stored: int, store: str, history: int = 0
+) -> tuple[list[str], list[Reason]]:
+    """Return lines about the space that the backups need, and a reason if the store is too small.
+
+    :param free: free bytes in the store; ``stored``: bytes of its current backups
+    :param history: the sum of the counts in ``dsm_keep_history``
+    """
+    if kept is None:
+        number = int((free / (1 + HEADROOM)) // size) if size else 0
+        return [f"A backup has about {readable(size)}. Retention deletes none; {store} has room for {number} more."], []
+    need = free_space.with_headroom(size * kept, HEADROOM)
+    line = f"A backup has about {readable(size)}. Retention keeps {kept}, which need {readable(need)}; {store} has "
+    line += f"{readable(free + stored)}."
+    if need <= free + stored:
+        return [line], []
+    fitting = int((free + stored) / (1 + HEADROOM) // size) - history
+    fewer = f"dsm_max_copies: {fitting}" if fitting > 0 or not history else "lower the counts in dsm_keep_history"
+    reason = Reason(
+        "STORE_TOO_SMALL",
+        line.rstrip("."),
+        f"give {store} {readable(need - free - stored)} more, or keep fewer backups: {fewer}",
+        hard=False,
+    )
+    return [], [reason]
+
+
+def _by_guideline(objects: t.Mapping[str, float]) -> int:
+    """Estimate by the kind with the highest share, because the guideline has no size for a single object."""
+    share = max((float(objects.get(kind) or 0) / number for kind, number in GUIDELINE.items()), default=0.0)
+    return math.ceil(GUIDELINE_BYTES * share)

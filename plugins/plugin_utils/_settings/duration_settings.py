@@ -1,0 +1,120 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Turns durations such as ``30d`` into seconds where they are used: in options of modules, in templates and in plans.
+
+Variables keep what people wrote, so an unclear one only stops the runs that need it. The refusal names the variable
+that people have set, not those that pass its value on.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+import jinja2
+from ansible.errors import AnsibleFilterError
+
+from ...module_utils._base.errors import Refused
+from ...module_utils._base.parsers import durations
+from ...module_utils._base.reasons import Reason
+from ...module_utils._base.settings import variables
+from ...module_utils._report import formatting
+from . import setting_lookup
+
+Data = t.Mapping[str, t.Any]
+#: The options that are durations, in every module that has them
+OPTIONS = frozenset(
+    (
+        *("connect_timeout", "health_timeout", "interval", "patience", "quiet", "stall_timeout", "timeout"),
+        *("failed_grace", "fresh_within", "incoming_grace", "keep_within", "max_age", "older_than"),
+        *("grace", "max_lag", "min_ttl", "target_data_loss", "target_recovery_time", "ttl"),
+    )
+)
+#: The options that have one of those among their own
+WITH_OPTIONS = ("isolation",)
+#: What the steps of a plan read, some of them long after the first change: variables, and options of ``carry_out``
+_VARIABLES_OF_STEPS = ("dsm_backup_grace", "dsm_backup_quiet", "dsm_start_timeout", "dsm_target_recovery_time")
+OPTIONS_OF_STEPS = (
+    "carry_out_backup_wait",
+    "carry_out_join_timeout",
+    "carry_out_prove_timeout",
+    "carry_out_remove_timeout",
+    "carry_out_timeout",
+)
+
+
+def convert_options(arguments: Data, task_vars: Data) -> tuple[dict[str, t.Any], list[Reason]]:
+    """Return the arguments of a module with durations in seconds and without unclear ones, and why those are."""
+    converted = dict(arguments)
+    reasons = []
+    for option, value in arguments.items():
+        if option in WITH_OPTIONS and isinstance(value, t.Mapping):
+            converted[option], of_suboptions = convert_options(value, task_vars)
+            reasons += of_suboptions
+        elif option in OPTIONS and isinstance(value, str) and value.strip():
+            converted[option] = durations.seconds(value)
+            if converted[option] is None:
+                del converted[option]
+                reasons.append(_refusal(option, value, task_vars))
+    return converted, reasons
+
+
+def require_clear_steps(settings: setting_lookup.Settings, task_vars: Data, evaluate: setting_lookup.Evaluate) -> None:
+    """Raise :class:`Refused` if a step of a plan would stumble over a duration."""
+    given = {name: evaluate(task_vars.get(name)) for name in OPTIONS_OF_STEPS}
+    given.update(settings.of_play(_VARIABLES_OF_STEPS))
+    read_all(given, task_vars)
+
+
+def read_all(given: Data, task_vars: Data) -> dict[str, float]:
+    """Return variables in seconds, 0 for those without a value. Raises :class:`Refused` with all unclear ones."""
+    if reasons := _refusals(given, task_vars):
+        raise refused(reasons)
+    return {name: durations.seconds(value) or 0 for name, value in given.items()}
+
+
+def refused(reasons: t.Sequence[Reason]) -> Refused:
+    """Return the error about unclear durations."""
+    return Refused("A duration is not understood.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
+
+
+def problems(given: Data) -> list[dict[str, t.Any]]:
+    """Return why durations are not understood, given by the names of their variables."""
+    return [reason.as_dict() for reason in _refusals(given, {})]
+
+
+def _refusals(given: Data, literals: Data) -> list[Reason]:
+    return [_refusal(name, value, literals) for name, value in given.items() if durations.is_unclear(value)]
+
+
+def _refusal(name: str, value: t.Any, literals: Data) -> Reason:
+    """Return the refusal of a value by the name of a public variable that has this very text, else by ``name``."""
+    holders = [
+        holder
+        for holder, text in literals.items()
+        if isinstance(text, str) and text == value and not holder.startswith("_")
+    ]
+    return durations.refusal(name if name in holders or not holders else holders[0], value)
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def seconds(context: t.Any, name: str) -> int | float | jinja2.Undefined:
+    """Return a variable of a role in seconds, 0 if it has no value: ``'join_node_timeout' | ..._seconds``."""
+    value = context.resolve(name)
+    if isinstance(value, jinja2.Undefined):
+        return value
+    if not durations.is_unclear(value):
+        return durations.seconds(value) or 0
+    # The default of the variable may be a variable of the inventory.
+    origins = {origin: setting_lookup.setting(context, origin) for origin in variables.DURATIONS}
+    reason = _refusal(name, value, origins)
+    raise AnsibleFilterError(f"{reason.code}: {reason.message}. What to do: {reason.remedy}.")
+
+
+def in_words(value: t.Any) -> str:
+    """Format a duration for people, whether it is given with units or in seconds."""
+    return formatting.duration(durations.seconds(value))

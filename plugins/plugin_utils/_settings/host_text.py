@@ -1,0 +1,59 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Keeps Ansible from evaluating ``{{ ... }}`` in text that a host has sent.
+
+Before 2.19, Ansible marks such text, and marks what a template makes of it if the template names a variable that has
+the mark. It does not look into ``hostvars`` for that. Patched releases (CVE-2024-11079) keep the mark of a value that
+comes out of ``hostvars`` whole, but not of one that a filter has built from it. So every template that reads
+``hostvars`` does so through a filter of this collection, and these filters mark the result of their template.
+"""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+import jinja2
+from ansible.release import __version__
+
+from . import host_variables
+
+Filter = t.Callable[..., t.Any]
+#: The first release of each series with that patch
+_PATCHED = {(2, 16): 14, (2, 17): 7, (2, 18): 1}
+
+
+def marking(function: Filter) -> Filter:
+    """Return the same filter, but the result of a template that uses it is never evaluated again."""
+    if not host_variables.BEFORE_2_19:
+        return function
+    takes_context = hasattr(function, "jinja_pass_arg")
+
+    @jinja2.pass_context
+    @functools.wraps(function)
+    def marked(context: t.Any, *arguments: t.Any, **options: t.Any) -> t.Any:
+        context.unsafe = True
+        return function(context, *arguments, **options) if takes_context else function(*arguments, **options)
+
+    return marked
+
+
+def as_text(value: t.Any) -> t.Any:
+    """Return a value from ``hostvars`` as it is, in a template that needs no other filter."""
+    return value
+
+
+def notes(version: str = __version__) -> list[str]:
+    """Return a note if this release of ansible-core lacks the patch, which other playbooks and roles may need."""
+    major, minor, rest = version.split(".")[:3]
+    patched = _PATCHED.get((int(major), int(minor)), 0)
+    if not rest.isdigit() or int(rest) >= patched:
+        return []
+    releases = ", ".join(f"{series[0]}.{series[1]}.{first}" for series, first in _PATCHED.items())
+    note = (
+        f"ansible-core {version} can evaluate templates in text from hosts (CVE-2024-11079), unless your distribution "
+        f"has patched it. This collection guards against that; your own tasks may not. It is patched since {releases}."
+    )
+    return [note]

@@ -1,0 +1,174 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Finds the value of a setting: the option of the role that runs, else the variable of the host, else the default.
+
+Tasks use the filter ``_setting``, and actions :class:`Settings`. The defaults are in ``_base/settings/variables.py``.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+import jinja2
+from ansible import template
+from ansible.errors import AnsibleUndefinedVariable
+
+from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.variables import SameAs, Scope
+from . import host_variables
+
+#: The fact with the options that the calling role got, by the names of the variables that they stand for
+OPTIONS = "__carry_out_options"
+#: The variable that names this role. Facts outlive a role, so the options only count for tasks that have it.
+CALLING_ROLE = "carry_out_entry"
+#: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see _selection.py)
+SELECTION = "__dsm_selection"
+#: Types for which 0 and false are values
+_COUNTED = ("int", "float", "bool", variables.DURATION)
+Evaluate = t.Callable[[t.Any], t.Any]
+
+
+class Settings:
+    """The settings as one task sees them.
+
+    :param evaluate: returns the value of a variable of the task
+    :param evaluate_of_host: returns the value of a variable from ``hostvars``, whose templates Ansible has evaluated
+    """
+
+    def __init__(
+        self, task_vars: t.Mapping[str, t.Any], evaluate: Evaluate, evaluate_of_host: Evaluate = lambda value: value
+    ) -> None:
+        self._task_vars = task_vars
+        self._evaluate = evaluate
+        self._evaluate_of_host = evaluate_of_host
+        options = self._of_task(OPTIONS) if self._of_task(CALLING_ROLE) else None
+        self._options: t.Mapping[str, t.Any] = options or {}
+        self._hosts: dict[str, t.Mapping[str, t.Any]] = {}
+
+    def value(self, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
+        """Return the value of a setting, or its default.
+
+        :param host: the host that it is needed for, if that may be another one than the host of the task
+        :param anywhere: whether a value counts that the inventory has for other hosts only, as it does for all groups
+        """
+        given = self._given(name, host)
+        if given is None and (anywhere or name.endswith("_group")):
+            given = (self._of_inventory("localhost", SELECTION) or {}).get(name)
+        if given is not None:
+            return given
+        default = variables.BY_NAME[name].default
+        if not isinstance(default, SameAs):
+            return variables.default_of(name)
+        other, _dot, key = default.path.partition(".")
+        inherited = self.value(other, host, anywhere)
+        if key:
+            return self._evaluate_of_host(inherited.get(key)) or variables.default_of(name)
+        return inherited
+
+    def has_option(self, name: str) -> bool:
+        """Return whether the role that runs got the option that stands for a variable."""
+        return name in self._options
+
+    def of_play(self, names: t.Iterable[str]) -> dict[str, t.Any]:
+        """Return those variables of the host of the task that are set and can be read, as plain values."""
+        return self._readable(names, None)
+
+    def of_host(self, host: str, names: t.Iterable[str]) -> dict[str, t.Any]:
+        """Return the same for any host. A node of a replaced production may be no host of the inventory any more."""
+        return self._readable(names, host) if host in self._task_vars["hostvars"] else {}
+
+    def failures(self, host: str, names: t.Iterable[str]) -> dict[str, str]:
+        """Return the message of Ansible for each variable that a host has, and that cannot be read."""
+
+        def value_of(name: str) -> t.Any:
+            value = self._given(name, host)
+            may_be_undefined = value is None and host == self._of_task("inventory_hostname")
+            if may_be_undefined and not self.has_option(name):
+                return self._evaluate(self._task_vars.get(name))
+            return value
+
+        return host_variables.failures(names, value_of) if host in self._task_vars["hostvars"] else {}
+
+    def _readable(self, names: t.Iterable[str], host: str | None) -> dict[str, t.Any]:
+        found = {}
+        for name in names:
+            with contextlib.suppress(*host_variables.FAILURES):
+                # Ansible fills in the connection variables of a task, so only the inventory tells whether they are set.
+                is_of_ansible = name.startswith("ansible_")
+                value = self._of_inventory(host, name) if host and is_of_ansible else self._given(name, host)
+                if value is not None:
+                    found[name] = value
+        return host_variables.evaluated(found, found)
+
+    def _given(self, name: str, host: str | None) -> t.Any:
+        """Return the first value that is set, or None."""
+        for value in self._candidates(name, host):
+            if _is_set(name, value):
+                return value
+        return None
+
+    def _candidates(self, name: str, host: str | None) -> t.Iterator[t.Any]:
+        """Yield the values that count for a setting, the strongest first. Later ones are only evaluated on demand."""
+        scope = variables.BY_NAME[name].scope
+        is_own_host = host is None or host == self._of_task("inventory_hostname")
+        if name in self._options and (is_own_host or scope is not Scope.ONE_HOST):
+            yield self._options[name]
+            # An empty option switches its variable off. But there is no run without the settings of the store.
+            if scope is not Scope.STORE:
+                return
+        if host is not None and (scope is Scope.STORE or not is_own_host):
+            yield self._of_inventory(host, name)
+        if is_own_host or scope in (Scope.SITE, Scope.STORE):
+            yield self._of_task(name)
+
+    def _of_task(self, name: str) -> t.Any:
+        """Return a variable as the task sees it, which includes those of the play, or None."""
+        try:
+            return self._evaluate(self._task_vars.get(name))
+        except AnsibleUndefinedVariable:
+            return None
+
+    def _of_inventory(self, host: str, name: str) -> t.Any:
+        """Return a variable of a host, or None. Ansible collects all variables of a host each time it is looked up."""
+        if host not in self._hosts:
+            hostvars = self._task_vars.get("hostvars")
+            is_known = hostvars is not None and bool(host) and host in hostvars
+            self._hosts[host] = self._task_vars["hostvars"][host] if is_known else {}
+        known = self._hosts[host]
+        return self._evaluate_of_host(known[name]) if name in known else None
+
+
+def _is_set(name: str, value: t.Any) -> bool:
+    """Return whether a value counts. Null and empty ones do not, but 0 and false do for numbers and switches."""
+    if variables.BY_NAME[name].type not in _COUNTED:
+        return bool(value)
+    is_blank = isinstance(value, str) and not value.strip()
+    return value is not None and not is_blank
+
+
+# Since ansible-core 2.19, a filter ends when it reads an undefined variable, unless it has this decorator.
+reads_undefined = getattr(template, "accept_lazy_markers", lambda function: function)
+
+
+@reads_undefined
+@jinja2.pass_context
+def setting(context: t.Any, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
+    """Return :meth:`Settings.value` for a template: ``'dsm_store_path' | kmsops.fortanix_dsm._setting(store)``."""
+
+    def if_defined(value: t.Any) -> t.Any:
+        # The test fails for a secret that cannot be decrypted, which must not be mistaken for one that is not set.
+        if isinstance(value, jinja2.Undefined) and not context.environment.call_test("defined", value):
+            return None
+        return value
+
+    return Settings(context, if_defined, if_defined).value(name, host, anywhere)
+
+
+def setting_in(known: t.Mapping[str, t.Any], name: str) -> t.Any:
+    """Return a setting from these variables alone, or its default: ``hostvars[store] | ..._setting_in(name)``."""
+    return Settings(known, lambda value: value).value(name)

@@ -1,0 +1,287 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks the names and values of the variables that playbooks read. Pure."""
+
+from __future__ import annotations
+
+import difflib
+import re
+import typing as t
+
+from ...module_utils._api import canary_rules, watch_rules
+from ...module_utils._base import names
+from ...module_utils._base.parsers import bandwidth, durations
+from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.settings import appliance, unquoted_arguments, variables
+from ...module_utils._lifecycle import backup_config_rules
+from ...module_utils._lifecycle.firewall import firewall_policy
+from ...module_utils._plan.facts.backup_requests import TIME_FORM, asks_for_older, utc, wish_problems
+from ...module_utils._readiness import scenarios
+from ...module_utils._store.retention import retention_history
+from . import entry_checks
+
+Known = t.Mapping[str, t.Any]
+
+#: Variables that describe nodes, machines and data centres. Playbooks check them before they start.
+NAMES = (
+    "dsm_datacenter",
+    "dsm_node_name",
+    "dsm_serial",
+    "dsm_address",
+    "dsm_service_name",
+    "dsm_cluster_id",
+    "dsm_layout",
+    "dsm_also_dead",
+    "dsm_store_path",
+    "dsm_appliance",
+)
+#: Variables that users set for one run. They are checked before any host is contacted.
+HOSTS = ("dsm_confirm", "dsm_rehearsal_host", "dsm_broken_node", "dsm_new_node")
+TYPED = (*HOSTS, "dsm_backup_id", "dsm_disaster_at")
+
+_CHOICES = {
+    "dsm_backup_provenance": ("by_template",),
+    "dsm_drop_state": ("present", "absent"),
+    "dsm_fail_when": ("not_ready", "at_risk", "never"),
+    "dsm_probe_phase": ("prepare", "probe", "clean"),
+    "dsm_replicate_state": ("replicated", "repaired"),
+    "dsm_watch_state": ("present", "absent"),
+}
+_NUMBER = re.compile(r"\s*[+-]?\d+(\.\d+)?\s*\Z")
+_TRUTH = ("true", "false", "yes", "no", "on", "off", "y", "n", "t", "f", "1", "0")
+#: Entries of dictionaries that are text, even if they look like a number
+_TEXTS = (
+    "address",
+    "name",
+    "oauth_token",
+    "password",
+    "path",
+    "server_ip",
+    "ssh_key_unlock",
+    "token",
+    "user",
+    "username",
+)
+#: What follows is a comment in YAML, but not in an INI inventory.
+_COMMENT = re.compile(r"\s[#;]")
+_BACKUP = ("state", "cron_schedule", "backup_mode", "exclude_auditlog", "scp", "settings", "secret_settings", "remove")
+_SCP = ("server_ip", "authmode", "username", "password", "path")
+
+
+class _Mistake(t.NamedTuple):
+    """What is wrong with a value, as the rest of a sentence that begins with the name of its variable."""
+
+    predicate: str
+    remedy: str
+
+
+def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
+    """Return what is wrong with the variables that the user set for this run.
+
+    :param hosts: names of the hosts in the inventory and in Kubernetes
+    """
+    found = Reasons()
+    known = {names.spelling(host): host for host in hosts}
+    for name in HOSTS:
+        for value in names.items(str(given.get(name) or ""), " ,\n"):
+            if names.matching(value, known):
+                continue
+            near = difflib.get_close_matches(names.spelling(value), known, 1, 0.6)
+            found.add(
+                "HOST_UNKNOWN",
+                f"{name} is {value}, but the inventory has no host {value}",
+                f"write {known[near[0]]}" if near else "write the name as the inventory has it, or add the host",
+            )
+    found += wish_problems(str(given.get("dsm_backup_id") or ""))
+    if given.get("dsm_disaster_at"):
+        try:
+            canary_rules.parse_time(str(given["dsm_disaster_at"]))
+        except ValueError:
+            found.add(
+                "TIME_INVALID",
+                f"dsm_disaster_at is {given['dsm_disaster_at']}, which is not a time with a time zone",
+                f"write the time in UTC, with a Z at its end: {TIME_FORM}",
+            )
+    return found
+
+
+#: The end of a name that people may guess for dsm_backup_id
+_NAMES_A_CHOICE = re.compile(r"_(before|until|(restore|recovery|backup)_(id|point|time|to))$")
+
+
+def like_backup_id(given: t.Iterable[t.Any]) -> list[str]:
+    """Return the names of variables that no playbook reads, and that are similar to ``dsm_backup_id``."""
+    candidates = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
+    similar = [name for name in candidates if difflib.get_close_matches(name.lower(), ["dsm_backup_id"], 1, 0.8)]
+    return [name for name in candidates if name in similar or _NAMES_A_CHOICE.search(name.lower())]
+
+
+def mistyped_choice(similar: Known) -> list[Reason]:
+    """Find a request for an older backup under a mistyped name. A failover would restore the newest one.
+
+    :param similar: the values of :func:`like_backup_id`
+    """
+    found = Reasons()
+    for name, value in similar.items():
+        if isinstance(value, str) and (asks_for_older(value) or utc(value)):
+            found.add("VARIABLE_UNKNOWN", f"{name} asks for a backup, but no playbook reads it", "write dsm_backup_id")
+    return found
+
+
+def unknown(name: str) -> list[Reason]:
+    """Find a mistyped name: no playbook reads it, but it is similar to a known one. Other names are the operator's."""
+    if name in variables.BY_NAME:
+        return []
+    near = difflib.get_close_matches(name.lower().replace("-", "_"), variables.BY_NAME, 1, 0.8)
+    return [Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")] if near else []
+
+
+def wrong(name: str, value: t.Any) -> list[Reason]:
+    """Return what is wrong with a value. Messages contain no values, except for numbers and words of commands."""
+    if name not in variables.BY_NAME or value is None or value == "":
+        return []
+    if name == bandwidth.VARIABLE:
+        return bandwidth.problems(value)
+    kind = variables.BY_NAME[name].type
+    if kind == variables.DURATION:
+        return [durations.refusal(name, value)] if durations.is_unclear(value) else []
+    mistake = _wrong_command(name, kind, value) or _misread(name, kind, value) or _wrong_type(name, kind, value)
+    if mistake:
+        return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
+    if name == appliance.VARIABLE:
+        return appliance.problems(value)
+    if name == firewall_policy.VARIABLE:
+        return firewall_policy.problems(names.items(value))
+    if name == "dsm_keep_history":
+        remedy = f"write {name}: {{daily: 14, weekly: 8, monthly: 12}}"
+        return [Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.problems(name, value)]
+    if name == "dsm_scenario":
+        return scenarios.problems(value)
+    if name in _CHOICES and value not in _CHOICES[name]:
+        return [Reason("VARIABLE_TYPE", f"{name} is none of its choices", f"write {' or '.join(_CHOICES[name])}")]
+    if name in ("dsm_watch_metrics", "dsm_store_metrics"):
+        return watch_rules.metrics_reasons(name, str(value))
+    if name == "dsm_watch_references":
+        return watch_rules.reference_reasons([value] if isinstance(value, str) else value)
+    if name == "dsm_watch_notify_on":
+        return watch_rules.notify_reasons(names.several(value))
+    if name.endswith("_backup") and kind == "dict":
+        return _backup(name, value)
+    doubts = [
+        reason for words in _arguments(name, kind, value) for reason in unquoted_arguments.in_arguments(name, words)
+    ]
+    return entry_checks.problems(name, value) + list(dict.fromkeys(doubts))
+
+
+def _arguments(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
+    """Return the lists of arguments in a variable."""
+    if kind == variables.STEPS:
+        found = [step.get("argv") for step in value]
+    else:
+        found = [value] if kind == variables.COMMAND or name.endswith("_args") else []
+    return [words for words in found if isinstance(words, (list, tuple))]
+
+
+def _wrong_command(name: str, kind: str, value: t.Any) -> _Mistake | None:
+    """Return why a command or a list of steps cannot be run, or None."""
+    if kind == variables.COMMAND:
+        if isinstance(value, str) and len(value.split()) > 1:
+            remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
+            return _Mistake("is a string, but a command must be a list of arguments", remedy)
+        if not isinstance(value, str) and not _words_only(value):
+            return _Mistake("must be a list of arguments", f"write {name}: [/path/of/the/program, argument]")
+    redirects = name.endswith("_service_steps")
+    if kind == variables.STEPS and not (isinstance(value, list) and all(_step(step, redirects) for step in value)):
+        remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
+        remedy += ", or [{tasks: FILE}]" if redirects else ""
+        return _Mistake("must be a list of steps", remedy)
+    return None
+
+
+def _misread(name: str, kind: str, value: t.Any) -> _Mistake | None:
+    """Return how YAML or INI has read a value as something else than the user meant, or None."""
+    if kind in ("str", "dict", "list") and _truths(value):
+        read = "true" if any(_truths(value)) else "false"
+        typed = "ON" if read == "true" else "NO"
+        verb = "is" if isinstance(value, bool) else "contains"
+        predicate = f"{verb} {read}, because YAML reads {typed} without quotes as {read}"
+        return _Mistake(predicate, f'put the name in quotes: "{typed}"')
+    if kind == "str":
+        is_text = isinstance(value, str)
+        is_secret = name.endswith(("password", "key"))
+        if isinstance(value, float) or (is_secret and not is_text):
+            return _Mistake("is a number, so YAML may have changed it", "put it in quotes")
+        is_free_text = is_secret or name.endswith("_by")
+        if is_text and not is_free_text and _COMMENT.search(value):
+            predicate = "has a comment in its value, because an INI inventory has no comments after values"
+            return _Mistake(predicate, "write the comment on a line of its own")
+    place = next(_retyped(name, value), "")
+    if place:
+        return _Mistake(f"has {place} as a number, a date or a truth value, not as text", "put it in quotes")
+    return None
+
+
+def _wrong_type(name: str, kind: str, value: t.Any) -> _Mistake | None:
+    """Return why a value does not have the type of its variable, or None."""
+    if kind == "dict" and not isinstance(value, t.Mapping):
+        return _Mistake("must be a dictionary", "write its keys below it, as in examples/inventory")
+    if kind == "list" and not isinstance(value, (str, list, tuple)):
+        return _Mistake("must be a list", f"write {name}: [first, second]")
+    if kind == "list" and isinstance(value, str) and value.lstrip().startswith("["):
+        remedy = f"""on the command line write -e '{{"{name}": ["..."]}}'"""
+        return _Mistake("is a string that looks like a list", remedy)
+    if kind in ("int", "float") and not _is_number(value):
+        return _Mistake("must be a number", "write it without a unit or text")
+    if kind == "bool" and str(value).lower() not in _TRUTH:
+        return _Mistake("must be true or false", f"write {name}: true or {name}: false")
+    if kind == "str" and not isinstance(value, (str, int, float)):
+        return _Mistake("must be a single value", "write one name or number")
+    return None
+
+
+def _is_number(value: t.Any) -> bool:
+    return not isinstance(value, bool) and bool(_NUMBER.match(str(value)))
+
+
+def _backup(name: str, value: Known) -> list[Reason]:
+    """Check the keys and the schedule of ``dsm_backup`` and similar variables."""
+    scp = value.get("scp")
+    reasons = entry_checks.unknown_keys(name, value, _BACKUP)
+    if isinstance(scp, t.Mapping):
+        reasons += entry_checks.unknown_keys(f"{name}.scp", scp, _SCP)
+    for key in ("scp", "settings", "secret_settings"):
+        if value.get(key) and not isinstance(value[key], t.Mapping):
+            reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "write its keys below it"))
+    option = {"state": "present", **value, "scp": scp if isinstance(scp, t.Mapping) else None}
+    if not reasons and option["state"] == "present" and value.get("cron_schedule"):
+        found = backup_config_rules.lint({"backup": backup_config_rules.desired(None, option)})
+        reasons += [reason for reason in found if reason.code.startswith("CRON_")]
+    return reasons
+
+
+def _retyped(place: str, value: t.Any) -> t.Iterator[str]:
+    """Return the places of texts that YAML has read as something else, such as a password of digits."""
+    if isinstance(value, t.Mapping):
+        for key, entry in value.items():
+            if key in _TEXTS and not isinstance(entry, (str, type(None), t.Mapping, list)):
+                yield f"{place}.{key}"
+            yield from _retyped(f"{place}.{key}", entry)
+    elif isinstance(value, (list, tuple)):
+        for entry in value:
+            yield from _retyped(place, entry)
+
+
+def _truths(value: t.Any) -> list[bool]:
+    """Return the names that YAML has read as true or false: the value itself, entries of a list, or keys."""
+    entries = value if isinstance(value, (list, tuple, t.Mapping)) else [value]
+    return [entry for entry in entries if isinstance(entry, bool)]
+
+
+def _words_only(value: t.Any) -> bool:
+    return isinstance(value, (list, tuple)) and all(isinstance(word, (str, int, float)) for word in value)
+
+
+def _step(value: t.Any, may_have_tasks: bool) -> bool:
+    return isinstance(value, t.Mapping) and bool(value.get("argv") or (may_have_tasks and value.get("tasks")))

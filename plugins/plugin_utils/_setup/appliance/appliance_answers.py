@@ -1,0 +1,167 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The file with the answers of ``appliance_info``, and what the parsers of the collection make of them. Pure."""
+
+from __future__ import annotations
+
+import functools
+import re
+import typing as t
+
+from ....module_utils._base import names
+from ....module_utils._base.errors import Unreadable
+from ....module_utils._base.settings import appliance, appliance_redaction
+from ....module_utils._base.settings.variables import default_of
+from ....module_utils._cluster.cluster_model import Member, RingNode
+from ....module_utils._cluster.parsers import kubectl, nodetool
+from ....module_utils._lifecycle.survey.workloads import Workloads
+
+Data = t.Mapping[str, t.Any]
+
+SCHEMA = 1
+EXPECTED, DIFFERS, UNKNOWN = "as expected", "differs", "cannot be known by reading"
+#: Signs that a ``config.yaml`` is that of DSM, in its keys and in its path
+_KEY_OF_DSM = re.compile(r"(?i)^(backup|auditBackup)$|sdkms|keepalived|attestation")
+_PATH_OF_DSM = re.compile(r"(?i)dsm|sdkms|fortanix|^/(root|home/[^/]+)/config\.ya?ml$")
+_PARSERS: dict[str, t.Callable[[str], t.Any]] = {
+    "kubectl get nodes": kubectl.parse_nodes,
+    "kubectl get pods": kubectl.parse_pods,
+    "kubectl get cronjobs": kubectl.parse_running,
+    "nodetool status": nodetool.parse_whole_status,
+    "nodetool describecluster": lambda text: (nodetool.parse_schema_versions(text), nodetool.parse_replication(text)),
+    "nodetool tablestats": nodetool.parse_filled,
+}
+
+
+class Finding(t.NamedTuple):
+    """What was ``seen`` about a guess. ``value`` is what its setting should be, if that is known."""
+
+    name: str
+    verdict: str
+    seen: str
+    value: t.Any = None
+
+
+def document(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Data) -> dict[str, t.Any]:
+    """Return the content of the file.
+
+    :param hosts: the answers of each host
+    :param unread: why each of the others has none
+    :param known: variables of the inventory
+    """
+    return {
+        "schema": SCHEMA,
+        "appliance": appliance_redaction.of_variable(known.get("dsm_appliance")),
+        "config_path": str(known.get("dsm_config_path") or default_of("dsm_config_path")),
+        "store_path": str(known.get("dsm_store_path") or default_of("dsm_store_path")),
+        "service_address": str(known.get("dsm_service_address") or "").strip(),
+        "backup_exclude": names.items(known.get("dsm_backup_exclude") or []),
+        "hosts": dict(hosts),
+        "unread": dict(unread),
+    }
+
+
+def replayed(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]]:
+    """Return host, command and problem for each output of a tool. The problem is empty if the output is understood."""
+    found = []
+    for host, answers in hosts.items():
+        for command, text in outputs(answers).items():
+            try:
+                _PARSERS[command](text)
+                found.append((host, command, ""))
+            except Unreadable as error:
+                found.append((host, command, error.message))
+    return found
+
+
+def outputs(answers: Data) -> dict[str, str]:
+    """Return what the commands of a host printed that have succeeded, and that have a parser."""
+    commands = {f"kubectl get {kind}": output for kind, output in answers.get("kubectl", {}).items()}
+    if answers.get("attempts"):
+        commands["nodetool status"] = answers["attempts"][-1]
+    commands.update({f"nodetool {name}": output for name, output in answers.get("nodetool", {}).items()})
+    return {name: str(output["stdout"]) for name, output in commands.items() if output["rc"] == 0 and name in _PARSERS}
+
+
+class Answers:
+    """The answers of all hosts."""
+
+    def __init__(self, content: Data) -> None:
+        self.content = content
+        self.settings = appliance.read(content["appliance"])
+        self.hosts: t.Mapping[str, Data] = content["hosts"]
+        #: hosts with DSM, those of them whose cluster responds, and those without a cluster
+        self.nodes = [host for host in self.hosts.values() if host["installed"]]
+        self.members = [node for node in self.nodes if "kubectl get pods" in outputs(node)]
+        self.empty = [node for node in self.nodes if "help" in node]
+        #: the member that speaks for the cluster
+        self.member: Data = max(self.members, key=lambda member: "nodetool" in member, default={})
+
+    def _parsed(self, command: str, parse: t.Callable[[str], t.Any]) -> t.Any:
+        try:
+            return parse(outputs(self.member).get(command, ""))
+        except Unreadable:
+            return None
+
+    @functools.cached_property
+    def workloads(self) -> Workloads | None:
+        """The pods of the cluster."""
+        return t.cast("Workloads | None", self._parsed("kubectl get pods", Workloads))
+
+    @functools.cached_property
+    def recognised(self) -> appliance.Appliance:
+        """The settings, with the pods that DSM seems to have."""
+        return self.workloads.recognised(self.settings) if self.workloads else self.settings
+
+    @functools.cached_property
+    def listed(self) -> list[Member]:
+        """The nodes of Kubernetes."""
+        return list(self._parsed("kubectl get nodes", kubectl.parse_nodes) or ())
+
+    @functools.cached_property
+    def ring(self) -> list[RingNode]:
+        """The nodes of the database."""
+        return list(self._parsed("nodetool status", nodetool.parse_status) or ())
+
+    @functools.cached_property
+    def api_port(self) -> int | None:
+        """The port on which an API has answered."""
+        return next((int(listener["port"]) for listener in self.member.get("ports", ()) if listener["is_api"]), None)
+
+    @functools.cached_property
+    def config_paths(self) -> list[str]:
+        """The path of production's ``config.yaml``, or several that may be it."""
+        configs = [config for node in self.members or self.nodes for config in node["configs"]]
+        if any(config["path"] == self.content["config_path"] for config in configs):
+            return [self.content["config_path"]]
+        signs = {
+            config["path"]: 2 * any(map(_KEY_OF_DSM.search, config["keys"])) + bool(_PATH_OF_DSM.search(config["path"]))
+            for config in configs
+            if config["path"] != self.settings.recovery_config_path
+        }
+        return sorted(path for path, count in signs.items() if count and count == max(signs.values()))
+
+    @functools.cached_property
+    def configs_of_users(self) -> list[str]:
+        """Files that may be production's ``config.yaml`` by their path. Ordinary users can write them."""
+        paths = {path for node in self.members or self.nodes for path in node.get("configs_of_users", ())}
+        return sorted(filter(_PATH_OF_DSM.search, paths))
+
+    @functools.cached_property
+    def config(self) -> Data:
+        """Facts about production's ``config.yaml``. Empty if it is not clear which file that is."""
+        configs = (config for node in (*self.members, *self.nodes) for config in node["configs"])
+        return next((config for config in configs if [config["path"]] == self.config_paths), {})
+
+    @functools.cached_property
+    def service_addresses(self) -> frozenset[str]:
+        """The addresses of the service that belong to no node."""
+        resolved = [address for member in self.members for address in member.get("service", {}).get("addresses", ())]
+        of_nodes = names.spellings(address for node in self.listed for address in node.addresses)
+        return names.spellings(filter(None, [self.content["service_address"], *resolved])) - of_nodes
+
+    def help(self, command: str) -> str:
+        """Return the help of a command of ``sdkms-cluster``, or an empty text."""
+        return next((str(node["help"][command]) for node in self.empty if node["help"].get(command)), "")

@@ -1,0 +1,620 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Plans what playbook ``awx_setup`` creates in AWX, from its ``awx_kit.yml`` and the ``dsm_awx_*`` variables. Pure."""
+
+from __future__ import annotations
+
+import json
+import math
+import posixpath
+import re
+import string
+import typing as t
+
+from ...module_utils._base.output import awx_launch, pasteable_commands
+from ...module_utils._base.output.playbook_commands import prepare
+from ...module_utils._base.parsers import durations, secret_trimming
+from ...module_utils._base.reasons import Reason, Reasons
+from . import team_host_keys
+
+Data = t.Mapping[str, t.Any]
+
+FREQUENCIES = {"hour": "HOURLY", "day": "DAILY", "week": "WEEKLY", "month": "MONTHLY"}
+WEEKDAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
+#: Fields without which AWX does not save an e-mail notification
+MAIL = {"port": 25, "username": "", "password": "", "use_tls": False, "use_ssl": False, "timeout": 30}
+HIDDEN = "$encrypted$"
+#: Suffix of the workflow's name until it is complete, so that it is not launched without its approvals
+UNFINISHED = " (incomplete, do not launch)"
+COLLECTION_MISSING = Reason(
+    "COLLECTION_MISSING",
+    "awx.awx is not installed, whose modules create what AWX needs",
+    "run ansible-galaxy collection install awx.awx:24.6.1, or install the package ansible with pip, which has it",
+)
+EDGES = ("success_nodes", "failure_nodes", "always_nodes")
+#: Objects by API endpoint, in the order of their creation: each may refer to those before it.
+ENDPOINTS = {
+    "organizations": "organization",
+    "credential_types": "credential type",
+    "credentials": "credential",
+    "execution_environments": "execution environment",
+    "notification_templates": "notification",
+    "projects": "project",
+    "inventories": "inventory",
+    "inventory_sources": "inventory source",
+    "job_templates": "job template",
+    "workflow_job_templates": "workflow",
+    "schedules": "schedule",
+}
+#: Without these prompts AWX ignores the job type and the limit of a launch, and runs for real on all hosts.
+PROMPTS = {
+    "ask_diff_mode_on_launch": True,
+    "ask_job_type_on_launch": True,
+    "ask_limit_on_launch": True,
+    "ask_variables_on_launch": True,
+}
+
+
+class Site(t.NamedTuple):
+    """Values from the inventory: names of the DR nodes and of the store, its directory, and the CA file of the API."""
+
+    dr_nodes: t.Sequence[str] = ()
+    store: str = ""
+    inventory: str = ""
+    api_ca: str = ""
+    hosts: t.Sequence[str] = ()
+    #: the hosts whose SSH host key the team keeps beside the inventory
+    with_key: t.Sequence[str] = ()
+    #: the hosts that have ``ansible_ssh_args``
+    with_ssh_args: t.Sequence[str] = ()
+    #: the groups of the store and of the second store
+    store_groups: t.Sequence[str] = ("dsm_store", "dsm_second_store")
+
+
+def text(value: t.Any) -> str:
+    """Return a variable as text. It may be missing, null or a number."""
+    return "" if value is None else str(value).strip()
+
+
+def reasons(kit: Data, wish: Data, site: Site, environment: t.Mapping[str, str]) -> list[Reason]:
+    """Return everything that is missing or wrong, before the first request to AWX."""
+    return [
+        *_missing_settings(wish, environment),
+        *_inventory_reasons(site),
+        *_host_key_reasons(wish, site),
+        *_unknown_entries(kit, wish, "schedules"),
+        *_schedule_reasons(kit, wish),
+        *_unknown_entries(kit, wish, "credentials"),
+        *_invalid_values(wish),
+    ]
+
+
+def _missing_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reason]:
+    """Return a reason for each empty setting that has no default."""
+    found = Reasons()
+    for name, what in (("CONTROLLER_HOST", "address of AWX"), ("CONTROLLER_OAUTH_TOKEN", "token of an administrator")):
+        if not environment.get(name):
+            remedy = f"set it in the environment to the {what}"
+            found.add("ENVIRONMENT_MISSING", f"{name} is empty", remedy)
+    for name, what in (
+        ("project_url", "the address of the Git repository with the wrappers and the inventory"),
+        ("image", "the address of the execution environment"),
+    ):
+        if not text(wish.get(name)):
+            found.add("VARIABLE_MISSING", f"dsm_awx_{name} is empty", f"set it to {what}")
+    return found
+
+
+def _inventory_reasons(site: Site) -> list[Reason]:
+    """Return reasons unless the inventory has a store and exactly one DR node."""
+    found = Reasons()
+    if not site.store:
+        remedy = "run this with the inventory of the site (-i inventory)"
+        found.add("STORE_MISSING", "the inventory has no backup store", remedy)
+    if len(site.dr_nodes) != 1:
+        listed = ", ".join(site.dr_nodes) or "none"
+        remedy = "name the one that failovers and rehearsals use in dsm_dr_host"
+        if not site.dr_nodes:
+            remedy = f"AWX stays as it is until there is one. Add a host to dsm_dr_nodes, then prepare it: {prepare()}"
+        found.add("DR_HOST_UNCLEAR", f"one DR node is needed, the inventory has {listed}", remedy)
+    return found
+
+
+def _checks_host_keys(wish: Data, site: Site) -> bool:
+    """Whether jobs get the keys of the team: it has any, and has not taken care of the check in its own way."""
+    return bool(site.with_key) and "ansible_host_key_checking" not in _own_variables(wish)
+
+
+def _own_variables(wish: Data) -> Data:
+    given = wish.get("variables")
+    return given if isinstance(given, t.Mapping) else {}
+
+
+def _host_key_reasons(wish: Data, site: Site) -> list[Reason]:
+    """Return why jobs that check host keys could not run."""
+    if not _checks_host_keys(wish, site):
+        return []
+    found = Reasons()
+    if unknown := [host for host in (site.store, *site.dr_nodes) if host and host not in site.with_key]:
+        found.append(team_host_keys.lacking(unknown))
+    if site.with_ssh_args and "ansible_ssh_args" not in _own_variables(wish):
+        found.add(
+            "VARIABLE_INVALID",
+            f"{site.with_ssh_args[0]} has ansible_ssh_args, which jobs replace to check SSH host keys",
+            "move these options to ansible_ssh_common_args, or set ansible_ssh_args in dsm_awx_variables as well",
+        )
+    return found
+
+
+def _host_key_warnings(wish: Data, site: Site) -> list[str]:
+    """Return what jobs will not check, or not reach."""
+    if _checks_host_keys(wish, site):
+        unknown = [host for host in site.hosts if host not in site.with_key]
+        reason = team_host_keys.lacking(unknown)
+        return [f"Warning: {reason.message}. What to do: {reason.remedy}."] if unknown else []
+    return [] if _own_variables(wish).get("ansible_host_key_checking") else [team_host_keys.UNCHECKED]
+
+
+def _unknown_entries(kit: Data, wish: Data, kind: str) -> list[Reason]:
+    """Return reasons unless a variable is a dictionary of what the kit has. ``kind``: schedules or credentials."""
+    given = wish.get(kind) or {}
+    choices = ", ".join(kit[kind])
+    if not isinstance(given, t.Mapping):
+        return [
+            Reason("VARIABLE_INVALID", f"dsm_awx_{kind} is no dictionary", f"write it as a dictionary of {choices}")
+        ]
+    return [
+        Reason("VARIABLE_INVALID", f"dsm_awx_{kind} has {name}, which does not exist", f"use one of {choices}")
+        for name in sorted(set(map(str, given)) - set(kit[kind]))
+    ]
+
+
+def _schedule_reasons(kit: Data, wish: Data) -> list[Reason]:
+    """Return a reason for each schedule that is no time after the user's changes."""
+    given = wish.get("schedules") or {}
+    if not isinstance(given, t.Mapping):
+        return []
+    found = []
+    for name, default in kit["schedules"].items():
+        changes = _changes(given, name)
+        unknown = sorted({str(key) for key in changes} - {"every", "day", "at"})
+        found += _time_reasons(name, {**default, **changes}, unknown)
+    return found
+
+
+def _approval_timeout(wish: Data) -> int | None:
+    """Return the time limit of approvals in seconds, or None if it is unclear or negative."""
+    seconds = durations.seconds(text(wish.get("approval_timeout")) or "4h")
+    return None if seconds is None or seconds < 0 else math.ceil(seconds)
+
+
+def _invalid_values(wish: Data) -> list[Reason]:
+    """Return what is wrong with the time zone, the time limit of approvals and the notification."""
+    found = Reasons()
+    if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _zone(wish)):
+        remedy = "use a name such as Europe/Madrid"
+        found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is {wish['time_zone']}", remedy)
+    if _approval_timeout(wish) is None:
+        unclear = durations.refusal("dsm_awx_approval_timeout", wish["approval_timeout"])
+        found.add("VARIABLE_INVALID", unclear.message, unclear.remedy)
+    notification = wish.get("notification") or {}
+    if notification and not (isinstance(notification, t.Mapping) and notification.get("type")):
+        remedy = (
+            "set it to the type and the fields that AWX has for it, such as {type: slack, channels: [...], token: ...}"
+        )
+        found.add("VARIABLE_INVALID", "dsm_awx_notification has no type", remedy)
+    return found
+
+
+def _changes(given: Data, name: str) -> Data:
+    """Return the user's changes to a schedule. There are none if it is ``false``, which disables the schedule."""
+    changed = given.get(name)
+    return changed if isinstance(changed, t.Mapping) else {}
+
+
+def _time_reasons(name: str, schedule: Data, unknown: t.Sequence[str]) -> list[Reason]:
+    every = schedule.get("every")
+    day = schedule.get("day")
+    wrong = [f"use every, day and at instead of {', '.join(unknown)}"] if unknown else []
+    if every not in FREQUENCIES:
+        wrong.append(f"every must be one of {', '.join(FREQUENCIES)}")
+    if not re.fullmatch(r"([01]\d|2[0-3]):[0-5]\d", text(schedule.get("at"))):
+        wrong.append('at must be a time in quotes, such as "02:30"')
+    if every == "week" and text(day).upper() not in WEEKDAYS:
+        wrong.append(f"day must be one of {', '.join(WEEKDAYS)}")
+    # Schedules skip months that do not have the day, such as February without a 29th.
+    if every == "month" and text(day) not in map(str, range(1, 29)):
+        wrong.append("day must be a number from 1 to 28")
+    return [Reason("VARIABLE_INVALID", f"dsm_awx_schedules.{name} is no time", "; ".join(wrong))] if wrong else []
+
+
+def _zone(wish: Data) -> str:
+    return text(wish.get("time_zone")) or "UTC"
+
+
+def rule(schedule: Data, zone: str) -> str:
+    """Return the rule of a schedule. AWX requires a time zone and an interval in it."""
+    hour, minute = text(schedule["at"]).split(":")
+    parts = [f"FREQ={FREQUENCIES[schedule['every']]}", "INTERVAL=1"]
+    if schedule["every"] == "week":
+        parts.append(f"BYDAY={text(schedule['day']).upper()}")
+    if schedule["every"] == "month":
+        parts.append(f"BYMONTHDAY={schedule['day']}")
+    # An hour that comes twice, or never, would change the time between two runs.
+    zone = "UTC" if schedule["every"] == "hour" else zone
+    return f"DTSTART;TZID={zone}:20260101T{hour}{minute}00 RRULE:{';'.join(parts)}"
+
+
+def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
+    """Return all objects that AWX should have, by kind.
+
+    :param found: the objects that AWX has, by endpoint
+    """
+    organization = _organization(wish)
+    existing = {}
+    for endpoint in [*ENDPOINTS, "notified"]:
+        existing[endpoint] = [entry for entry in found[endpoint] if _belongs(entry, organization)]
+
+    credentials = _credentials(kit, wish, existing["credentials"])
+    templates = _templates(kit, wish, credentials)
+    variables = _job_variables(wish, site)
+    wanted: dict[str, t.Any] = {
+        "credential_types": [
+            dict(entry, name=_name(wish, entry["name"]), key=key) for key, entry in kit["credential_types"].items()
+        ],
+        "credentials": credentials,
+        "git": _attached(kit, credentials, "project"),
+        "reasons": [reason.as_dict() for reason in _login_reasons(kit, wish, credentials)],
+        "image": _name(wish, "execution environment"),
+        "project": _name(wish, kit["projects"]["playbooks"]["name"]),
+        "inventory_project": _name(wish, kit["projects"]["inventory"]["name"]),
+        "inventory": _name(wish, "inventory"),
+        "inventory_source": _name(wish, "inventory from Git"),
+        "notification": _notification(wish, _name(wish, "failures"), existing),
+        "workflows": [_workflow(workflow, wish, site, templates) for workflow in kit["workflows"]],
+        "warnings": _host_key_warnings(wish, site),
+        "roles_in_organization": _role_ids(existing["organizations"], organization),
+    }
+
+    for workflow in wanted["workflows"]:
+        workflow["survey"] = _with_hosts(workflow["survey"], text(variables["dsm_control_host"]), site)
+        workflow["exists"] = any(one["name"] == workflow["name"] for one in existing["workflow_job_templates"])
+        workflow["roles"] = _role_ids(existing["workflow_job_templates"], workflow["name"])
+
+    finished_jobs = existing["job_templates"]
+    if wanted["notification"]:
+        # A template that does not notify yet has to be written again.
+        notifying = {job["id"] for job in existing["notified"]}
+        finished_jobs = [job for job in finished_jobs if job["id"] in notifying]
+    jobs = _job_templates(templates, variables, wanted)
+    wanted["job_templates"] = _compared(jobs, finished_jobs)
+    wanted["schedules"] = _compared(_schedules(kit, wish, site, templates, wanted), existing["schedules"])
+    wanted.update(_new(organization, wanted, existing))
+    return wanted
+
+
+def _organization(wish: Data) -> str:
+    return text(wish.get("organization")) or "DSM"
+
+
+def _name(wish: Data, name_in_kit: str) -> str:
+    """Return the name that an object has in AWX."""
+    prefix = text(wish.get("prefix")) or "DSM"
+    return f"{prefix} {name_in_kit}"
+
+
+def _credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+    """Return the credentials of the kit that AWX has already, or for which the user has given values."""
+    existing_names = {credential["name"] for credential in existing}
+    given = wish.get("credentials") or {}
+    credentials = []
+    for key, entry in kit["credentials"].items():
+        name = _name(wish, entry["name"])
+        exists = name in existing_names
+        if exists or given.get(key):
+            kind = entry.get("type") or _name(wish, kit["credential_types"][entry["own_type"]]["name"])
+            credentials.append({"key": key, "name": name, "credential_type": kind, "exists": exists})
+    return credentials
+
+
+def _attached(kit: Data, credentials: t.Iterable[Data], purpose: str) -> list[str]:
+    """Return the names of the credentials for one purpose, such as a playbook. An empty purpose means every job."""
+    return [entry["name"] for entry in credentials if kit["credentials"][entry["key"]].get("for", "") == purpose]
+
+
+def _login_reasons(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Reason]:
+    """Return a reason if there is no credential with which jobs log in to hosts."""
+    if any(credential["key"] == "hosts" for credential in credentials):
+        return []
+    name = _name(wish, kit["credentials"]["hosts"]["name"])
+    return Reasons.of(
+        "CREDENTIAL_MISSING",
+        f'AWX has no credential "{name}", so no job could log in to a host',
+        "set dsm_awx_credentials.hosts to its username and ssh_key_data, or create it in AWX with the type Machine",
+    )
+
+
+def _templates(kit: Data, wish: Data, credentials: t.Sequence[Data]) -> dict[str, Data]:
+    """Return the fields in which job templates differ, by their key in the kit."""
+    folder = text(wish.get("project_path")).strip("/")
+    for_every_job = _attached(kit, credentials, "")
+    return {
+        key: {
+            "name": _name(wish, entry.get("name") or key.replace("_", " ")),
+            "description": entry["description"],
+            "playbook": f"{folder}/{entry.get('playbook', key)}.yml".lstrip("/"),
+            "credentials": sorted(for_every_job + _attached(kit, credentials, key)),
+            "extra_vars": entry.get("variables", {}),
+        }
+        for key, entry in kit["job_templates"].items()
+    }
+
+
+def _job_variables(wish: Data, site: Site) -> dict[str, t.Any]:
+    """Return the extra variables of every job."""
+    variables: dict[str, t.Any] = {"dsm_control_host": site.store}
+    ca_is_in_inventory = site.inventory and site.api_ca and site.api_ca.startswith(f"{site.inventory}/")
+    if ca_is_in_inventory:
+        variables["dsm_api_ca"] = _in_project(wish, site.api_ca[len(site.inventory) + 1 :])
+    variables.update(wish.get("variables") or {})
+    preset = {name: value for name, value in variables.items() if pasteable_commands.may_be_shown(name, value)}
+    if _checks_host_keys(wish, site):
+        own_arguments = text(variables.get("ansible_ssh_args"))
+        variables.update(team_host_keys.job_variables(_in_project(wish, team_host_keys.FILE), own_arguments))
+    return {**variables, awx_launch.PRESET: preset}
+
+
+def _in_project(wish: Data, beside_inventory: str) -> str:
+    """Return the path of a file for jobs. AWX passes the inventory as one file, so only the project has the others."""
+    source = text(wish.get("inventory_path")) or "inventory"
+    is_file = bool(posixpath.splitext(source)[1])
+    return posixpath.join(posixpath.dirname(source) if is_file else source, beside_inventory)
+
+
+def _with_hosts(survey: Data, control_host: str, site: Site) -> dict[str, t.Any]:
+    """Return a survey that offers the hosts of the inventory as the control host, and the groups of its stores.
+
+    They get the API key and the backups before any approval, so people cannot type others.
+    """
+    choices = {"dsm_control_host": [control_host, site.store, *site.hosts], "dsm_store_group": site.store_groups}
+    offered = {name: {"choices": list(dict.fromkeys(values)), "default": values[0]} for name, values in choices.items()}
+    spec = [{**question, **offered.get(question["variable"], {})} for question in survey["spec"]]
+    return {**survey, "spec": spec}
+
+
+def _role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
+    """Return the IDs of the roles of the object with this name, by the names that ``awx.awx.role`` has for them."""
+    summary: Data = next((one.get("summary_fields") or {} for one in found if one["name"] == name), {})
+    roles = summary.get("object_roles") or {}
+    return {re.sub("_role$", "", field): role["id"] for field, role in roles.items()}
+
+
+def roles_of(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+    """Return each ``role`` that anybody holds, with the IDs of its ``users`` and ``teams``, and their ``names``.
+
+    :param answers: the results of ``playbooks/private/awx/holders.yml``
+    """
+    held = []
+    for answer in answers:
+        holders = answer["ansible_facts"]["__dsm_awx_holders"]
+        ids = {kind: [str(holder["id"]) for holder in holders[kind]] for kind in ("users", "teams")}
+        names = [user["username"] for user in holders["users"]] + [team["name"] for team in holders["teams"]]
+        if names:
+            held.append({"role": holders["role"], **ids, "names": names})
+    return held
+
+
+def _job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[str, t.Any]]:
+    """Return the job templates with all of their fields."""
+    common = {
+        **PROMPTS,
+        "allow_simultaneous": False,
+        "execution_environment": wanted["image"],
+        "inventory": wanted["inventory"],
+        "job_type": "run",
+        "project": wanted["project"],
+    }
+    return [
+        {**template, **common, "extra_vars": {**variables, **template["extra_vars"]}} for template in templates.values()
+    ]
+
+
+def _compared(wanted: t.Iterable[Data], existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+    """Return the wanted objects, each with ``same``: whether AWX has it with these fields."""
+    by_name = {entry["name"]: entry for entry in existing}
+    return [dict(entry, same=_same(entry, by_name.get(entry["name"]))) for entry in wanted]
+
+
+def _same(wanted: Data, found: Data | None) -> bool:
+    """Whether AWX has an object with these fields."""
+    return found is not None and all(_shown(found, key) == value for key, value in wanted.items())
+
+
+def _shown(found: Data, key: str) -> t.Any:
+    """Return a field as it was sent. AWX returns the names of other objects in a summary, and variables as text."""
+    other = (found.get("summary_fields") or {}).get(key)
+    if isinstance(other, list):
+        return sorted(entry["name"] for entry in other)
+    if other:
+        return other["name"]
+    if key == "extra_vars":
+        try:
+            return json.loads(found.get(key) or "{}")
+        except ValueError:
+            # The variables were edited in AWX as YAML, so they differ from what was sent.
+            return None
+    return found.get(key)
+
+
+def _belongs(awx_object: Data, organization: str) -> bool:
+    """Whether an object in AWX belongs to this organization or to none."""
+    owner = (awx_object.get("summary_fields") or {}).get("organization") or {}
+    return bool(owner.get("name", organization) == organization)
+
+
+def _new(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
+    """Return the objects that AWX lacks, and for each kind whether AWX has all objects that it may refer to."""
+    names = {
+        "organizations": [organization],
+        "credential_types": [entry["name"] for entry in wanted["credential_types"]],
+        "credentials": [entry["name"] for entry in wanted["credentials"]],
+        "execution_environments": [wanted["image"]],
+        "projects": [wanted["project"], wanted["inventory_project"]],
+        "inventories": [wanted["inventory"]],
+        "inventory_sources": [wanted["inventory_source"]],
+        "notification_templates": [wanted["notification"]["name"]] if wanted["notification"] else [],
+        "job_templates": [entry["name"] for entry in wanted["job_templates"]],
+        "workflow_job_templates": [entry["name"] for entry in wanted["workflows"]],
+        "schedules": [entry["name"] for entry in wanted["schedules"]],
+    }
+    new: list[str] = []
+    ready = {}
+    for endpoint, kind in ENDPOINTS.items():
+        ready[endpoint] = not new
+        here = {entry["name"] for entry in found[endpoint]}
+        new += [f"{kind}: {name}" for name in names[endpoint] if name not in here]
+    return {"new": new, "ready": ready}
+
+
+def notification_fields(given: Data) -> dict[str, t.Any]:
+    """Return the fields of a notification as AWX saves them."""
+    fields = {key: secret_trimming.trimmed(value) for key, value in given.items() if key != "type"}
+    return {**MAIL, **fields} if given.get("type") == "email" else fields
+
+
+def _notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
+    """Return the notification for failures, without secrets. ``same``: AWX already has it, as far as it shows."""
+    given: Data = wish.get("notification") or {}
+    if not given:
+        return {}
+    fields = notification_fields(given)
+    now: Data = next((template for template in found["notification_templates"] if template["name"] == name), {})
+    shown = now.get("notification_configuration") or {}
+    same = now.get("notification_type") == given["type"] and shown.keys() == fields.keys()
+    same = same and all(shown[key] in (value, HIDDEN) for key, value in fields.items())
+    return {"name": name, "type": given["type"], "same": same}
+
+
+def _schedules(kit: Data, wish: Data, site: Site, templates: Data, wanted: Data) -> list[dict[str, t.Any]]:
+    """Return all schedules. Those that the user switched off are created, but disabled."""
+    given = wish.get("schedules") or {}
+    schedules = []
+    for key, entry in kit["schedules"].items():
+        starts = wanted[entry["updates"]] if "updates" in entry else templates[entry["template"]]["name"]
+        schedules.append(
+            {
+                "name": _name(wish, entry["name"]),
+                "rrule": rule({**entry, **_changes(given, key)}, _zone(wish)),
+                "unified_job_template": starts,
+                "enabled": given.get(key) is not False,
+                "extra_data": {entry["confirms"]: site.dr_nodes[0]} if "confirms" in entry else {},
+            }
+        )
+    return schedules
+
+
+def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str, t.Any]:
+    """Return a workflow for ``awx.awx.workflow_job_template``. Each step that can end it has its own report."""
+    nodes = []
+    organization = {"name": _organization(wish)}
+    steps = given["steps"]
+    names = {key: f'"{template["name"]}"' for key, template in templates.items()}
+
+    def job(template: str) -> dict[str, t.Any]:
+        return {"name": templates[template]["name"], "type": "job_template", "organization": organization}
+
+    def report(step: str, ended: str, complete: bool) -> dict[str, t.Any]:
+        variables = {"dsm_failover_ended": string.Template(ended).substitute(names), "dsm_failover_complete": complete}
+        return {
+            "identifier": step,
+            "unified_job_template": job(given["report"]),
+            "extra_data": variables,
+            "related": {},
+        }
+
+    for step, following in zip(steps, [*steps[1:], None]):
+        after = following["step"] if following else "report"
+        node: dict[str, t.Any] = {"identifier": step["step"], "related": {}}
+        if "approval" in step:
+            node["unified_job_template"] = {
+                "name": step["step"],
+                "description": " ".join(step["approval"].split()),
+                "type": "workflow_approval",
+                "timeout": _approval_timeout(wish),
+            }
+        else:
+            node["unified_job_template"] = job(step["template"])
+            node["job_type"] = step.get("job_type", "run")
+            node["extra_data"] = dict(step.get("variables", {}))
+            if "confirms" in step:
+                node["extra_data"][step["confirms"]] = site.dr_nodes[0]
+        if step.get("anyway"):
+            node["related"]["always_nodes"] = [{"identifier": after}]
+        else:
+            ending = f"report: {step['step']}"
+            node["related"]["success_nodes"] = [{"identifier": after}]
+            node["related"]["failure_nodes"] = [{"identifier": ending}]
+            nodes.append(report(ending, _ended(step), False))
+        nodes.append(node)
+    nodes.append(report("report", given["complete"], True))
+    return {
+        "name": _name(wish, given["name"]),
+        "unfinished": _name(wish, given["name"]) + UNFINISHED,
+        "description": given["description"],
+        "survey": given["survey"],
+        "nodes": nodes,
+    }
+
+
+def _ended(step: Data) -> str:
+    """Return the text of the report if this step ends the workflow, which AWX may show as successful."""
+    if "approval" not in step:
+        return f'The step "{step["step"]}" failed. {step["ended"]}'
+    return f'The approval "{step["step"]}" was not given. {step["ended"]}'
+
+
+def steps(found: t.Iterable[Data]) -> list[str]:
+    """Return the status of each step of a workflow that ran, in the order of their start. AWX calls them nodes.
+
+    An approval that was denied or timed out has the status of a failed job in AWX.
+    """
+    ran = [(node["summary_fields"]["job"], node["identifier"]) for node in found if node["summary_fields"].get("job")]
+    lines = []
+    for job, name in sorted(ran, key=lambda pair: int(pair[0]["id"])):
+        status = str(job["status"])
+        if status == "running":
+            continue  # the report itself
+        if job.get("type") == "workflow_approval":
+            refused = "not answered in time" if job.get("timed_out") else "denied"
+            status = {"successful": "approved", "failed": refused}.get(status, status)
+        lines.append(f"{name}: {status}")
+    return lines
+
+
+def complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
+    """Whether the workflow in AWX has all nodes with the right jobs and variables, and all links."""
+    listed = list(found)
+    here = {node["identifier"]: node for node in listed}
+    names = {node["id"]: node["identifier"] for node in listed}
+    nodes = {node["identifier"]: node for node in wanted}
+    return sorted(nodes) == sorted(names.values()) and all(_same_node(nodes[key], here[key], names) for key in nodes)
+
+
+def _same_node(wanted: Data, found: Data, names: t.Mapping[int, str]) -> bool:
+    """Whether a node in AWX is as wanted. ``names``: the identifier of each node of the workflow, by its ID."""
+    for edge in EDGES:
+        if {names.get(to) for to in found[edge]} != {to["identifier"] for to in wanted["related"].get(edge, ())}:
+            return False
+    job = wanted["unified_job_template"]
+    runs = found.get("summary_fields", {}).get("unified_job_template") or {}
+    if job["type"] == "workflow_approval":
+        same = all(runs.get(key) == job[key] for key in ("name", "description", "timeout"))
+        return same and runs.get("unified_job_type") == "workflow_approval"
+    return bool(
+        runs.get("unified_job_type") != "workflow_approval"
+        and runs.get("name") == job["name"]
+        and (found.get("job_type") or "run") == wanted.get("job_type", "run")
+        and (found.get("extra_data") or {}) == wanted["extra_data"]
+    )

@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Compares the ``config.yaml`` of several nodes, and selects the one to apply to the cluster. Pure.
+
+Not every node needs to have the file. It replaces the configuration of the cluster, so it must not be outdated.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.tables import grouped
+from ...module_utils._base.reasons import Reason, Reasons, passed_on
+from .._inventory.checks.setup_check import merged, unreachable
+
+Result = t.Mapping[str, t.Any]
+
+
+def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> list[dict[str, t.Any]]:
+    """Return why no file may be changed. Missing files, empty files and unreachable hosts only matter if no other host
+    has the file.
+
+    :param found: for each host the result of ``backup_config`` in check mode
+    """
+    read = {}
+    refused = {}
+    silent = {}
+    without = []
+    for host, result in zip(hosts, found):
+        if "config" in result:
+            read[host] = result
+        elif "error_code" not in result:
+            silent[host] = result
+        elif result["error_code"] == "CONFIG_MISSING":
+            without.append(host)
+        else:
+            refused[host] = result
+    if read:
+        refused = {host: result for host, result in refused.items() if result["error_code"] != "CONFIG_EMPTIED"}
+
+    refusals = []
+    for host, result in refused.items():
+        refusals += passed_on(result, host, "BACKUP_UNREADABLE", "check the file there")
+    reasons = Reasons(merged(refusals) + _differences(read, path))
+    some_host_has_it = bool(read or refused)
+    if not some_host_has_it:
+        if without:
+            reasons.add(
+                "CONFIG_MISSING",
+                f"there is no {path} on {', '.join(without)}",
+                "set dsm_config_path to the file that the cluster was created with, or put it there on one node",
+            )
+        reasons += merged(unreachable(host, result) for host, result in silent.items())
+    return [reason.as_dict() for reason in reasons]
+
+
+def first(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
+    """Return the host whose file is applied, or an empty string if no host has one. A file that an earlier run changed
+    but did not apply comes first, then one that this run changes, then one that the cluster was configured with."""
+    read = {host: result for host, result in zip(hosts, found) if "config" in result}
+
+    def order(host: str) -> tuple[bool, bool, bool]:
+        return read[host]["before"]["applied"], not _changes(read[host]), bool(read[host].get("inherited"))
+
+    return min(read, key=order, default="")
+
+
+def _changes(result: Result) -> bool:
+    return any(result["before"][key] != result["after"][key] for key in ("backup", "auditBackup"))
+
+
+def _differences(read: t.Mapping[str, Result], path: str) -> list[Reason]:
+    """Check that the files differ in their backup sections only, which this run sets."""
+    versions = grouped((repr(sorted(result["settings"].items())), host) for host, result in read.items())
+    if len(versions) < 2:
+        return []
+    every = [set(result["settings"].items()) for result in read.values()]
+    sections = sorted({key for key, _digest in set.union(*every) - set.intersection(*every)})
+    return Reasons.of(
+        "CONFIG_DIFFERS",
+        f"{path} is not the same on {' and on '.join(', '.join(hosts) for hosts in versions.values())}: see "
+        f"{', '.join(sections)}. An outdated file would apply outdated settings",
+        "replace the outdated files with the one that the cluster was last configured with, or delete them: one "
+        "file is enough",
+    )

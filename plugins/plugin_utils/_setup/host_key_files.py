@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Passes variables and files of the controller to the code that decides about the team's SSH host keys."""
+
+from __future__ import annotations
+
+import base64
+import os
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ...module_utils._base import names, reasons
+from ...module_utils._base.parsers import host_keys
+from .._settings import host_variables
+from . import team_host_keys
+
+Variables = t.Mapping[str, t.Any]
+Hostvars = t.Mapping[str, Variables]
+#: Options of ssh that may lead through a jump host
+_ROUTE = ("ansible_ssh_common_args", "ansible_ssh_extra_args")
+_CONNECTION = ("ansible_host", "ansible_port", "ansible_ssh_host", "ansible_ssh_port", "ansible_ssh_args", *_ROUTE)
+
+
+class _Reached(t.NamedTuple):
+    """How Ansible reaches a host."""
+
+    address: str
+    port: str
+    variables: Variables
+
+    @property
+    def pattern(self) -> str:
+        """Its name in ``known_hosts``."""
+        port = int(self.port) if self.port.isdecimal() else 22
+        return names.host_pattern(self.address.lower(), port)
+
+
+def _reached(host: str, hostvars: Hostvars, usual_port: t.Any = "") -> _Reached:
+    """Return how a host is reached. ``usual_port``: that of the command line, and of hosts outside the inventory."""
+    given = host_variables.read(hostvars[host], _CONNECTION) if host in hostvars else {}
+    address = given.get("ansible_ssh_host") or given.get("ansible_host") or host
+    port = given.get("ansible_ssh_port") or given.get("ansible_port") or usual_port or ""
+    return _Reached(str(address), str(port).strip(), given)
+
+
+def discovered(
+    hostvars: Hostvars,
+    hosts: t.Iterable[str],
+    others: t.Iterable[Variables],
+    existing: Variables,
+    path: str,
+    accept: t.Any,
+) -> dict[str, t.Any]:
+    """Return the ``text`` of the file with the host keys, whether it ``differs``, and what people are ``told``.
+
+    :param hosts: those of the play, which have registered their keys
+    :param others: the results of the same command on other hosts
+    :param existing: the result of ``slurp`` for the file
+    """
+    ports = {host: (hostvars[host].get("__discover_connection") or {}).get("ansible_port") for host in hosts}
+    usual_ports = {str(port or "") for port in ports.values()}
+    usual_port = usual_ports.pop() if len(usual_ports) == 1 else ""
+    answers = {host: hostvars[host].get("__discover_host_keys") or {} for host in ports}
+    answers.update({str(result["__discover_other"]): result for result in others})
+    shown = []
+    for host, answer in answers.items():
+        port = ports.get(host) if host in hostvars else usual_port
+        keys = host_keys.public_keys(str(answer.get("stdout") or ""))
+        shown.append(host_keys.Shown(host, _reached(host, hostvars, port).pattern, keys))
+    text = base64.b64decode(existing.get("content") or "").decode("utf-8", "replace")
+    found = team_host_keys.renewed(text, shown, reasons.codes(accept), path)
+    return dict(host_variables.never_templated({**found._asdict(), "differs": found.text != text}))
+
+
+def of_inventory(hostvars: Hostvars, hosts: t.Iterable[str], directory: str) -> dict[str, t.Any]:
+    """Return the fields of :class:`awx.Site` about the host keys in the directory of an inventory."""
+    lines = _lines(os.path.join(directory, team_host_keys.FILE)) if directory else []
+    reached = {host: _reached(host, hostvars) for host in hosts if host not in ("localhost", "127.0.0.1")}
+    return {
+        "hosts": list(reached),
+        "with_key": [host for host, way in reached.items() if host_keys.knows(lines, way.pattern)],
+        "with_ssh_args": [host for host, way in reached.items() if way.variables.get("ansible_ssh_args")],
+    }
+
+
+def of_job(hostvars: Hostvars, hosts: t.Iterable[str], path: str, checking: t.Any, accept: t.Any) -> dict[str, t.Any]:
+    """Return what a job in AWX has ``told`` about host keys, and the commands that ``learn`` the accepted ones.
+
+    :param path: of the file with the keys, if ``awx_setup`` has given the job one
+    :param checking: the value of ``ansible_host_key_checking``, else of the same setting
+    """
+    if not path:
+        return {"told": [] if boolean(checking, strict=False) else [team_host_keys.UNCHECKED], "learn": []}
+    told = [] if os.path.isfile(path) else [team_host_keys.not_in_project(path)]
+    learn = []
+    for host in team_host_keys.accepted_hosts(reasons.codes(accept), hosts):
+        way = _reached(host, hostvars)
+        route = [str(way.variables.get(name) or "") for name in ("ansible_ssh_args", *_ROUTE)]
+        learn.append(
+            team_host_keys.learning_argv(way.address, way.port, route, os.path.abspath(team_host_keys.ACCEPTED_FILE))
+        )
+        told.append(
+            f"This job trusts the SSH host key that {host} shows first. To keep it, {team_host_keys.HOW_TO_GET_KEYS}."
+        )
+    return {"told": told, "learn": learn}
+
+
+def _lines(path: str) -> list[str]:
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return file.read().splitlines()
+    except FileNotFoundError:
+        return []

@@ -1,0 +1,441 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Combines all results of playbook ``check_setup`` into one report."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+from dataclasses import replace
+from datetime import datetime, timezone
+
+from ...module_utils._base import module
+from ...module_utils._base.reasons import Reason, split
+from ...module_utils._base.settings.variables import VARIABLES, default_of
+from ...module_utils._cluster.event_log import EventLog
+from ...module_utils._cluster.local_node import resolve
+from ...module_utils._cluster.log_records import FoldedLog
+from ...module_utils._cluster.parsers import versions
+from ...module_utils._lifecycle import reason_wording
+from ...module_utils._plan.observe import observed_appliance
+from ...module_utils._plan.observe.host_reports import Endpoint
+from ...module_utils._plan.observe.node_identities import Host
+from ...module_utils._plan.observe.observed_site import remembered
+from ...module_utils._plan.site import Node
+from ...module_utils._ship import recovery_places
+from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters
+from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
+from .._redirect import task_files
+from .._settings import backup_size, derived_variables, host_text, host_variables
+from . import config_selection
+
+Known = t.Mapping[str, t.Any]
+ByHost = t.Mapping[str, Known]
+_COMMANDS = frozenset(one.name for one in VARIABLES if one.runs_on)
+#: Working directory of all execution environments that ansible-builder creates
+EXECUTION_ENVIRONMENT = "/runner"
+#: What role ``setup_check`` registers on each host, besides its searches for programs
+_RESULTS = (
+    "user",
+    "cluster",
+    "config",
+    "authority",
+    "version",
+    "free",
+    "backups",
+    "events",
+    "canary",
+    "sections",
+    "listings",
+    "directories",
+    "delivery",
+)
+
+
+class _Setup:
+    """The inventory, and what role ``setup_check`` has found on its hosts."""
+
+    def __init__(self, hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], renamed: t.Mapping[str, str]) -> None:
+        self.hostvars = hostvars
+        self.groups = groups
+        #: The name of each group in this inventory, and its hosts, both by the default name of the group
+        self.names = inventory_filters.group_names(renamed, discovery.GROUPS)
+        self.members = {group: list(groups.get(name) or ()) for group, name in self.names.items()}
+        self.hosts = list(dict.fromkeys(self.hosts_of(*discovery.GROUPS))) or list(groups.get("all") or ())
+
+        #: For each host its variables, those that cannot be read, and its results
+        self.variables: dict[str, Known] = {}
+        self.broken: dict[str, t.Mapping[str, str]] = {}
+        self.results: dict[str, Known] = {}
+        without_dsm = set(self.hosts_of("dsm_backup_sources", "dsm_store")).difference(
+            self.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
+        )
+        for host in self.hosts:
+            self.variables[host], broken = host_variables.ours(hostvars[host])
+            # Commands are about a node, and may refer to what only nodes have, such as dsm_address.
+            unused = _COMMANDS if host in without_dsm else ()
+            self.broken[host] = {name: why for name, why in broken.items() if name not in unused}
+            self.results[host] = _results(hostvars[host])
+        #: The variables of all hosts, each with its value on the first host that has it
+        self.given: dict[str, t.Any] = {}
+        for host in reversed(self.hosts):
+            self.given.update(self.variables[host])
+
+        self.store_host = next(iter(self.members["dsm_store"]), "")
+        self.store = self.results[self.store_host] if self.store_host else _results({})
+        self.backups: t.Sequence[Known] = self.store["backups"].get("backups") or []
+        self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
+
+    def hosts_of(self, *groups: str) -> list[str]:
+        """Return the hosts of some groups, which are given by their default names."""
+        return [host for group in groups for host in self.members[group]]
+
+    def node_name(self, host: str) -> str:
+        """Return the name that a host has in Kubernetes."""
+        return str(self.variables[host].get("dsm_node_name") or host)
+
+    def described(self, host: str) -> Host:
+        """Return a node as plans know it from the inventory."""
+        address = derived_variables.address(
+            host, host_variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address"))
+        )
+        service_address = str(self.variables[host].get("dsm_service_address") or "").strip()
+        owner = self._recovery_address_owner(host)
+        return Host(host, self.node_name(host), address, service_address=service_address, recovery_address_owner=owner)
+
+    def _recovery_address_owner(self, node: str) -> str:
+        """Return the store or delivery host that has the address for a recovery on a node."""
+        report = self.results[node]["cluster"]
+        if not observed_appliance.recovery_address(report):
+            return ""
+
+        def variables_in(group: str) -> dict[str, Known]:
+            return {
+                host: host_variables.evaluated(self.hostvars[host], host_variables.SOURCES)
+                for host in self.members[group]
+            }
+
+        addresses = derived_variables.addresses_of_others(variables_in("dsm_store"), variables_in("dsm_backup_sources"))
+        reported = (self.store["cluster"].get("host") or {}).get("addresses") or ()
+        addresses += [(self.store_host, address) for address in reported]
+        return observed_appliance.owner_among(addresses, report)
+
+    def is_prepared(self, host: str) -> bool:
+        """Whether a host is a DR node that has joined production once."""
+        return host in self.members["dsm_dr_nodes"] and bool(EventLog(self.folded_log).joined(self.node_name(host)))
+
+    def datacenter(self, host: str) -> str:
+        """Return the data centre of a host by the inventory, or an empty string."""
+        given = self.variables[host].get("dsm_datacenter")
+        # YAML reads ON as true, which is reported as a wrong value.
+        return "" if isinstance(given, bool) else str(given or "")
+
+    def clusters(self) -> list[Known]:
+        """Return the cluster as each node of production shows it. That of a silent node is empty."""
+        return [self.results[host]["cluster"].get("cluster") or {} for host in self.members["dsm_nodes"]]
+
+
+def report(
+    hostvars: ByHost,
+    groups: t.Mapping[str, t.Sequence[str]],
+    names: t.Mapping[str, str],
+    accept: t.Any = (),
+    inventories: t.Sequence[str] = (),
+) -> dict[str, t.Any]:
+    """Return all problems of the setup, and notes for the user."""
+    setup = _Setup(hostvars, groups, names)
+    notes, lack_of_room = _room(setup)
+    notes += connection_variables.describe_slow_hosts({host: hostvars[host] for host in setup.hosts})
+    notes += _delivery_notes(setup)
+    notes += host_text.notes()
+    reasons = [
+        *_inventory_problems(hostvars, groups, setup.names),
+        *_group_problems(setup),
+        *_source_problems(setup),
+        *_command_problems(setup),
+        *_task_file_problems(setup, inventories),
+        *setup_check.merged(_host_problems(setup) + _standby_problems(setup)),
+        *_production_problems(setup),
+        *_canary_problems(setup),
+        *_unfinished_checks(setup),
+        *lack_of_room,
+    ]
+    standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
+    hard = [reason.as_dict() for reason in standing if reason.hard]
+    hard += setup_check.merge_refusals(_list_refusals(setup))
+    # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
+    soft = [reason_wording.explained(reason) for reason in standing if not reason.hard]
+    if not soft:
+        verdict = [] if hard else ["Nothing is wrong with the setup."]
+    else:
+        verdict = ["Also found:" if hard else "Nothing blocks the setup, but look at these findings:"]
+    return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
+
+
+def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
+    """Yield what the checks of the next playbooks have found."""
+    nodes = [host for host in setup.members["dsm_nodes"] if "backup_config_look" in setup.hostvars[host]]
+    configs = [setup.hostvars[host]["backup_config_look"] for host in nodes]
+    path = str(setup.given.get("dsm_config_path") or default_of("dsm_config_path"))
+    for reason in config_selection.problems(configs, nodes, path):
+        yield setup_check.ForeseenRefusal("configure_backup", "production", reason)
+    # On the first day, configure_backup runs before the preparation.
+    ended_before = ("BACKUP_NOT_CONFIGURED", "BACKUP_NOT_APPLIED") if nodes else ()
+    for host in setup.hosts:
+        for collected in setup.hostvars[host].get("__preflight_collected") or ():
+            for reason in collected["reasons"]:
+                if reason["code"] not in ended_before:
+                    yield setup_check.ForeseenRefusal(collected["playbook"], host, reason)
+
+
+def _unfinished_checks(setup: _Setup) -> list[Reason]:
+    """Return a reason if hosts have failed or were lost during the checks of the next playbooks."""
+    begun = [host for host in setup.hosts if not setup.hostvars[host].get("__dsm_is_blocked", True)]
+    unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
+    if not unfinished:
+        return []
+    message = f"{', '.join(unfinished)}: the checks of the next playbooks have not ended"
+    return [Reason("NOT_READ", message, "repair what has failed there, and run this again")]
+
+
+def _results(variables: Known) -> Known:
+    """Return the results of a host. That of a task that did not run is empty."""
+    return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
+
+
+def _group_problems(setup: _Setup) -> list[Reason]:
+    """Return where the groups differ from the event log, wrong variables, and hosts that are alike or too few."""
+    node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
+    production = inventory_filters.production(
+        setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
+    )
+    return [
+        *(Reason.from_dict(reason) for reason in production["reasons"]),
+        *setup_check.variable_problems(setup.variables, setup.broken),
+        *setup_check.alike_problems(inventory_filters.identities(setup.hostvars, setup.groups, node_groups)),
+        *setup_check.standby_problems(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
+    ]
+
+
+def _source_problems(setup: _Setup) -> list[Reason]:
+    """Return what is wrong with the places to which production and a restored cluster deliver their backups."""
+    production = backup_destinations.production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
+    recovery = recovery_places.sources(setup.given)
+    sources = [*production, *recovery]
+    sections = [results["sections"] for results in setup.results.values()]
+    listings = setup.store["listings"].get("results") or ()
+    return [
+        *recovery_destination.whole_directories(setup.given.get("dsm_backup"), production),
+        *recovery_destination.whole_directories(setup.given.get(recovery_places.BACKUP), recovery),
+        *_recovery_problems(setup),
+        *setup_check.audit_problems(sources, setup.given, sections),
+        *setup_check.bucket_problems(sources, setup.given.get("dsm_bucket_credentials"), listings),
+        *setup_check.empty_buckets(production, listings),
+    ]
+
+
+def _recovery_problems(setup: _Setup) -> list[Reason]:
+    """Return why a restored cluster would make no backups, or unsafe ones. That blocks nothing before a failover."""
+    host = next(iter(setup.members["dsm_dr_nodes"]), "")
+    if not host or not setup.broken[host].keys().isdisjoint(recovery_destination.VARIABLES):
+        return []
+    given = setup.variables[host]
+    reports = {name: results["cluster"] for name, results in setup.results.items()}
+    places = backup_destinations.places(
+        setup.hostvars, setup.store_host, setup.members["dsm_backup_sources"], setup.members["dsm_nodes"], reports
+    )
+    # A wrong key or type is reported with the variables.
+    reported = {reason.code for reason in setup_check.variable_problems({host: given}, {})}
+    refused = recovery_destination.refused_settings(given, places.production)
+    looked = setup.store["directories"].get("results") or ()
+    return [
+        *(replace(reason, hard=False) for reason in refused if reason.code not in reported),
+        *recovery_destination.destination_problems(given, places),
+        *setup_check.recovery_directory_problems(setup.store_host, looked),
+        *_failed_deliveries(setup),
+    ]
+
+
+def _failed_deliveries(setup: _Setup) -> list[Reason]:
+    """Return the tries of the destination that have failed. A module that could not run has other reasons."""
+    tried = setup.store["delivery"]
+    failed = tried["reasons"] if "worked" in tried else ()
+    return [replace(Reason.from_dict(reason), hard=False) for reason in failed]
+
+
+def _delivery_notes(setup: _Setup) -> list[str]:
+    """Return which tries of the destination have worked, and what is untried."""
+    tried = setup.store["delivery"]
+    if not tried or tried.get("skipped"):
+        return []
+    if "worked" in tried:
+        return [*tried["worked"], *tried["untried"]]
+    if "error_code" in tried:
+        return [f"The delivery to {recovery_places.BACKUP} is untried, because of {tried['error_code']}."]
+    return [f"The delivery to {recovery_places.BACKUP} is untried: it needs dsm_store_python, from prepare_dr_node."]
+
+
+def _command_problems(setup: _Setup) -> list[Reason]:
+    """Return what is wrong with the operator's commands, and with the place where files are written."""
+    reasons = []
+    if os.path.isdir(EXECUTION_ENVIRONMENT):
+        reasons += setup_check.container_problems(setup.given)
+    searches: list[Known] = []
+    for host in setup.hosts:
+        searches += _looked(setup.hostvars[host], host)
+    # What cannot be read is reported with the variables, and must not be called missing.
+    unread = {name: True for broken in setup.broken.values() for name in broken}
+    given = {**unread, **setup.given}
+    reasons += command_checks.problems(given, searches)
+    reasons += command_checks.unset(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
+    standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
+    for host in setup.members["dsm_dr_nodes"]:
+        own_commands = {name: setup.variables[host].get(name) for name in command_checks.FOR_ONE_HOST}
+        reasons += target_checks.command_reasons(own_commands, host, standby, setup.variables)
+    return reasons
+
+
+def _task_file_problems(setup: _Setup, inventories: t.Sequence[str]) -> list[Reason]:
+    """Return why the task files that isolate nodes and redirect clients could not run on this controller."""
+    return [
+        reason
+        for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
+        for name in ("dsm_isolation", "dsm_open_service_steps", "dsm_home_service_steps")
+        for reason in task_files.problems(name, setup.variables[host].get(name), inventories)
+    ]
+
+
+def _host_problems(setup: _Setup) -> list[Reason]:
+    """Return what the results of each host show, and the hosts that have another serial number than expected."""
+    nodes = setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
+    reasons = []
+    for host in setup.hosts:
+        config_path = str(setup.variables[host].get("dsm_config_path") or default_of("dsm_config_path"))
+        is_only_a_store = host in setup.members["dsm_store"] and host not in nodes
+        results = {**setup.results[host], "cluster": {}} if is_only_a_store else setup.results[host]
+        reasons += setup_check.host_problems(host, results, config_path, setup.is_prepared(host))
+        identity = results["cluster"].get("host")
+        serial = setup.variables[host].get("dsm_serial")
+        if identity and serial:
+            mismatches = module.reported_identity_reasons(identity, serial=serial)
+            reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
+    reports = {host: setup.results[host]["cluster"] for host in nodes}
+    described = [setup.described(host) for host in nodes]
+    replaces_an_address = any(map(observed_appliance.recovery_address, reports.values()))
+    service = _resolve_service(setup) if replaces_an_address else []
+    return reasons + setup_check.create_problems(described, setup.members["dsm_dr_nodes"], reports, service)
+
+
+def _resolve_service(setup: _Setup) -> list[Endpoint]:
+    """Return the addresses of the service name, which plans take from DNS unless the inventory has one."""
+    name = str(setup.given.get("dsm_service_name") or "").strip()
+    if not name or setup.given.get("dsm_service_address"):
+        return []
+    try:
+        return [Endpoint(address=address, service=True) for address in resolve(name)]
+    except UnicodeError:  # no name of DNS, such as one with two dots in a row
+        return []
+
+
+def _standby_problems(setup: _Setup) -> list[Reason]:
+    """Return the DR and spare nodes with another release than production, and the DR nodes that open no backup."""
+    releases = (cluster.get("version") for cluster in setup.clusters())
+    production_release = str(next(filter(None, releases), ""))
+    site = remembered(setup.folded_log, setup.backups)
+    reasons = []
+    for host in setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes"):
+        release = versions.printed(str(setup.results[host]["version"].get("stdout") or ""))
+        reasons += setup_check.release_problems(host, release, production_release)
+        shown = setup.results[host]["cluster"]
+        # A node that was never prepared is no surprise.
+        if shown.get("membership") == "none" and setup.is_prepared(host):
+            name = setup.node_name(host)
+            serial = (shown.get("host") or {}).get("serial")
+            reasons += setup_check.backup_problems(Node(name, str(serial or name), release), site)
+    return reasons
+
+
+def _production_problems(setup: _Setup) -> list[Reason]:
+    """Return weak spots of production, hosts that the same disaster would hit, and secrets that a restore lacks."""
+    clusters = setup.clusters()
+    aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
+    # A DR node is temporarily a member while it is prepared.
+    guests = {setup.node_name(host) for host in aside}
+    labels = set()
+    for cluster in clusters:
+        for node in cluster.get("nodes") or ():
+            if node["name"] not in guests:
+                labels.add(str(node.get("datacenter") or ""))
+    datacenters = labels | {setup.datacenter(host) for host in setup.members["dsm_nodes"]}
+    modes = [str(cluster.get("server_mode")) for cluster in clusters]
+    restore_steps = [setup.variables[host].get("dsm_restore_steps") for host in setup.members["dsm_dr_nodes"]]
+    return [
+        *setup_check.production_problems(clusters),
+        *setup_check.place_problems(datacenters, {host: setup.datacenter(host) for host in aside}),
+        *setup_check.secrets_problems(modes, list(filter(None, restore_steps)), setup.backups),
+    ]
+
+
+def _canary_problems(setup: _Setup) -> list[Reason]:
+    """Return why the canary cannot be written. A key that cannot be read is reported with the variables."""
+    if any("dsm_api_key" in broken for broken in setup.broken.values()):
+        return []
+    answer: Known = next((results["canary"] for results in setup.results.values() if results["canary"]), {})
+    return setup_check.canary_problems(bool(setup.given.get("dsm_api_key")), answer)
+
+
+def _inventory_problems(
+    hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
+) -> list[Reason]:
+    """Return the problems for which any playbook would refuse the inventory."""
+    needed = [names[group] for group in discovery.GROUPS if group != "dsm_spare_nodes"]
+    aside = [names["dsm_dr_nodes"], names["dsm_spare_nodes"]]
+    wanted = {"dsm_address": aside, "dsm_backup_source": [names["dsm_backup_sources"]]}
+    wanted = {name: [group for group in where if groups.get(group)] for name, where in wanted.items()}
+    found = inventory_filters.inventory_problems(
+        groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
+    )
+    return [Reason.from_dict(reason) for reason in found]
+
+
+def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
+    """Yield the results of searching programs on a host, and on the controller for this host."""
+    for name, where in (("programs", host), ("controller_programs", "")):
+        for search in (seen.get(f"__setup_check_{name}") or {}).get("results") or ():
+            if "rc" in search:
+                yield {"program": search["__setup_check_program"], "host": where, "rc": search["rc"]}
+
+
+def _room(setup: _Setup) -> tuple[list[str], list[Reason]]:
+    """Return a forecast of the store's space, and a reason if it is too small for the backups that retention keeps."""
+    output_of_df = str(setup.store["free"].get("stdout") or "").split()
+    if not output_of_df or not output_of_df[-1].isdigit():
+        return [], []
+    known = setup.variables[setup.store_host]
+    sizes = [int(backup["bytes"]) for backup in setup.backups if backup.get("published") and backup.get("bytes")]
+    counts = known.get("dsm_object_counts")
+    if not isinstance(counts, t.Mapping):
+        counts = {}
+    assumptions = []
+    if not counts and not sizes:
+        counts = backup_size.GUIDELINE
+        assumptions.append("dsm_object_counts is not set: 100,000 security objects are assumed.")
+    try:
+        size = backup_size.backup_size(counts, sizes)
+        kept = backup_size.copies({**known, "schedule": _schedule(known)}, datetime.now(timezone.utc))
+        history = sum(backup_size.history_counts(known).values())
+    except ValueError as error:
+        return [f"The size of backups cannot be estimated: {error}."], []
+    lines, reasons = backup_size.forecast(size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history)
+    return assumptions + lines, reasons
+
+
+def _schedule(known: Known) -> t.Any:
+    """Return the schedule of backups by the variables of a host, if they have one."""
+    backup = known.get("dsm_backup")
+    configured = backup.get("cron_schedule") if isinstance(backup, t.Mapping) else ""
+    return known.get("dsm_backup_schedule") or configured

@@ -1,0 +1,432 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Decides what role backup_store still has to do on a host, and what prevents it.
+
+Pure. It evaluates the results of the modules that checked the host, including failed ones.
+"""
+
+from __future__ import annotations
+
+import base64
+import posixpath
+import re
+import shlex
+import typing as t
+
+from ...module_utils._base.names import host_pattern
+from ...module_utils._base.parsers import host_keys
+from ...module_utils._base.reasons import Reason, Reasons, codes
+
+Result = t.Mapping[str, t.Any]
+Results = t.Sequence[Result]
+
+UNITS = "/etc/systemd/system"
+#: job of a timer -> variables of its unit files; ``locked``: it writes, and waits for other runs that write
+JOBS: dict[str, dict[str, t.Any]] = {
+    "ship": {"what": "pull delivered backups", "playbook": "pull_backups", "network": True, "locked": True},
+    "verify": {"what": "verify the stored backups", "playbook": "verify_backups", "network": False, "locked": False},
+    "replicate": {
+        "what": "replicate backups from the other store",
+        "playbook": "follow_store",
+        "network": True,
+        "locked": True,
+    },
+    "prune": {"what": "delete expired backups", "playbook": "prune_backups", "network": False, "locked": True},
+}
+_PINS_HEADER = "# Hosts that backups are pulled from. Written by role backup_store."
+_PULLING = ("ship", "replicate")
+_ACCOUNT = re.compile(r"[a-z_][a-z0-9_-]{0,31}")
+_DIRECTORY = re.compile(r"(/[A-Za-z0-9_][A-Za-z0-9._-]*){2,}")
+_PUBLIC_KEY = re.compile(r"(ssh-ed25519|ssh-rsa|ecdsa-sha2-[a-z0-9-]+|sk-[a-z0-9@.-]+) [A-Za-z0-9+/]+=*( [^\n]*)?$")
+#: The line of a store that may read all files of its user, and the key in it
+_UNCONFINED = re.compile(
+    r'(?m)^[^#\n]*\bcommand="internal-sftp -R"[^\n]*? ([\w@.-]+ [\w+/=]+ kmsops pull from [\w.:-]+)[ \t\r]*$'
+)
+_INCLUDE = re.compile(r"(?mi)^\s*Include\s+(\S+\s+)*/etc/ssh/sshd_config\.d/\*\.conf")
+
+
+def units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
+    """Return the unit files for systemd, each with its ``path``, its ``template`` and the variables of the template.
+
+    :param timers: each with a ``job`` and its ``calendar``
+    """
+    return [
+        {
+            **JOBS[timer["job"]],
+            "name": _unit(timer),
+            "calendar": timer["calendar"],
+            "path": f"{UNITS}/{_unit(timer)}.{kind}",
+            "template": f"timer.{kind}.j2",
+        }
+        for timer in timers
+        for kind in ("service", "timer")
+    ]
+
+
+def _unit(timer: Result) -> str:
+    return f"kmsops-store-{timer['job']}"
+
+
+def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
+    """The steps that are left to do.
+
+    :param wish: arguments of the role, without their prefix
+    :param seen: results of the modules that checked the store, the sources and the controller; empty where there was
+        nothing to check
+    :returns: the ``steps``, the ``reasons`` against them, the lines of ``known_hosts``, ``changed_keys``: why the
+        store refuses some of its sources, ``leftovers``: units of timers that are not wanted, and ``unconfined_keys``
+    """
+    known_hosts, changes = _known_hosts(wish, seen)
+    changed_keys = list(map(_changed_key, changes))
+    # One host must not keep the backups of the others from being shipped.
+    refused = {change.name for change in changes}
+    has_other_sources = any(source.get("name") not in refused for source in wish["sources"])
+    leftovers = _leftovers(wish, seen)
+    unconfined_keys = _unconfined_keys(wish, seen)
+    needed = {
+        "directories": any(map(_is_badly_kept, seen["directories"])),
+        "python": _failed(seen["python"]),
+        "key": _failed(seen["key"]),
+        "introduce": _is_stranger(wish, seen, known_hosts),
+        "let_in": _lacks_access(wish, seen),
+        "drop_box": _wants_box(wish) and not _has_box(wish, seen),
+        "no_drop_box": bool(wish["drop_user"])
+        and not _wants_box(wish)
+        and (_home(seen) != "" or any(_texts(seen["drop_files"])[:2])),
+        "timers": bool(wish["timers"]) and not _has_timers(seen),
+        "no_timers": bool(leftovers) and not wish["leave_timers"],
+        "confine": bool(unconfined_keys),
+    }
+    reasons = (
+        _file_system_reasons(seen)
+        + _own_key_reasons(seen)
+        + _key_reasons(seen)
+        + ([] if has_other_sources else changed_keys)
+        + _drop_reasons(wish, seen)
+        + _timer_reasons(wish, seen, leftovers)
+        + _wheel_reasons(wish, seen)
+    )
+    return {
+        "steps": [step for step, is_needed in needed.items() if is_needed],
+        "reasons": list(map(_with_token, reasons)),
+        "known_hosts": known_hosts,
+        "changed_keys": list(map(_with_token, changed_keys)),
+        "leftovers": leftovers,
+        "unconfined_keys": unconfined_keys,
+    }
+
+
+def _with_token(reason: Reason) -> dict[str, t.Any]:
+    return {**reason.as_dict(), "token": reason.token} if reason.about else reason.as_dict()
+
+
+def _failed(result: Result) -> bool:
+    return bool(result.get("rc", 1) != 0)
+
+
+def _text(result: Result) -> str:
+    """Return what ``slurp`` read; empty when there is no such file."""
+    return base64.b64decode(result.get("content") or "").decode("utf-8", "replace")
+
+
+def _texts(results: Results) -> list[str]:
+    return [_text(result) for result in results]
+
+
+def _stat(result: Result) -> Result:
+    return t.cast(Result, result.get("stat") or {})
+
+
+def _is_badly_kept(directory: Result) -> bool:
+    stat = _stat(directory)
+    return not stat.get("exists") or stat["mode"] != "0700" or stat["uid"] != 0
+
+
+def _file_system_reasons(seen: Result) -> list[Reason]:
+    """Return a reason if an operation that the store needs has failed when it was tried."""
+    failed = seen.get("file_system")
+    if not failed:
+        return []
+    return Reasons.of(
+        "STORE_FILE_SYSTEM",
+        f"the file system of {failed['path']} ({failed['type'] or 'of an unknown type'}) cannot "
+        f"{failed['operation']}: {failed['error']}",
+        "set dsm_store_path to a directory on a local file system, or on NFS with locking and without root_squash. "
+        "SMB and mounted buckets do not work",
+        hard=False,
+    )
+
+
+def _known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host_keys.Change]]:
+    """Return the lines of ``known_hosts``, and the sources whose pinned keys stay although they show others.
+
+    Pinned keys also stay if their host does not respond or is no source any more: a failback pulls the last backup from
+    the delivery host of the former production.
+    """
+    sources = []
+    for answer in seen["host_keys"]:
+        source = answer["__backup_store_source"]
+        pattern = host_pattern(source["address"], int(source.get("port", 22)))
+        sources.append(host_keys.Shown(source["name"], pattern, _keys(answer)))
+    pinned = [line for line in _text(seen["known_hosts"]).splitlines() if line != _PINS_HEADER]
+    lines, changes = host_keys.followed(pinned, dict.fromkeys(sources), codes(wish.get("accept")))
+    return [_PINS_HEADER, *lines], changes
+
+
+def _keys(answer: Result) -> tuple[str, ...]:
+    """Return the type and content of the host keys of a source."""
+    return tuple(host_keys.public_keys(answer.get("stdout") or ""))
+
+
+def _changed_key(change: host_keys.Change) -> Reason:
+    message = f"{change.message}, so the store pulls nothing from it"
+    return Reason("HOST_KEY_CHANGED", message, change.remedy, hard=False, about=change.shown[0])
+
+
+def _own_key_reasons(seen: Result) -> list[Reason]:
+    """Return a reason if ssh-keygen cannot read the private key of the store.
+
+    The role creates a key only if there is none.
+    """
+    _before, loading, why = (seen["key"].get("stderr") or "").partition("Load key ")
+    if not (_failed(seen["key"]) and loading):
+        return []
+    return Reasons.of(
+        "KEY_UNREADABLE",
+        f"the SSH key of the store cannot be read: {why.strip()} (damaged, incomplete, or with a passphrase)",
+        "copy the complete key there again, with mode 0600 and without a passphrase, or move it away: the store "
+        "then creates a new one",
+    )
+
+
+def _key_reasons(seen: Result) -> list[Reason]:
+    """Return a reason for each source that responds, but has no host key to pin."""
+    return [
+        Reason(
+            "HOST_KEY_MISSING",
+            f"{answer['__backup_store_source']['name']} has no public SSH host key in /etc/ssh, or in host_key_file "
+            "of its dsm_backup_source",
+            "set host_key_file there to the .pub file of a key that its sshd uses (sshd -T | grep hostkey), or "
+            "create the keys (ssh-keygen -A)",
+        )
+        for answer in seen["host_keys"]
+        if "stdout" in answer and not _keys(answer)
+    ]
+
+
+def _is_stranger(wish: Result, seen: Result, known_hosts: list[str]) -> bool:
+    """Return whether the store and its sources still have to exchange keys."""
+    if not seen["host_keys"]:
+        return False
+    lets_in = [seen["key_line"] in _text(answer).splitlines() for answer in seen["authorized_keys"]]
+    return (
+        _failed(seen["key"])
+        or set(_text(seen["known_hosts"]).splitlines()) != set(known_hosts)
+        or (wish["authorize"] and not wish["second"] and not all(lets_in))
+    )
+
+
+def _lacks_access(wish: Result, seen: Result) -> bool:
+    """Return whether the other store has yet to admit the key of a second store, confined to its directory."""
+    if not (wish["second"] and wish["authorize"] and seen["host_keys"]):
+        return False
+    return _failed(seen["key"]) or any(result.get("changed") for result in seen.get("access", ()))
+
+
+def _unconfined_keys(wish: Result, seen: Result) -> list[str]:
+    """Return the keys of other stores that can read all files of this host, and need only the store."""
+    logins = [(source.get("name"), source.get("user")) for source in wish.get("deliveries", ())]
+    serves_deliveries_as_root = (wish.get("name"), "root") in logins
+    if serves_deliveries_as_root or not wish["authorize"]:
+        return []
+    return _UNCONFINED.findall(_text(seen.get("keys_of_root", {})))
+
+
+# -- the drop box --
+
+
+def _wants_box(wish: Result) -> bool:
+    return bool(wish["drop_user"]) and wish["drop_state"] == "present"
+
+
+def _home(seen: Result) -> str:
+    """Return the home directory of the drop box account, '' if there is none.
+
+    An account with another home is not a drop box.
+    """
+    return "".join((seen["drop_account"].get("stdout") or "").split(":")[5:6])
+
+
+def _has_box(wish: Result, seen: Result) -> bool:
+    root, incoming = map(_stat, seen["drop_directories"])
+    return (
+        _home(seen) == wish["drop_path"]
+        and _texts(seen["drop_files"])[:2] == wish["drop_texts"]
+        and (root.get("mode"), root.get("uid")) == ("0755", 0)
+        and (incoming.get("mode"), incoming.get("pw_name")) == ("0700", wish["drop_user"])
+    )
+
+
+def _drop_reasons(wish: Result, seen: Result) -> list[Reason]:
+    user = wish["drop_user"]
+    path = wish["drop_path"]
+    store = wish["path"]
+    if not user:
+        return []
+    found = Reasons()
+    if _wants_box(wish) and not _ACCOUNT.fullmatch(user):
+        found.add(
+            "DROP_USER_BAD",
+            f"{user} is not a valid account name",
+            "set dsm_drop_user to lower-case letters, digits, - and _, for example kmsops-drop",
+        )
+    if _home(seen) not in ("", path):
+        found.add(
+            "DROP_USER_TAKEN",
+            f"{user} is an existing account of another user (its home is {_home(seen)}), so this role neither "
+            "restricts nor removes it",
+            "choose a separate account for the drop box (dsm_drop_user)",
+        )
+    if not _DIRECTORY.fullmatch(path) or f"{path}/".startswith(f"{store}/") or f"{store}/".startswith(f"{path}/"):
+        found.add(
+            "DROP_PATH_BAD",
+            f"{path} cannot be the drop box: it is too close to the root directory, has special characters, or "
+            f"overlaps the store ({store})",
+            "set dsm_drop_path to a separate directory, for example /srv/dsm-drop",
+        )
+    if _wants_box(wish) and not (wish["drop_keys"] and all(map(_PUBLIC_KEY.match, wish["drop_keys"]))):
+        found.add(
+            "DROP_KEY_BAD",
+            "dsm_drop_keys contains something other than public keys"
+            if wish["drop_keys"]
+            else "no key is allowed to deliver to the drop box",
+            "set dsm_drop_keys to the public key that DSM delivers with, in the format of its .pub file (type, "
+            "key, comment), without options",
+        )
+    if _wants_box(wish) and not any(map(_INCLUDE.search, _texts(seen["drop_files"])[2:])):
+        found.add(
+            "SSHD_INCLUDES_NOTHING",
+            "/etc/ssh/sshd_config does not include /etc/ssh/sshd_config.d/*.conf, or cannot be read",
+            "put `Include /etc/ssh/sshd_config.d/*.conf` as its first line, as in Debian",
+        )
+    if _failed(seen["sshd"]):
+        found.add(
+            "SSHD_BROKEN",
+            f"sshd does not understand its configuration: {seen['sshd'].get('stderr') or 'no response'}",
+            "fix it first (/usr/sbin/sshd -t shows the problem); until then sshd would not restart",
+        )
+    return found
+
+
+# -- timers --
+
+
+def _leftovers(wish: Result, seen: Result) -> list[str]:
+    wanted = set(map(_unit, wish["timers"]))
+    paths = [file["path"] for file in seen["units"]]
+    return sorted(path for path in paths if posixpath.splitext(posixpath.basename(path))[0] not in wanted)
+
+
+def _has_timers(seen: Result) -> bool:
+    """Return whether systemd has the wanted unit files and runs the timers."""
+    awake = {"ActiveState=active", "UnitFileState=enabled"}
+    return (
+        bool(_stat(seen["collection"]).get("exists"))
+        and _texts(seen["timer_files"]) == seen["timer_texts"]
+        and all(awake <= set(timer.get("stdout_lines") or ()) for timer in seen["running"])
+    )
+
+
+def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> list[Reason]:
+    """Return what is wrong with the times of the timers, and with their jobs."""
+    return _calendar_reasons(wish["timers"], seen["calendars"]) + _job_reasons(wish, leftovers)
+
+
+def _calendar_reasons(timers: t.Sequence[Result], analyses: t.Sequence[Result]) -> list[Reason]:
+    """Return reasons for times that are invalid or never come, by the results of ``systemd-analyze calendar``."""
+    found = Reasons()
+    analysed = [(timer["calendar"], analysis) for timer, analysis in zip(timers, analyses)]
+    bad_times = [calendar for calendar, analysis in analysed if _failed(analysis)]
+    past = [calendar for calendar, analysis in analysed if "Next elapse: never" in (analysis.get("stdout") or "")]
+    if bad_times:
+        found.add(
+            "TIMER_BAD_TIME",
+            f"systemd does not accept these times: {', '.join(bad_times)}",
+            "write times as in man systemd.time, in UTC and without a time zone, for example '*-*-* 02:30:00' "
+            "(check them with systemd-analyze calendar)",
+        )
+    if past:
+        found.add(
+            "TIMER_BAD_TIME",
+            f"these times never come, so their jobs would never run: {', '.join(past)}",
+            "write a time that repeats, for example '*-*-* 02:30:00' (systemd-analyze calendar shows the next one)",
+        )
+    return found
+
+
+def _job_reasons(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
+    """Return reasons for jobs that have two timers, or that cannot run on this store."""
+    found = Reasons()
+    jobs = [timer["job"] for timer in wish["timers"]]
+    is_second_store = bool(wish["second"])
+    has_job_twice = len(jobs) != len(set(jobs))
+    would_lose_ship_timer = not wish["leave_timers"] and f"{UNITS}/kmsops-store-ship.timer" in leftovers
+    pulls_backups = not set(jobs).isdisjoint(_PULLING)
+    if has_job_twice:
+        found.add(
+            "TIMER_TWICE",
+            "a job has two timers",
+            "use one entry for each job; it can have several times, for example '*-*-* 02,14:30:00'",
+        )
+    if is_second_store and "ship" in jobs:
+        found.add(
+            "TIMER_NOT_HERE",
+            "a second store replicates from the first one and does not pull backups itself",
+            "replace ship with replicate in dsm_second_store_timers",
+        )
+    if not is_second_store and "replicate" in jobs:
+        found.add(
+            "TIMER_NOT_HERE",
+            "this store pulls backups from the delivery hosts; only a second store replicates from another one",
+            "replace replicate with ship in dsm_store_timers",
+        )
+    if is_second_store and would_lose_ship_timer:
+        found.add(
+            "FIRST_STORE",
+            "this host pulls backups itself (kmsops-store-ship.timer), so it is a first store and not a second one",
+            "to repair it from the other store, set dsm_replicate_state to repaired; to make it a second store, "
+            "remove its timers first (ship_backups with an empty dsm_store_timers)",
+        )
+    if pulls_backups and not wish["sources"]:
+        found.add(
+            "SOURCE_MISSING",
+            "a timer pulls backups, but no delivery host is configured",
+            "add the host to dsm_backup_sources and set its dsm_backup_source (see examples/inventory)",
+        )
+    return found
+
+
+# -- Python packages of the store --
+
+
+def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
+    wheels = [posixpath.basename(path) for path in seen["wheels"]]
+    directory = wish["wheelhouse"]
+    needed = ["paramiko"]
+    if wish["timers"]:
+        needed += ["ansible_core"]
+    if wish.get("buckets"):
+        needed += ["boto3", "azure_storage_blob"]
+    lacking = [name for name in needed if not any(wheel.startswith(f"{name}-") for wheel in wheels)]
+    if not (directory and lacking and _failed(seen["python"])):
+        return []
+    lists = " ".join(f"-r {shlex.quote(name)}" for name in wish["lists"])
+    return Reasons.of(
+        "WHEELHOUSE_EMPTY",
+        f"{directory} on the controller has no wheel of {' and '.join(lacking)}",
+        "fill it on a host with internet access: pip download --require-hashes --only-binary :all: -d "
+        f"{shlex.quote(directory)} {lists} (lists of role backup_store), on a host with the Python, the architecture "
+        "and the operating system of the store",
+    )

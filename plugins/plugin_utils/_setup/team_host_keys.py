@@ -1,0 +1,119 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The SSH host keys that a team keeps beside its inventory, and how jobs in AWX check hosts against them. Pure.
+
+ansible-runner switches the check off in the environment of each job. Only variables are stronger than that.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import typing as t
+
+from ...module_utils._base.output.playbook_commands import command
+from ...module_utils._base.parsers import host_keys
+from ...module_utils._base.reasons import Reason
+
+#: Below the directory of the inventory. Ansible would read a file at its top as an inventory.
+FILE = "group_vars/known_hosts"
+_HEADER = "# SSH host keys that jobs in AWX trust. Playbook discover adds hosts, and keeps your lines."
+#: In the copy of the project that one job has: the keys that a person has accepted for this job
+ACCEPTED_FILE = ".dsm_accepted_host_keys"
+#: The variable of job templates that has the path of :data:`FILE` in the project
+PATH_VARIABLE = "__dsm_known_hosts"
+#: The default of ``ansible_ssh_args``
+_USUAL_ARGUMENTS = "-C -o ControlMaster=auto -o ControlPersist=60s"
+#: An address that a node has reported may be any text.
+_PATTERN = re.compile(r"[\w.:%\[\]-]+", re.ASCII)
+_OF_ANY_JOB = "so a job gives passwords, config.yaml and join tokens to any machine that responds"
+HOW_TO_GET_KEYS = (
+    f"run discover where people run playbooks, push {FILE} of the inventory to Git, and run awx_setup (docs/awx.md)"
+)
+UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. What to do: {HOW_TO_GET_KEYS}."
+
+
+class Renewed(t.NamedTuple):
+    """The text that :data:`FILE` should have, which is empty if no key is known, and what people should know."""
+
+    text: str
+    told: list[str]
+
+
+def renewed(existing: str, hosts: t.Sequence[host_keys.Shown], accepted: t.Sequence[str], path: str) -> Renewed:
+    """Return the file with the keys of new hosts. A host that shows no key, or another one, keeps its lines."""
+    usable = [host for host in hosts if _PATTERN.fullmatch(host.pattern)]
+    lines, changes = host_keys.followed(existing.splitlines() or [_HEADER], usable, accepted)
+    told = [_kept(change, path, accepted) for change in changes]
+    if unknown := [host.name for host in usable if not host_keys.knows(lines, host.pattern)]:
+        told.append(f"{path} has no SSH host key of {', '.join(unknown)}. Jobs in AWX need them.")
+    if lines == existing.splitlines():
+        return Renewed(existing, told)
+    return Renewed("" if lines == [_HEADER] else "\n".join(lines) + "\n", told)
+
+
+def _kept(change: host_keys.Change, path: str, accepted: t.Sequence[str]) -> str:
+    tokens = [*accepted, f"{host_keys.CHANGED}:{change.shown[0]}"]
+    replace = command("discover", dsm_accept=",".join(tokens))
+    return (
+        f"HOST_KEY_CHANGED: {change.message}, which {path} keeps. What to do: {change.remedy}. To replace it: {replace}"
+    )
+
+
+def job_variables(path: str, own_arguments: str = "") -> dict[str, t.Any]:
+    """Return the variables with which a job only connects to known hosts.
+
+    :param path: of :data:`FILE` in the project, which is the working directory of a job
+    :param own_arguments: ``ansible_ssh_args`` of the team. They come last, because ssh takes the first value.
+    """
+    options = ("StrictHostKeyChecking=yes", f'GlobalKnownHostsFile="{path}"', f"UserKnownHostsFile={ACCEPTED_FILE}")
+    checking = " ".join(f"-o {shlex.quote(option)}" for option in options)
+    return {
+        "ansible_host_key_checking": True,
+        "ansible_ssh_args": f"{checking} {own_arguments or _USUAL_ARGUMENTS}",
+        PATH_VARIABLE: path,
+    }
+
+
+def not_in_project(path: str) -> str:
+    """Return what a job says whose project lacks the keys."""
+    return (
+        f"Warning: the project has no file {path}, so this job knows no host. What to do: push that file to Git, and "
+        "run awx_setup."
+    )
+
+
+def accepted_hosts(accepted: t.Container[str], hosts: t.Iterable[str]) -> list[str]:
+    """Return the hosts for which a person accepts the key that they show to this job."""
+    return [host for host in hosts if f"{host_keys.CHANGED}:{host}" in accepted]
+
+
+def learning_argv(address: str, port: str, arguments: t.Iterable[str], file: str) -> list[str]:
+    """Return the command that adds the key of a host to a file. It offers no credential, so its login fails.
+
+    :param arguments: the options of the team for ssh, which may lead through a jump host
+    """
+    options = (
+        "StrictHostKeyChecking=accept-new",
+        f'UserKnownHostsFile="{file}"',
+        "GlobalKnownHostsFile=/dev/null",
+        "PreferredAuthentications=none",
+        "BatchMode=yes",
+        "ControlPath=none",
+        "ConnectTimeout=10",
+        *([f"Port={port}"] if port else []),
+    )
+    ours = [word for option in options for word in ("-o", option)]
+    theirs = [word for text in arguments for word in shlex.split(text)]
+    return ["ssh", *ours, *theirs, "--", address, "true"]
+
+
+def lacking(hosts: t.Sequence[str]) -> Reason:
+    """Return the reason against a set-up whose jobs would refuse these hosts."""
+    return Reason(
+        "UNKNOWN_HOST",
+        f"{FILE} of the inventory has no SSH host key of {', '.join(hosts)}, so jobs do not connect there",
+        "run discover while they respond, or add their lines yourself. Then push that file, and run awx_setup again",
+    )

@@ -1,0 +1,219 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Calculates which failures a layout of nodes survives, and what adding, removing or moving one node changes.
+
+Pure. A layout is the number of nodes in each data centre. The quorum rules are in :mod:`quorum`.
+"""
+
+from __future__ import annotations
+
+import itertools
+import re
+import typing as t
+from dataclasses import asdict, dataclass, replace
+
+from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._cluster import quorum, topology
+
+Layout = t.Mapping[str, int]
+
+MOST_NODES = 50
+#: With more data centres, not all combinations of losses are listed: only each one, and the largest together.
+FEW = 3
+#: Stands for a data centre that does not exist yet. Labels have no spaces, so no real one has this name.
+NEW = "a new data centre"
+ADD = "add"
+MOVE = "move"
+REMOVE = "remove"
+
+_EXAMPLE = """-e '{"dsm_layout": {"paris": 3, "madrid": 2}, "dsm_labelled": true}'"""
+_DIGITS = re.compile(r"[0-9]{1,9}\Z")
+_WORDS = {"true": True, "yes": True, "false": False, "no": False}
+
+
+@dataclass(frozen=True)
+class Strength:
+    """The smallest number of failures that stops a layout in the worst case.
+
+    Writes stop after the loss of ``nodes`` nodes or ``datacenters`` data centres. Reads stop as well after the loss of
+    ``everything`` nodes. The loss of a single ``critical`` data centre stops writes.
+    """
+
+    nodes: int
+    datacenters: int
+    everything: int
+    critical: tuple[str, ...]
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """Return a dictionary for module results."""
+        return dict(asdict(self), critical=list(self.critical))
+
+
+class Loss(t.NamedTuple):
+    """The state of a cluster after the loss of whole data centres."""
+
+    lost: tuple[str, ...]
+    state: str
+
+
+class Change(t.NamedTuple):
+    """The strength of a layout after one node is added, removed or moved."""
+
+    kind: str
+    source: str
+    target: str
+    strength: Strength
+
+
+class Places(t.NamedTuple):
+    """Data centres for new nodes. ``weaker``: whether these nodes would make the layout weaker."""
+
+    places: tuple[str, ...]
+    weaker: bool
+
+
+def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Reason]]:
+    """Parse the user input: the layout, and whether it has labels. Also return the reasons why it is invalid."""
+    has_labels = _WORDS.get(str(labelled).lower())
+    reasons = Reasons()
+    if has_labels is None:
+        message = f"dsm_labelled must be true or false, not {labelled!r}"
+        reasons.add("LABELLED_INVALID", message, "use true or false")
+    if not isinstance(layout, t.Mapping) or not layout:
+        message = "the layout is empty" if not layout else f"the layout is not a dictionary: {layout!r}"
+        reasons.add("LAYOUT_INVALID", message, "specify the number of nodes of each data centre")
+        return {}, bool(has_labels), _with_example(reasons)
+    unnamed = [repr(name) for name in layout if not isinstance(name, str)]
+    if unnamed:
+        reasons.add("NAME_INVALID", f"YAML read a name as {', '.join(unnamed)}", 'put names in quotes, such as "ON"')
+    names = [name for name in layout if isinstance(name, str)]
+    reasons += topology.unusable(names) + topology.spelling(names)
+    counts = {str(name): _count(value) for name, value in layout.items()}
+    wrong = [f"{name}: {value!r}" for name, value in layout.items() if _count(value) < 1]
+    if wrong:
+        reasons.add(
+            "COUNT_INVALID",
+            f"not a number of nodes: {', '.join(wrong)}",
+            "use whole numbers from 1, and omit data centres without nodes",
+        )
+    elif sum(counts.values()) > MOST_NODES:
+        reasons.add(
+            "TOO_MANY_NODES",
+            f"the layout has {sum(counts.values())} nodes, the simulation takes {MOST_NODES}",
+            "count the nodes of one cluster",
+        )
+    return counts, bool(has_labels), _with_example(reasons)
+
+
+def _with_example(reasons: list[Reason]) -> list[Reason]:
+    """Return the reasons with an example in the remedy of the last one."""
+    if not reasons:
+        return []
+    *others, last = reasons
+    return [*others, replace(last, remedy=f"{last.remedy.rstrip('.')}, for example {_EXAMPLE}")]
+
+
+def _count(value: t.Any) -> int:
+    """Parse a number of nodes, which Ansible may have converted to text. Return 0 for anything else."""
+    if isinstance(value, str) and _DIGITS.match(value):
+        return int(value)
+    return int(value) if isinstance(value, int) and not isinstance(value, bool) else 0
+
+
+def state(layout: Layout, labelled: bool, failed: Layout) -> str:
+    """Return what works while these nodes of each data centre are down: ``full``, ``read_only`` or ``down``."""
+    return quorum.picture(
+        (name if labelled else None, index >= failed.get(name, 0))
+        for name, size in layout.items()
+        for index in range(size)
+    ).state()[0]
+
+
+def strength(layout: Layout, labelled: bool) -> Strength:
+    """Return the smallest number of failures that stops writes, and the one that stops everything."""
+    nodes = quorum.tolerated(sum(layout.values())) + 1
+    lost = itertools.accumulate(sorted(layout.values(), reverse=True))
+    # Reads need a data centre with a local quorum. If no data centre has one, the global quorum is lost as well.
+    everything = sum(quorum.tolerated(size) + 1 for size in layout.values()) if labelled else nodes
+    return Strength(
+        nodes=nodes,
+        datacenters=next(number for number, together in enumerate(lost, 1) if together >= nodes),
+        everything=everything,
+        critical=tuple(name for name, size in layout.items() if size >= nodes),
+    )
+
+
+def losses(layout: Layout, labelled: bool) -> list[Loss]:
+    """Return what works after each loss of data centres, the smallest losses first."""
+    names = sorted(layout, key=lambda name: -layout[name])
+    combinations: list[tuple[str, ...]] = []
+    for number in range(1, len(names) + 1):
+        every = number == 1 or len(names) <= FEW
+        combinations += itertools.combinations(names, number) if every else [tuple(names[:number])]
+    found = []
+    for lost in combinations:
+        failed = {name: layout[name] for name in lost}
+        found.append(Loss(lost, state(layout, labelled, failed)))
+    return found
+
+
+def changes(layout: Layout, labelled: bool) -> list[Change]:
+    """Return each addition, move and removal of one node, with the strength that the layout has after it."""
+    steps = [(ADD, "", target) for target in (*layout, NEW)]
+    steps += [
+        (MOVE, source, target)
+        for source in layout
+        for target in (*layout, NEW)
+        if source != target and (target != NEW or layout[source] > 1)
+    ]
+    if sum(layout.values()) > 1:
+        steps += [(REMOVE, source, "") for source in layout]
+    return [
+        Change(kind, source, target, strength(_changed(layout, source, target), labelled))
+        for kind, source, target in steps
+    ]
+
+
+def _changed(layout: Layout, source: str = "", *targets: str) -> dict[str, int]:
+    """Return the layout without one node of ``source``, and with one more node in each of ``targets``."""
+    after = dict(layout)
+    if source:
+        after[source] -= 1
+    for target in filter(None, targets):
+        after[target] = after.get(target, 0) + 1
+    return {name: size for name, size in after.items() if size}
+
+
+def worth(layout: Layout, labelled: bool) -> tuple[int, ...]:
+    """Return a sort key for layouts: higher is better, and the first number matters most.
+
+    In this order: data centres whose loss stops writes, whether reads survive the loss of any one, critical data
+    centres (fewer are better), nodes whose loss stops writes, how even the layout is, nodes whose loss stops
+    everything.
+    """
+    found = strength(layout, labelled)
+    reads_go_on = labelled and len(layout) > 1
+    return (
+        found.datacenters,
+        int(reads_go_on),
+        -len(found.critical),
+        found.nodes,
+        -max(layout.values()),
+        found.everything,
+    )
+
+
+def best_places(layout: Layout, labelled: bool, number: int, new: bool) -> Places:
+    """Return the best data centres for ``number`` more nodes. ``new`` allows a new data centre."""
+    places = (*layout, NEW) if new else tuple(layout)
+    value, best = max(
+        (
+            (worth(_changed(layout, "", *chosen), labelled), chosen)
+            for chosen in itertools.combinations_with_replacement(places, number)
+        ),
+        key=lambda rated: rated[0],
+    )
+    # Only the first four numbers count: a layout that is just less even is not weaker.
+    return Places(best, value[:4] < worth(layout, labelled)[:4])

@@ -1,0 +1,485 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Determines what works in a cluster, from health checks of its nodes that several hosts sent.
+
+Pure. The input is the result of ``health_info`` on each of these hosts. A node only counts as working if it responds
+itself. It only counts as down if it does not respond to two hosts, or to one host and the database of another node.
+The first result is that of the host that sends the requests of a run, usually the controller.
+"""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+from collections import Counter
+from dataclasses import dataclass, replace
+
+from ...module_utils._base import names
+from ...module_utils._cluster import quorum
+
+FULL = "full"
+READ_ONLY = "read_only"
+LIKELY = "read_only_likely"
+DOWN = "down"
+UNKNOWN = "unknown"
+#: Reads and writes work, but not on all nodes or not with all copies of the data.
+DEGRADED = "degraded"
+#: Verified states, the worst first. If a node responds differently to several hosts, the worst state counts.
+_VERIFIED = ("down", "read_only", "degraded", "full")
+#: Maximum number of nodes that repeat the health checks, one in each data centre.
+MOST_PLACES = 2
+
+CONTROLLER = "the controller"
+
+Result = t.Mapping[str, t.Any]
+
+
+class Finding(enum.Enum):
+    """What is wrong with a node itself. Each has its own advice. The loss of the global quorum is none of them."""
+
+    NONE = enum.auto()
+    #: nothing shows that the host is up
+    SILENT = enum.auto()
+    #: the host is up, and something on it does not work
+    DATABASE_DOWN = enum.auto()
+    SERVICE_FAILS = enum.auto()
+    API_SILENT = enum.auto()
+    #: it may work, but could not be checked
+    NOT_TRUSTED = enum.auto()
+    NOT_LISTED = enum.auto()
+    GUEST = enum.auto()
+    NO_ADDRESS = enum.auto()
+    UNCLEAR = enum.auto()
+
+    @property
+    def is_unchecked(self) -> bool:
+        """Whether a node with this finding may well work."""
+        return self.is_unlisted or self in (Finding.NOT_TRUSTED, Finding.NO_ADDRESS, Finding.UNCLEAR)
+
+    @property
+    def is_unlisted(self) -> bool:
+        """Whether the inventory does not have the node among the members."""
+        return self in (Finding.NOT_LISTED, Finding.GUEST)
+
+
+class DatabasePod(t.NamedTuple):
+    """The pod that runs the database of a node."""
+
+    namespace: str
+    name: str
+    ready: bool
+
+
+@dataclass(frozen=True)
+class Declared:
+    """A node of the inventory. ``datacenter`` and ``service`` (address of the service name) are empty if unknown."""
+
+    name: str
+    address: str
+    datacenter: str = ""
+    service: str = ""
+
+
+@dataclass(frozen=True)
+class Node:
+    """The state of one node. ``works`` is one of the states above except ``degraded``.
+
+    ``all_copies_respond``: it reported that about the data. ``label``: its data centre in Kubernetes, None if unknown.
+    ``ring`` and ``code``: data centre and state of its database, if known. ``kube``: its name in Kubernetes.
+    ``responds``: DSM on it handles requests, even without the global quorum. ``heard``: hosts that it responded to.
+    ``unheard``: hosts that it did not respond to, although it did to others. ``problem`` and ``remedy``: what is wrong
+    with its certificate, and what helps.
+    """
+
+    name: str
+    datacenter: str
+    works: str
+    why: str
+    all_copies_respond: bool = False
+    label: str | None = None
+    silent: bool = False
+    heard: tuple[str, ...] = ()
+    unheard: tuple[str, ...] = ()
+    problem: str = ""
+    remedy: str = ""
+    ring: str = ""
+    code: str = ""
+    kube: str = ""
+    responds: bool = False
+    finding: Finding = Finding.NONE
+    database_pod: DatabasePod | None = None
+
+    @property
+    def mislabelled(self) -> bool:
+        """Whether its label differs from the data centre of its database."""
+        return bool(self.label and self.ring and self.label != self.ring)
+
+    @property
+    def place(self) -> str:
+        """The data centre whose quorum counts for its reads."""
+        return self.ring or (self.datacenter if self.label is None else self.label)
+
+
+@dataclass(frozen=True)
+class Status:
+    """The state of a cluster. ``problems`` are messages about hosts that could not send health checks.
+
+    ``cut_off``: the host that sends the requests of a run, if it alone reaches no node.
+    ``nothing_responds``: the controller has heard from no node and from no other host, so it may be offline itself.
+    """
+
+    state: str
+    nodes: tuple[Node, ...]
+    problems: tuple[str, ...] = ()
+    cut_off: str = ""
+    nothing_responds: bool = False
+
+    def working(self, *works: str) -> list[Node]:
+        return [node for node in self.nodes if node.works in works]
+
+    @property
+    def needed(self) -> int:
+        """How many nodes must be up for writes."""
+        return quorum.needed(len(self.nodes))
+
+
+def status(declared: t.Sequence[Declared], results: t.Mapping[str, Result]) -> Status:
+    """Return the state of a cluster from the results of ``health_info`` by host."""
+    kubernetes = _kubernetes(results)
+    ring = _ring(results)
+    holders = Counter(names.spelling(node.address) for node in declared)
+    nodes = []
+    for node in declared:
+        address = names.spelling(node.address)
+        has_own_address = holders[address] == 1 and address != names.spelling(node.service)
+        if has_own_address:
+            nodes.append(_node(node, results, kubernetes, ring))
+        else:
+            why = "its dsm_address is missing, or points to other nodes as well"
+            nodes.append(Node(node.name, node.datacenter, UNKNOWN, why, finding=Finding.NO_ADDRESS))
+    for name, seen in kubernetes.items():
+        is_declared = any(not seen.known_as.isdisjoint(_known(node)) for node in declared)
+        if not is_declared:
+            nodes.append(_not_listed(name, seen, _database(seen.known_as, ring)))
+    nodes = [_local_quorum(node, nodes) for node in nodes]
+    problems = tuple(
+        f"{_place(place)} could not query the nodes: {result.get('msg') or 'no response'}"
+        for place, result in results.items()
+        if "endpoints" not in result and not result.get("unreachable") and not result.get("skipped")
+    )
+    return Status(_state(nodes), tuple(nodes), problems, _cut_off(nodes, results), _nothing_responds(results))
+
+
+def _cut_off(nodes: t.Sequence[Node], results: t.Mapping[str, Result]) -> str:
+    """Return the first host that sent health checks, if it is the only one to which the nodes do not respond."""
+    first = _place(next(iter(results), ""))
+    unheard = {node.unheard for node in nodes if node.heard}
+    return first if unheard == {(first,)} else ""
+
+
+def _nothing_responds(results: t.Mapping[str, Result]) -> bool:
+    """Return whether the controller has tried other hosts, and has had no sign of life from any of them."""
+    if any(_is_up(place, results) for place in results if _place(place) != CONTROLLER):
+        return False
+    checks = [check for result in results.values() for check in result.get("endpoints") or ()]
+    answers = [answer for check in checks for answer in check["answers"].values()]
+    has_sign_of_life = any(answer.get("connected") or answer["failure"] == "refused" for answer in answers)
+    has_met_silence = bool(answers) or any(
+        result.get("no_response") or result.get("unreachable") for result in results.values()
+    )
+    return has_met_silence and not has_sign_of_life
+
+
+def _is_up(host: str, results: t.Mapping[str, Result]) -> bool:
+    """Return whether a host has run a module, even one that failed."""
+    result = results.get(host)
+    return result is not None and not result.get("unreachable") and not result.get("skipped")
+
+
+def places(found: Status, inventory: t.Collection[str]) -> list[str]:
+    """Return the nodes that repeat the health checks: one in each data centre, responding nodes first."""
+    ranked = sorted((node for node in found.nodes if node.name in inventory), key=lambda node: node.silent)
+    if not unproved(found):
+        return [node.name for node in ranked[:1]]
+    responding = [node for node in ranked if not node.silent] or ranked
+    first = {node.datacenter: node.name for node in reversed(responding)}
+    return [node.name for node in responding if first[node.datacenter] == node.name][:MOST_PLACES]
+
+
+def unproved(found: Status) -> list[str]:
+    """Return the nodes that another host must check as well before their state is certain."""
+    return [node.name for node in found.nodes if node.silent or node.works == UNKNOWN]
+
+
+def _known(node: Declared) -> frozenset[str]:
+    return names.spellings(filter(None, (node.name, node.address)))
+
+
+class _KubeNode(t.NamedTuple):
+    """A node that Kubernetes knows: its names and addresses, its label, and its pods."""
+
+    known_as: frozenset[str]
+    label: str
+    backend: bool | None  # whether it is ready
+    database_pod: DatabasePod | None
+    is_guest: bool = False
+
+
+def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
+    """Return every node that Kubernetes knows, by its name there."""
+    for result in results.values():
+        nodes = (result.get("cluster_seen") or {}).get("nodes")
+        if nodes:
+            return {
+                str(node["name"]): _KubeNode(
+                    names.spellings([node["name"], *node["addresses"]]),
+                    str(node["datacenter"] or ""),
+                    node.get("backend"),
+                    DatabasePod(**node["database"]) if node.get("database") else None,
+                    bool(node.get("guest")),
+                )
+                for node in nodes
+            }
+    return {}
+
+
+class _Database(t.NamedTuple):
+    """A database in the ring: its state, the host that reported it, and its data centre."""
+
+    code: str
+    reported_by: str
+    datacenter: str
+
+
+def _ring(results: t.Mapping[str, Result]) -> dict[str, _Database]:
+    """Return every database, by its address."""
+    found: dict[str, _Database] = {}
+    for place, result in results.items():
+        for entry in (result.get("cluster_seen") or {}).get("ring") or ():
+            database = _Database(str(entry["code"]), place, str(entry.get("datacenter") or ""))
+            found.setdefault(names.spelling(entry["address"]), database)
+    return found
+
+
+def _database(known: t.Iterable[str], ring: t.Mapping[str, _Database]) -> _Database:
+    """Return the database of a node with these names and addresses."""
+    return next((ring[name] for name in known if name in ring), _Database("", "", ""))
+
+
+def _not_listed(name: str, seen: _KubeNode, database: _Database) -> Node:
+    """Return a member that Kubernetes knows, and the inventory lacks."""
+    return Node(
+        name,
+        datacenter=seen.label,
+        works=UNKNOWN,
+        why="a guest, so it was not checked" if seen.is_guest else "not in the inventory, so it was not checked",
+        label=seen.label,
+        ring=database.datacenter,
+        code=database.code,
+        kube=name,
+        finding=Finding.GUEST if seen.is_guest else Finding.NOT_LISTED,
+    )
+
+
+def _node(
+    declared: Declared,
+    results: t.Mapping[str, Result],
+    kubernetes: t.Mapping[str, _KubeNode],
+    ring: t.Mapping[str, _Database],
+) -> Node:
+    """Return the state of a node of the inventory, from what all hosts found out about it."""
+    kube_name = _kubernetes_name(declared, kubernetes)
+    kube_node = kubernetes.get(kube_name)
+    label = kube_node.label if kube_node else None
+    other_names = sorted(kube_node.known_as) if kube_node else []
+    database = _database([names.spelling(declared.address), *other_names], ring)
+    node = Node(
+        declared.name,
+        datacenter=label or declared.datacenter,
+        works=UNKNOWN,
+        why="",
+        label=label,
+        ring=database.datacenter,
+        code=database.code,
+        kube=kube_name,
+        database_pod=kube_node.database_pod if kube_node else None,
+    )
+    checks = _checks_of(declared.name, results)
+    if all(check["state"] == "unreachable" for check in checks.values()):
+        works, why = _silence(checks, database)
+        node = replace(node, works=works, why=why, silent=True)
+        return replace(node, finding=_finding_of_silence(node, _is_up(node.name, results)))
+    node = _responding(node, checks)
+    # The cluster's load balancer may forward requests for this node to the back ends of other nodes.
+    own_backend_is_down = kube_node is not None and kube_node.backend is False
+    another_backend_is_up = any(other.backend for other in kubernetes.values())
+    if node.works == FULL and own_backend_is_down and another_backend_is_up:
+        why = "its DSM pod is not ready, so other nodes respond in its place"
+        node = replace(
+            node, works=UNKNOWN, why=why, all_copies_respond=False, responds=False, finding=Finding.SERVICE_FAILS
+        )
+    if node.finding.is_unchecked or not _database_is_down(node):
+        return node
+    why = node.why if node.responds else f"its database is down, and {node.why}"
+    return replace(node, why=why, finding=Finding.DATABASE_DOWN)
+
+
+def _finding_of_silence(node: Node, has_run_a_module: bool) -> Finding:
+    """Return the finding about a node whose API responded to no host."""
+    if has_run_a_module and _database_is_down(node):
+        return Finding.DATABASE_DOWN
+    is_up = has_run_a_module or node.code.startswith("U")
+    return Finding.API_SILENT if is_up else Finding.SILENT
+
+
+def _database_is_down(node: Node) -> bool:
+    """Return whether the database of a host that is up does not run.
+
+    The ring alone does not show that for a node that handles requests: it may come from across a broken network.
+    """
+    if node.all_copies_respond or node.code.startswith("U"):
+        return False
+    pod_is_down = node.database_pod is not None and not node.database_pod.ready
+    return pod_is_down or (node.code.startswith("D") and not node.responds)
+
+
+def _kubernetes_name(declared: Declared, kubernetes: t.Mapping[str, _KubeNode]) -> str:
+    """Return the name that a node of the inventory has in Kubernetes, or "" if it is not there."""
+    return next((name for name, node in kubernetes.items() if not node.known_as.isdisjoint(_known(declared))), "")
+
+
+def _checks_of(name: str, results: t.Mapping[str, Result]) -> dict[str, Result]:
+    """Return the health check of this node by each host that sent one."""
+    checks = {}
+    for place, result in results.items():
+        for endpoint in result.get("endpoints") or ():
+            if endpoint["name"] == name:
+                checks[place] = endpoint
+    return checks
+
+
+def _responding(node: Node, checks: t.Mapping[str, Result]) -> Node:
+    """Return the node with the state that follows from its health checks, of which at least one got a response."""
+    heard = {place: check for place, check in checks.items() if check["state"] != "unreachable"}
+    unheard = [place for place in checks if place not in heard]
+    worst = _worst(list(heard.values()))
+    works, why = _meaning(worst)
+    responds = works in (FULL, READ_ONLY, LIKELY) or bool(worst.get("reading"))
+    if works == UNKNOWN and unheard:
+        why = f"responds to {_listed(list(heard))}, not to {_listed(unheard)}"
+    if works == FULL and node.code not in ("", "UN"):
+        why = f"responds, but its database is {node.code} in the ring"
+    finding = Finding.NONE
+    if not responds:
+        finding = Finding.SERVICE_FAILS if works == DOWN else Finding.UNCLEAR
+    node = replace(
+        node,
+        works=works,
+        why=why,
+        all_copies_respond=worst["state"] == "full",
+        heard=tuple(map(_place, heard)),
+        unheard=tuple(map(_place, unheard)),
+        responds=responds,
+        finding=finding,
+    )
+    # Even if another host trusts the node, other playbooks depend on the first one.
+    first = next(iter(checks.values()))
+    return _with_certificate_problem(node, worst if finding is Finding.UNCLEAR else first)
+
+
+def _worst(checks: t.Sequence[Result]) -> Result:
+    """Return the check with the worst verified state, or the first one if none is verified."""
+    verified = [check for check in checks if check["state"] in _VERIFIED or check.get("reading")]
+    return min(verified, key=_rank, default=checks[0])
+
+
+def _with_certificate_problem(node: Node, check: Result) -> Node:
+    """Return the node with what is wrong with its certificate, or unchanged if the check did not fail for that."""
+    for answer in check["answers"].values():
+        if answer["failure"] == "tls":
+            problem = str(answer["why"] or check["reason"])
+            node = replace(node, problem=problem, remedy=str(answer["remedy"] or ""))
+            if node.finding is Finding.UNCLEAR:
+                return replace(node, why="its certificate is not trusted", finding=Finding.NOT_TRUSTED)
+            return node
+    return node
+
+
+def _rank(endpoint: Result) -> int:
+    """Return the position in the verified states. Any other endpoint has no global quorum: at best ``read_only``."""
+    return _VERIFIED.index(endpoint["state"] if endpoint["state"] in _VERIFIED else "read_only")
+
+
+def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, str]:
+    """Return state and reason of a node that responded to no host."""
+    answers = [answer for check in asked.values() for answer in check["answers"].values()]
+    what = "no response to"
+    if answers and all(answer["failure"] == "refused" for answer in answers):
+        what = "refused the connection from"
+    elif any(answer.get("connected") for answer in answers):
+        what = "connected, but no response to"
+    why = f"{what} {_listed(list(asked))}" if asked else "was not queried"
+    if database.code.startswith("D"):
+        return DOWN, f"{why}, and down for the database of {database.reported_by}"
+    if database.code:
+        return UNKNOWN, f"{why}, but its database is up for {database.reported_by}"
+    return (DOWN, why) if len(asked) > 1 else (UNKNOWN, why)
+
+
+def _meaning(endpoint: Result) -> tuple[str, str]:
+    """Return state and reason of a node that responded."""
+    state = endpoint["state"]
+    reading = endpoint.get("reading")
+    if state in ("full", "degraded"):
+        return FULL, "healthy" if state == "full" else "healthy, but not all copies of the data respond"
+    if state == "read_only" and endpoint["confirmed_by"] == "login":
+        return READ_ONLY, "no global quorum; a login works"
+    if state == "read_only" or reading == "refused":
+        known = "the API key was refused" if reading == "refused" else "no API key to prove that reads work"
+        return LIKELY, f"no global quorum; {known}"
+    if reading == "blocked":
+        return LIKELY, "no global quorum; a firewall or a proxy refused the request that proves that reads work"
+    if reading == "late":
+        return UNKNOWN, "no global quorum, and no response to a login in time"
+    if reading == "failed":
+        return DOWN, "no global quorum, and a login fails"
+    return (DOWN if state == "down" else UNKNOWN), str(endpoint["reason"])
+
+
+def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
+    """Return the node, ``unknown`` instead of ``read_only_likely`` if it has no label or no local quorum.
+
+    If a database started before its node was labelled, its data centre is not the one in the label.
+    """
+    if node.works != LIKELY:
+        return node
+    if node.label == "":
+        return replace(node, works=UNKNOWN, why="no global quorum, and without a label no read-only mode")
+    fellows = [other for other in nodes if other.place == node.place]
+    up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
+    if node.place and not quorum.is_majority(up, len(fellows)):
+        count = f"{up} of {len(fellows)} nodes"
+        if node.place != node.datacenter:
+            why = f"no global quorum; its database is in {node.place}, where {count} respond"
+            return replace(node, works=UNKNOWN, why=why)
+        return replace(node, works=UNKNOWN, why=f"no global quorum, and {count} here respond")
+    return node
+
+
+def _state(nodes: t.Sequence[Node]) -> str:
+    works = {node.works for node in nodes}
+    if FULL in works:
+        return FULL if works == {FULL} and all(node.all_copies_respond for node in nodes) else DEGRADED
+    return next((state for state in (READ_ONLY, LIKELY) if state in works), DOWN if works == {DOWN} else UNKNOWN)
+
+
+def _place(name: str) -> str:
+    """Return the name of a host for messages."""
+    return CONTROLLER if name == "localhost" else name
+
+
+def _listed(found: t.Sequence[str]) -> str:
+    places = [_place(name) for name in found]
+    return " and ".join(filter(None, (", ".join(places[:-1]), places[-1])))

@@ -1,0 +1,261 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Formats the state of a cluster for one screen: what works where, the cause, and the next step. Pure."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ...module_utils._base.output.playbook_commands import HOST, command
+from ...module_utils._cluster import quorum
+from .layout_report import some, table
+from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, Finding, Node, Status
+from .status_findings import WAIT, Advice, explained, joined, named, subject
+
+WORKS = {
+    FULL: "reads and writes",
+    READ_ONLY: "reads only",
+    LIKELY: "reads only (likely)",
+    DOWN: "nothing (down)",
+    UNKNOWN: "unknown",
+}
+_KEEP_READING = "leave the read-only data centre serving, and "
+_NOTHING = "nothing to do."
+_LAST_RESORT = f"call the vendor or plan a failover: {command('fail_over', '--check', dsm_confirm=HOST)}."
+_OWN_CONNECTION = "Check your own connection first, such as the VPN."
+
+
+def report(found: Status, urgent: str = "", alone: bool = False) -> list[str]:
+    """Return the whole report as lines of text."""
+    cause, following = advice(found, urgent, alone)
+    return [headline(found), "", *_table(found.nodes), "", f"Cause: {cause}", f"Next: {following}"]
+
+
+def headline(found: Status) -> str:
+    """Return one or two sentences that say what works."""
+    total = len(found.nodes)
+    writing = found.working(FULL)
+    reading = found.working(READ_ONLY, LIKELY)
+    if found.nothing_responds:
+        return "The state of the cluster is unknown: no host responds to this controller."
+    if found.cut_off and writing:
+        return _works_for_others(found)
+    if found.state == FULL:
+        return f"Reads and writes work. All {total} nodes are healthy."
+    if found.state == DEGRADED:
+        if reading:
+            return f"Reads and writes work in {_where(writing)}, reads only in {_where(reading)}."
+        at_least = "at least " if any(node.finding.is_unchecked for node in found.nodes) else ""
+        return f"Reads and writes work, on {at_least}{len(writing)} of {total} nodes."
+    if found.state == READ_ONLY:
+        return f"Read-only mode: only reads work, in {_where(found.working(READ_ONLY))}. Nothing can be written."
+    if found.state == LIKELY:
+        return f"Read-only mode is likely in {_where(reading)}. Nothing can be written."
+    if found.state == DOWN:
+        return "The cluster is down: nothing works."
+    unclear = [node for node in found.working(UNKNOWN) if not node.responds]
+    if not quorum.is_majority(len(unclear), total):
+        return "Nothing can be written. Whether reads work is unknown."
+    return "The state of the cluster is unknown."
+
+
+def _works_for_others(found: Status) -> str:
+    """Return the headline if nodes take writes, and the host that sends the requests of a run reaches none of them."""
+    total = len(found.nodes)
+    writing = found.working(FULL)
+    share = f"all {total}" if len(writing) == total else f"{len(writing)} of {total}"
+    others = some(list(dict.fromkeys(place for node in writing for place in node.heard)), "and")
+    who = "this controller" if found.cut_off == CONTROLLER else found.cut_off
+    return f"Production works: {share} nodes respond to {others}. Only {who} cannot reach them."
+
+
+def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, str]:
+    """Return the cause and the next step. ``urgent``: what to do before it, or in its place if that comes ``alone``."""
+    cause, following = _advice(found)
+    if urgent and alone:
+        return cause, urgent
+    # All other advice is worth little while this run may be the one that is cut off.
+    connection = _connection(found)
+    if connection.cause and following == _NOTHING:
+        cause = ""
+    steps = [connection.following, urgent, "" if following == _NOTHING else following]
+    cause = f"{connection.cause} {cause}".strip()
+    following = " ".join(filter(None, steps)) or _NOTHING
+    listed = [node for node in found.nodes if not node.finding.is_unlisted]
+    stopped = [node for node in listed if node.mislabelled and node.code.startswith("D")]
+    if not stopped:
+        return cause, following
+    whose = f"The database of {named(stopped)} does not start"
+    before: dict[str, list[str]] = {}
+    for node in stopped:
+        before.setdefault(node.ring, []).append(node.kube)
+    commands = [
+        shlex.join(["kubectl", "label", "node", *those, f"datacenter={ring}", "--overwrite"])
+        for ring, those in before.items()
+    ]
+    return (
+        f"{cause} {whose}: its label was changed to another data centre.",
+        f"Set the label back: {'; '.join(commands)}. {following}",
+    )
+
+
+def _connection(found: Status) -> Advice:
+    """Return the advice about the network of the host that sends the requests of a run. It is empty if that works."""
+    if found.nothing_responds:
+        return Advice("This controller may be offline.", _OWN_CONNECTION)
+    if found.cut_off == CONTROLLER:
+        return Advice("This controller has no connection to the nodes.", _OWN_CONNECTION)
+    if found.cut_off:
+        return Advice(
+            f"{found.cut_off} has no connection to the nodes.", f"Check the network of {found.cut_off} first."
+        )
+    return Advice("", "")
+
+
+def _advice(found: Status) -> Advice:
+    """Return the cause and the next step that follow from the state of the cluster."""
+    if found.state == FULL:
+        return _healthy(found)
+    if found.state == DEGRADED:
+        return _degraded(found)
+    if found.state == UNKNOWN and found.problems:
+        return Advice(f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again.")
+    if _may_have_quorum(found):
+        return joined([*explained(found.nodes), *_some_are_silent(found)])
+    without_quorum = _without_quorum(found)
+    if unlabelled := _without_read_only_mode(found):
+        label = f"When writes work again, label the nodes: {command('label_datacenters')}."
+        return joined([without_quorum, Advice(unlabelled, label)])
+    return without_quorum
+
+
+def _healthy(found: Status) -> Advice:
+    """Return the cause and the next step if all nodes work."""
+    parts = []
+    unheard = {place for node in found.nodes for place in node.unheard}
+    if unheard and not found.cut_off:
+        parts.append(
+            Advice(f"{some(sorted(unheard), 'and')} does not reach all nodes.", "Check the network from there.")
+        )
+    if distrusted := [node for node in found.nodes if node.problem]:
+        cause = f"Not all hosts trust {named(distrusted)}: {distrusted[0].problem.rstrip('.')}."
+        parts.append(Advice(cause, distrusted[0].remedy))
+    return joined(parts) if parts else Advice("none, all copies of the data respond.", _NOTHING)
+
+
+def _may_have_quorum(found: Status) -> bool:
+    """Return whether the nodes that could not be checked are enough for writes, and no other one denies that."""
+    unchecked = sum(node.finding.is_unchecked for node in found.nodes)
+    denies_quorum = any(node.responds for node in found.nodes)
+    return quorum.is_majority(unchecked, len(found.nodes)) and not denies_quorum
+
+
+def _silent(found: Status) -> list[Node]:
+    return [node for node in found.nodes if node.finding is Finding.SILENT]
+
+
+def _some_are_silent(found: Status) -> list[Advice]:
+    """Return the advice about silent nodes while the others may be enough for writes."""
+    silent = _silent(found)
+    if not silent:
+        return []
+    replace = command("replace_node", dsm_broken_node=silent[0].name, dsm_new_node="NEW-HOST")
+    following = (
+        f"Start {named(silent)}, then wait until the cluster is complete: {WAIT}. Replace a node only if it is broken "
+        f"for good: {replace}."
+    )
+    return [Advice(f"{subject(silent, 'does not work', 'do not work')}.", following)]
+
+
+def _without_quorum(found: Status) -> Advice:
+    """Return the cause and the next step if no node can write."""
+    total = len(found.nodes)
+    findings = explained(found.nodes)
+    responding = sum(node.responds for node in found.nodes)
+    if quorum.is_majority(responding, total):
+        no_quorum = Advice(
+            f"{responding} of {total} nodes respond, but the database has no global quorum.",
+            "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes.",
+        )
+        return joined([no_quorum, *findings])
+    needed = f"Writes need {found.needed}."
+    last_resort = (_KEEP_READING if found.working(READ_ONLY, LIKELY) else "") + _LAST_RESORT
+    silent = _silent(found)
+    if not silent:
+        too_few = Advice(f"{responding} of {total} nodes are known to handle requests. {needed}", "")
+        return joined([too_few, *findings, Advice("", f"Do not remove nodes. If none of this helps, {last_resort}")])
+    state = "down" if all(node.works == DOWN for node in silent) else "down or cannot be reached"
+    which = named(silent) if findings else "these nodes"
+    start = "If it works, start" if found.nothing_responds else "Start"
+    come_back = Advice(
+        f"{len(silent)} of {total} nodes are {state}. {needed}",
+        f"{start} {which}, or repair the network to them, then wait until they have rejoined: {WAIT}.",
+    )
+    return joined([come_back, *findings, Advice("", f"Do not remove nodes. If they are lost for good, {last_resort}")])
+
+
+def _without_read_only_mode(found: Status) -> str:
+    """Return why a node that responds cannot serve reads if labels are the cause, else ""."""
+    if all(node.works in (READ_ONLY, LIKELY) for node in found.nodes if node.responds):
+        return ""
+    bare = [node.name for node in found.nodes if node.label == ""]
+    if len(bare) == len(found.nodes):
+        return "There is no read-only mode, because no node has a data centre label."
+    if bare:
+        verb = "has" if len(bare) == 1 else "have"
+        return f"{some(bare, 'and')} {verb} no data centre label, which read-only mode needs."
+    late = [node.name for node in found.nodes if node.mislabelled]
+    if late:
+        return (
+            "The labels were set too late for read-only mode: databases already run in another data centre "
+            f"({some(late, 'and')})."
+        )
+    return ""
+
+
+def _degraded(found: Status) -> Advice:
+    """Return the cause and the next step if writes work, but not on all nodes or not with all copies."""
+    parts = [*_some_are_silent(found), *explained(found.nodes)]
+    without_quorum = [
+        node for node in found.nodes if node.responds and node.works != FULL and node.finding is Finding.NONE
+    ]
+    if without_quorum:
+        split = Advice(
+            f"{_where(without_quorum)} has no global quorum, but the other nodes do: the network between them is down.",
+            f"Repair the network between the data centres, then wait for the nodes: {WAIT}. Do not remove nodes.",
+        )
+        return joined([split, *parts])
+    if not parts:
+        return Advice(
+            "all nodes respond, but not all copies of the data.",
+            f"Check the database (nodetool status), or wait until it is complete: {WAIT}.",
+        )
+    return joined([*parts, Advice(_margin(found), "")])
+
+
+def _margin(found: Status) -> str:
+    """Return how many more nodes can fail, or "" if that depends on nodes that could not be checked."""
+    if any(node.finding.is_unchecked for node in found.nodes):
+        return ""
+    spare = sum(node.finding is Finding.NONE for node in found.working(FULL)) - found.needed
+    if spare <= 0:
+        return "No other node can fail before writes stop."
+    more = "One more node" if spare == 1 else f"{spare} more nodes"
+    return f"{more} can fail before writes stop."
+
+
+def _where(nodes: t.Sequence[Node]) -> str:
+    """Return the data centres of the nodes, and the names of nodes whose data centre is unknown."""
+    return some(list(dict.fromkeys(node.datacenter or node.name for node in nodes)), "and")
+
+
+def _table(nodes: t.Sequence[Node]) -> list[str]:
+    """Return the lines of a table. Nodes of one data centre with the same state and reason share a row."""
+    alike: dict[tuple[str, str, str], list[str]] = {}
+    for node in sorted(nodes, key=lambda node: node.datacenter):
+        alike.setdefault((node.datacenter or "(no label)", WORKS[node.works], node.why), []).append(node.name)
+    rows = [(datacenter, works, f"{', '.join(named)}: {why}") for (datacenter, works, why), named in alike.items()]
+    return table(("DATA CENTRE", "WORKS", "NODES"), rows)

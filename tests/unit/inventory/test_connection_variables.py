@@ -1,0 +1,63 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pipelining and the interpreter are proposed for a host only if they were seen to work there."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import connection_variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import setup_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.connection_variables import (
+    PIPELINING,
+    PYTHON,
+)
+
+AS_ROOT = {"rc": 0, "stdout": "0"}
+REQUIRETTY = {"rc": 1, "msg": "MODULE FAILURE", "module_stderr": "sudo: sorry, you must have a tty to run sudo\n"}
+
+
+def variables_after(pipelined: dict[str, Any], **configured: Any) -> dict[str, Any]:
+    return {
+        "__discover_pythons": {"results": [{"__discover_tried": "dr1", "rc": 0, "stdout": "/usr/bin/python3"}]},
+        "__discover_pipelining": {"results": [{"__discover_tried": "dr1", **pipelined}]},
+        "__setup_check_configured": {"pipelining": False, "python": "auto", **configured},
+    }
+
+
+@pytest.mark.parametrize(
+    ("pipelined", "expected"),
+    [
+        (AS_ROOT, {PIPELINING: True}),
+        (REQUIRETTY, {PIPELINING: False}),
+        ({"rc": 0, "stdout": "1000"}, {}),
+        ({"unreachable": True, "msg": "Timeout (12s) waiting for privilege escalation prompt"}, {}),
+    ],
+)
+def test_only_a_clear_answer_is_written(pipelined: dict[str, Any], expected: dict[str, bool]) -> None:
+    assert connection_variables.propose_variables("dr1", variables_after(pipelined)) == {
+        PYTHON: "/usr/bin/python3",
+        **expected,
+    }
+    assert connection_variables.propose_variables("dr2", variables_after(pipelined)) == {}
+
+
+@pytest.mark.parametrize("name", [PIPELINING, "ansible_ssh_pipelining"])
+def test_the_choice_of_the_user_stays(name: str) -> None:
+    assert (
+        connection_variables.propose_variables("dr1", {**variables_after(AS_ROOT), name: False, PYTHON: "auto"}) == {}
+    )
+
+
+def test_an_existing_inventory_is_told_only_what_would_help() -> None:
+    assert len(connection_variables.describe_slow_hosts({"dr1": variables_after(AS_ROOT)})) == 2
+    assert not connection_variables.describe_slow_hosts({"dr1": variables_after(REQUIRETTY, python="/bin/python3")})
+    assert not connection_variables.describe_slow_hosts(
+        {"dr1": variables_after(AS_ROOT, python="/bin/py", pipelining=True)}
+    )
+
+
+def test_requiretty_that_came_later_names_the_variable() -> None:
+    assert "ansible_pipelining: false" in setup_check.unreachable("dr1", REQUIRETTY).remedy

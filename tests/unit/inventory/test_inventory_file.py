@@ -1,0 +1,197 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``discover`` updates an inventory that a person has edited, after a recovery or if production has new hosts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery, inventory_file
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import Seen, Successor
+
+GROUPS = {group: group for group in discovery.GROUPS}
+HOSTS, VARIABLES = "i/hosts.yml", "i/group_vars/all/dsm.yml"
+COMPLETED = """\
+# Written by playbook discover. Replace what is marked UNKNOWN.
+---
+all:
+  vars: {site: ours}
+  children:
+    dsm_nodes:  # the members of production; nodes that are down stay in the list
+      hosts:
+        dc1-n1: {ansible_host: 192.0.2.11}
+        # broken fan
+        dc2-n1:
+          dsm_address: 192.0.2.75
+          secret: !vault |
+            61
+    dsm_dr_nodes:
+      hosts: {dr1: {dsm_address: 203.0.113.11, rack: "{{ site }}-7"}, dr2: {}}  # Madrid
+    dsm_spare_nodes:
+      hosts:
+        # bought in May
+        spare1:
+    dsm_backup_sources:
+      hosts:
+        landing: {ansible_host: 192.0.2.50}
+    dsm_store:
+      hosts:
+        store1: {ansible_host: 203.0.113.50}
+    dsm_second_store:
+      hosts: {store2: {}}
+    rack7:
+      hosts: {dr1: {}}
+# the end
+"""
+GIVEN = """\
+# Written by playbook discover. Replace what is marked UNKNOWN.
+---
+# 2 nodes, fingerprint of the Kubernetes CA: f0
+# UNLABELLED: dc2-n1
+
+dsm_backup:  # as config.yaml has it
+  cron_schedule: "10 * * * *"
+# dsm_restore_steps: UNKNOWN
+dsm_recovery_backup:
+  # to Madrid
+  scp: {server_ip: 203.0.113.50, password: "{{ vault_scp }}"}
+dsm_keep: 7
+"""
+SOURCE = {"path": "/srv/drop/*"}
+SUCCESSOR = Successor(["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True, {discovery.HOME: ["dc1-n1"]}, [{"path": "/old"}])
+
+
+def host(name: str, address: str, group: str, *nodes: str, **more: Any) -> Seen:
+    """A host of the inventory, and the nodes of the cluster that it is a member of."""
+    listed = [{"name": node, "addresses": [], "datacenter": None} for node in nodes]
+    cluster = {"fingerprint": f"of {nodes}", "nodes": listed, "thin_spots": []} if nodes else None
+    found = {"host": {"name": name}, "membership": "member" if nodes else "none", "cluster": cluster, "marker": None}
+    return Seen(name, address, [group], {**found, **more})
+
+
+OLD = host("dc1-n1", "192.0.2.11", "dsm_nodes", "dc1-n1", "dc2-n1")
+
+
+def recovered() -> discovery.Inventory:
+    """After a recovery, dr1 and spare1 are production, and the old production is running again."""
+    seen = [
+        OLD,
+        host("dr1", "203.0.113.11", "dsm_dr_nodes", "dr1", "spare1", marker={"opened": True}),
+        host("dr2", "dr2", "dsm_dr_nodes"),
+        host("spare1", "spare1", "dsm_spare_nodes"),
+        host("landing", "192.0.2.50", "dsm_backup_sources"),
+        host("store1", "203.0.113.50", "dsm_store"),
+    ]
+    assert discovery.problems(seen, "dsm_nodes", SUCCESSOR) == []
+    return discovery.inventory(seen, GROUPS, SUCCESSOR)
+
+
+def followed(there: dict[str, str]) -> tuple[dict[str, str], dict[str, str]]:
+    found = recovered()
+    return inventory_file.followed(discovery.files(found, "i", "new\n"), there, found, SUCCESSOR)
+
+
+def groups(text: str) -> dict[str, Any]:
+    plain = yaml.safe_load(text.replace("!vault", ""))["all"]["children"]
+    return {group: content["hosts"] for group, content in plain.items()}
+
+
+def test_what_a_person_wrote_follows_the_new_production() -> None:
+    texts, foreign = followed({HOSTS: COMPLETED, VARIABLES: GIVEN})
+    assert (list(texts), foreign) == ([VARIABLES, HOSTS], {})
+    assert groups(texts[HOSTS]) == {
+        "dsm_nodes": {"dr1": {"dsm_address": "203.0.113.11", "rack": "{{ site }}-7"}, "spare1": None},
+        "dsm_home_nodes": {"dc1-n1": {"ansible_host": "192.0.2.11"}},
+        "dsm_dr_nodes": {"dr2": {}},
+        "dsm_spare_nodes": {},
+        "dsm_backup_sources": {"store1": {"ansible_host": "203.0.113.50", "dsm_backup_source": SOURCE}},
+        "dsm_store": {"store1": {"ansible_host": "203.0.113.50"}},
+        "dsm_second_store": {"store2": {}},
+        "rack7": {"dr1": {}},
+    }
+    kept = ("# bought in May", "# Madrid", "# the end", "#   # broken fan", "#     secret: !vault |", "{site: ours}")
+    assert [text for text in kept if text not in texts[HOSTS]] == []
+    assert "#   store2" not in texts[HOSTS]
+
+    before, after = yaml.safe_load(GIVEN), yaml.safe_load(texts[VARIABLES])
+    assert after == {**before, "dsm_backup": before["dsm_recovery_backup"], discovery.FORMER: [{"path": "/old"}]}
+    assert "# 2 nodes, fingerprint of the Kubernetes CA: of ('dr1', 'spare1')\n\n" in texts[VARIABLES]
+    assert "for the way home:\n# dsm_backup:" in texts[VARIABLES]
+    assert "\ndsm_backup:\n  # to Madrid\n" in texts[VARIABLES]
+    # If a run was interrupted between the two files, the next one completes the second.
+    assert followed({HOSTS: COMPLETED, VARIABLES: texts[VARIABLES]}) == (texts, {})
+
+
+def test_an_inventory_that_is_right_stays_as_it_is() -> None:
+    found = discovery.inventory([OLD], GROUPS)
+    there = {HOSTS: COMPLETED, VARIABLES: GIVEN}
+    new = discovery.files(found, "i", "new\n")
+    assert inventory_file.followed(new, there, found, None) == (dict(reversed(there.items())), {})
+    found = found._replace(hosts={**found.hosts, "dsm_spare_nodes": {"spare2": {"dsm_address": "203.0.113.22"}}})
+    texts, _foreign = inventory_file.followed(new, there, found, None)
+    assert list(groups(texts[HOSTS])["dsm_spare_nodes"]) == ["spare1", "spare2"]
+    assert texts[HOSTS].replace("        spare2: {dsm_address: 203.0.113.22}\n", "") == COMPLETED
+
+
+@pytest.mark.parametrize(
+    ("path", "text"),
+    [
+        (HOSTS, COMPLETED.replace("# Written by playbook discover.", "# Ours.")),
+        (HOSTS, COMPLETED.replace("all:", "everything:")),
+        (HOSTS, COMPLETED.replace("    dsm_nodes:", "    members:")),
+        (HOSTS, COMPLETED.replace("{dsm_address: 203", "&dr {dsm_address: 203").replace("dr2: {}", "dr2: *dr")),
+        (HOSTS, COMPLETED + "]"),
+        (VARIABLES, GIVEN.replace("dsm_recovery_backup", "dsm_later")),
+        (VARIABLES, GIVEN.replace("  scp: {server", '  cron_schedule: "{{ dsm_backup.cron }}"\n  scp: {server')),
+        (VARIABLES, GIVEN.replace("backup:  #", "backup: &old  #").replace("keep: 7", "keep: *old")),
+    ],
+)
+def test_what_cannot_be_kept_is_not_touched(path: str, text: str) -> None:
+    there = {HOSTS: COMPLETED, VARIABLES: GIVEN, path: text}
+    assert list(followed(there)[1]) == [path]
+
+
+def test_the_nodes_of_another_cluster_are_not_mixed_in() -> None:
+    found = discovery.inventory([host("x1", "198.51.100.1", "dsm_nodes", "x1")], GROUPS)
+    new = discovery.files(found, "i", "new\n")
+    assert list(inventory_file.followed(new, {HOSTS: COMPLETED, VARIABLES: GIVEN}, found, None)[1]) == [HOSTS]
+
+
+def test_a_person_is_told_what_to_change() -> None:
+    told = "\n".join(discovery.by_hand(recovered(), GROUPS, SUCCESSOR, "hosts.ini was not written by discover"))
+    assert "dsm_nodes: dr1, spare1\ndsm_dr_nodes: dr2\ndsm_spare_nodes: no host\ndsm_backup_sources: store1\n" in told
+    assert 'dsm_backup_source of store1: {"path": "/srv/drop/*"}' in told and "dsm_recovery_backup has" in told
+    assert "dsm_home_nodes: dc1-n1" in told and "Do not start: dc1-n1, dc2-n1" in told
+
+
+def written(*seen: Seen) -> tuple[discovery.Inventory, dict[str, str]]:
+    found = discovery.inventory(seen, GROUPS)
+    return found, discovery.files(found, "i", discovery.variables_text(found, (), {}, "/c"))
+
+
+def test_files_are_replaced_until_somebody_edits_them() -> None:
+    (few, first), (found, second) = written(OLD), written(OLD, host("store1", "203.0.113.50", "dsm_store"))
+    assert first[VARIABLES] != second[VARIABLES] and inventory_file.renewed(second, first, found) == second
+    edited = {**first, VARIABLES: f"{first[VARIABLES]}dsm_keep: 7\n"}
+    assert inventory_file.renewed(second, edited, found) == {**edited, HOSTS: second[HOSTS]}
+    assert inventory_file.renewed(first, second, few) == second
+    other, foreign = written(host("x1", "198.51.100.1", "dsm_nodes", "x1"))
+    assert inventory_file.renewed(foreign, first, other) == first
+
+
+def test_a_host_without_variables_is_added_to_an_edited_file() -> None:
+    found, new = written(OLD, host("store1", "store1", "dsm_store"))
+    texts, foreign = inventory_file.followed(new, {HOSTS: f"{written(OLD)[1][HOSTS]}# mine\n"}, found, None)
+    assert not foreign and groups(texts[HOSTS])["dsm_store"] == {"store1": {}}
+
+
+def test_a_destination_that_another_file_overrides_does_not_become_that_of_production() -> None:
+    found = recovered()
+    successor = SUCCESSOR._replace(scp={"server_ip": "198.51.100.7", "path": "/ours"})
+    there = {HOSTS: COMPLETED, VARIABLES: GIVEN}
+    assert list(inventory_file.followed(discovery.files(found, "i", "new\n"), there, found, successor)[1]) == [
+        VARIABLES
+    ]

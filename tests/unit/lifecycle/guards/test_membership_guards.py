@@ -1,0 +1,719 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules for resetting, removing, joining and creating, with every single reason that forbids it."""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
+    cluster_model,
+    own_membership,
+    peer_results,
+    quorum,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
+
+Party, HostReport, Observations = peer_results.Party, peer_results.HostReport, peer_results.Observations
+PRODUCTION, TRIAL, OTHER = "p" * 64, "t" * 64, "o" * 64
+DR = Party("dr1", ("10.0.9.1",))
+N1, N2, N3 = (Party(f"n{i}", (f"10.0.{i}.1",), f"id-{i}") for i in (1, 2, 3))
+
+
+def codes(reasons, hard=None):
+    return sorted({reason.code for reason in reasons if hard is None or reason.hard is hard})
+
+
+def report(party, listed=(N1, N2, N3), fingerprint=PRODUCTION, membership="member", up=("n1", "n2", "n3"), marker=None):
+    return HostReport(party.name, party, membership, fingerprint, tuple(listed), tuple(up), marker)
+
+
+def record(*parties, fingerprint=PRODUCTION, **more):
+    members = [{"name": p.name, "addresses": list(p.addresses), "host_id": p.host_id} for p in parties]
+    return dict({"members": members, "production_fingerprint": fingerprint}, **more)
+
+
+# -- own membership ----------------------------------------------------------------------------------------------------
+
+ANSWERS = [
+    "listed",
+    "not_listed",
+    "no_kubeconfig",
+    "refused",
+    "unauthorized",
+    "not_verified",
+    "no_answer",
+    "no_quorum",
+    "other",
+]
+
+
+@pytest.mark.parametrize(
+    ("present", "answer", "status"), list(itertools.product([True, False], ANSWERS, [204, 500, None]))
+)
+def test_own_membership_over_the_whole_table(present, answer, status):
+    verdict, why = own_membership.own_membership(present, answer, status)
+    if answer == "listed" or status == 204:
+        assert verdict == "member"
+    elif not present:
+        assert verdict == "none"
+    elif answer in ("not_listed", "refused", "unauthorized", "no_kubeconfig"):
+        assert verdict == "leftover"
+    else:
+        assert verdict == "unknown"
+    assert why
+    # Behind a load balancer, other nodes may respond in place of a removed one.
+    assert ("other nodes may be responding in its place" in why) is (status == 204 and answer in own_membership.OUT)
+
+
+# -- reset because planned ---------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("step", "found", "expected"),
+    [
+        ({"name": "reset", "node": "dr1", "cluster": TRIAL}, TRIAL, []),
+        ({"name": "reset", "node": "dr1", "cluster": TRIAL}, None, []),
+        ({"name": "reset", "node": "dr1", "cluster": "unknown on dr1"}, None, []),
+        ({"name": "reset", "node": "dr1", "cluster": TRIAL}, OTHER, ["OTHER_CLUSTER"]),
+        ({"name": "reset", "node": "dr1", "cluster": "unknown on dr1"}, OTHER, ["OTHER_CLUSTER"]),
+        ({"name": "reset", "node": "dr1", "cluster": "", "what": OTHER}, OTHER, ["OTHER_CLUSTER"]),
+        ({"name": "reset", "node": "dr2", "cluster": TRIAL}, TRIAL, ["NOT_PLANNED"]),
+        ({"name": "create", "do": "reset", "node": "dr1", "cluster": TRIAL}, TRIAL, ["NOT_PLANNED"]),
+        (None, TRIAL, ["NOT_PLANNED"]),
+    ],
+)
+def test_a_planned_reset_wipes_only_the_cluster_that_the_plan_has_seen(step, found, expected):
+    observations = peer_results.read({"witnesses": {}, "planned": step})
+    case = membership_guards.ResetCase(DR, "dr", "member", "", found, None, False, (), (), None, observations)
+    assert codes(membership_guards.reset_reasons("planned", case), hard=True) == expected
+
+
+# -- reset because removed ---------------------------------------------------------------------------------------------
+
+
+def removed(**changes):
+    """Reasons against resetting a node after its removal, which two of three members confirm."""
+    case = {
+        "subject": DR,
+        "host_role": "dr",
+        "membership": "leftover",
+        "membership_why": "it is out",
+        "fingerprint": PRODUCTION,
+        "marker": None,
+        "opened": False,
+        "own_listed": (),
+        "declared_hosts": (),
+        "approval": None,
+        "observations": Observations((report(N1), report(N2)), record(N1, N2, N3)),
+    }
+    case.update(changes)
+    return membership_guards.reset_reasons("removed", membership_guards.ResetCase(**case))
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {},
+        *({"host_role": role} for role in ("spare", "rollback", "retired")),
+        {"membership": "none"},
+        {"fingerprint": None},
+        # The removal is not recorded yet.
+        {"observations": Observations((report(N1), report(N3)), record(N1, N2, N3, DR))},
+    ],
+)
+def test_a_removed_node_may_be_reset(changes):
+    assert removed(**changes) == []
+
+
+def test_the_host_id_of_a_join_is_found_in_the_ledger():
+    observations = Observations((), record(N1, joins={"dr1": {"host_id": "id-dr"}, "dr2": {}, "dr3": None}))
+    assert [observations.log.joined(name).get("host_id") for name in ("dr1", "dr2", "dr3", "dr4")] == [
+        "id-dr",
+        None,
+        None,
+        None,
+    ]
+    assert Observations().log.joined("dr1") == {}
+
+
+@pytest.mark.parametrize(
+    ("changes", "code"),
+    [
+        ({"host_role": "production"}, "ROLE_FORBIDS"),
+        ({"membership": "member"}, "STILL_MEMBER"),
+        ({"membership": "unknown"}, "MEMBERSHIP_UNKNOWN"),
+        ({"fingerprint": OTHER}, "OTHER_CLUSTER"),
+        ({"observations": Observations((), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1),), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1), report(N1)), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1), report(Party("x"))), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        (
+            {"observations": Observations((report(N1), report(N2, fingerprint=OTHER)), record(N1, N2, N3))},
+            "TOO_FEW_WITNESSES",
+        ),
+        (
+            {"observations": Observations((report(N1), report(N2, membership="unknown")), record(N1, N2, N3))},
+            "TOO_FEW_WITNESSES",
+        ),
+        (
+            {"observations": Observations((report(N1), report(N2, membership="leftover")), record(N1, N2, N3))},
+            "TOO_FEW_WITNESSES",
+        ),
+        ({"observations": Observations((report(N1),), record(N1, N2, N3, DR))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(DR),), record(DR))}, "TOO_FEW_WITNESSES"),
+        (
+            {"observations": Observations((report(N1, listed=(N1, N2, N3, DR)), report(N2)), record(N1, N2, N3))},
+            "STILL_LISTED",
+        ),
+        (
+            {
+                "observations": Observations(
+                    (report(N1), report(N2), report(N3, listed=(Party("x", ("10.0.9.1",)),))), record(N1, N2, N3)
+                )
+            },
+            "STILL_LISTED",
+        ),
+    ],
+)
+def test_each_thing_alone_forbids_a_reset_of_what_was_removed(changes, code):
+    reasons = removed(**changes)
+    assert codes(reasons, hard=True) == [code]
+
+
+def test_each_witness_alone_can_forbid_it_by_name_address_or_host_id():
+    subject = dataclasses.replace(DR, host_id="id-dr")
+    for as_listed in (Party("dr1"), Party("x", ("10.0.9.1",)), Party("y", (), "id-dr")):
+        for liar in (N1, N2, N3):
+            observations = tuple(
+                report(party, listed=(N1, N2, N3, as_listed) if party is liar else (N1, N2, N3))
+                for party in (N1, N2, N3)
+            )
+            reasons = removed(subject=subject, observations=Observations(observations, record(N1, N2, N3)))
+            assert codes(reasons) == ["STILL_LISTED"], (as_listed, liar)
+
+
+def test_a_witness_of_another_cluster_that_lists_the_host_forbids_it_too():
+    stranger = report(Party("z1"), listed=(Party("z1"), DR), fingerprint=OTHER)
+    reasons = removed(observations=Observations((report(N1), report(N2), stranger), record(N1, N2, N3)))
+    assert codes(reasons) == ["STILL_LISTED"]
+
+
+def test_without_a_ledger_the_witnesses_stand_for_it_and_that_is_soft():
+    observations = Observations((report(N1), report(N2)), None)
+    assert codes(removed(observations=observations)) == ["LEDGER_MISSING"]
+    assert codes(removed(observations=observations), hard=True) == []
+    one = Observations((report(N1),), None)
+    assert codes(removed(observations=one), hard=True) == ["TOO_FEW_WITNESSES"]
+
+
+def test_without_a_ledger_witnesses_of_two_clusters_prove_nothing():
+    observations = Observations(
+        (report(N1), report(N2), report(Party("z"), listed=(Party("z"),), fingerprint=OTHER)), None
+    )
+    assert "TOO_FEW_WITNESSES" in codes(removed(observations=observations), hard=True)
+
+
+def test_nothing_heard_at_all_is_a_refusal():
+    assert codes(removed(observations=Observations()), hard=True) == ["TOO_FEW_WITNESSES"]
+
+
+def test_witnesses_that_were_not_understood_are_named():
+    observations = Observations((report(N1),), record(N1, N2, N3), unusable=("n2",))
+    (reason,) = removed(observations=observations)
+    assert "n2" in reason.message
+
+
+def test_all_reasons_come_at_once():
+    reasons = removed(host_role="production", membership="member", observations=Observations())
+    assert codes(reasons) == ["LEDGER_MISSING", "ROLE_FORBIDS", "STILL_MEMBER", "TOO_FEW_WITNESSES"]
+
+
+@given(st.integers(1, 9), st.data())
+def test_a_minority_never_suffices_and_a_majority_always_does(size, data):
+    parties = [Party(f"n{i}", (f"10.1.{i}.1",), f"id{i}") for i in range(size)]
+    observations = data.draw(st.lists(st.sampled_from(parties), unique=True))
+    reasons = removed(
+        observations=Observations(tuple(report(party, listed=parties) for party in observations), record(*parties))
+    )
+    assert (reasons == []) is (len(observations) >= quorum.needed(size))
+
+
+@given(
+    st.sets(st.sampled_from(["n1", "n2", "n3"])),
+    st.sampled_from(["member", "leftover", "none", "unknown"]),
+    st.sampled_from(["production", "dr", "spare", "rollback", "retired"]),
+    st.sampled_from(["removed", "own_trial", "retired"]),
+)
+def test_a_node_that_any_member_lists_is_never_reset(observations, standing, role, because):
+    parties = [party for party in (N1, N2, N3) if party.name in observations]
+    case = membership_guards.ResetCase(
+        subject=DR,
+        host_role=role,
+        membership=standing,
+        membership_why="-",
+        fingerprint=PRODUCTION,
+        marker={"run_id": "r", "host": "dr1", "fingerprint": None},
+        opened=False,
+        own_listed=(),
+        declared_hosts=("dr1",),
+        approval={"by": "a", "reason": "b"},
+        observations=Observations(
+            tuple(report(party, listed=(N1, N2, N3, DR)) for party in parties), record(N1, N2, N3)
+        ),
+    )
+    assert codes(membership_guards.reset_reasons(because, case), hard=True) != []
+
+
+@pytest.mark.parametrize("because", ["", "please", "member", None])
+def test_there_is_no_fourth_cause(because):
+    assert codes(membership_guards.reset_reasons(because, None)) == ["CAUSE_UNKNOWN"]
+
+
+# -- reset because own_trial -------------------------------------------------------------------------------------------
+
+MARKER = {"schema": 1, "run_id": "r1", "host": "dr1", "fingerprint": TRIAL, "production_fingerprint": PRODUCTION}
+S1, S2 = Party("spare1", ("10.0.9.2",)), Party("spare2", ("10.0.9.3",))
+
+
+def own_trial(**changes):
+    """Reasons against resetting our own trial on dr1 and two spare nodes while production is unreachable."""
+    case = {
+        "subject": DR,
+        "host_role": "dr",
+        "membership": "member",
+        "membership_why": "it lists itself",
+        "fingerprint": TRIAL,
+        "marker": MARKER,
+        "opened": False,
+        "own_listed": (DR, S1, S2),
+        "declared_hosts": ("dr1", "spare1", "spare2"),
+        "approval": None,
+        "observations": Observations(),
+    }
+    case.update(changes)
+    return membership_guards.reset_reasons("own_trial", membership_guards.ResetCase(**case))
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {},
+        {"own_listed": (DR,), "declared_hosts": ()},
+        {"host_role": "rollback"},
+        # The trial was interrupted while its cluster was created.
+        {"marker": dict(MARKER, fingerprint=None), "own_listed": (), "membership": "leftover"},
+        {"marker": dict(MARKER, fingerprint=None), "own_listed": (), "membership": "unknown", "fingerprint": None},
+    ],
+)
+def test_our_own_trial_may_be_reset_with_production_gone(changes):
+    assert own_trial(**changes) == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "code"),
+    [
+        ({"host_role": "production"}, "ROLE_FORBIDS"),
+        ({"host_role": "retired"}, "ROLE_FORBIDS"),
+        ({"marker": None, "observations": Observations((), record(N1))}, "NOT_OUR_TRIAL"),
+        ({"marker": dict(MARKER, host="dr2")}, "MARKER_FOREIGN"),
+        ({"marker": dict(MARKER, run_id="")}, "MARKER_INVALID"),
+        ({"marker": dict(MARKER, fingerprint=OTHER)}, "OTHER_CLUSTER"),
+        ({"fingerprint": PRODUCTION, "marker": dict(MARKER, fingerprint=None)}, "IS_PRODUCTION"),
+        (
+            {
+                "marker": dict(MARKER, production_fingerprint=None),
+                "observations": Observations((), record(N1, fingerprint=TRIAL)),
+            },
+            "IS_PRODUCTION",
+        ),
+        ({"opened": True}, "WAS_OPENED"),
+        ({"marker": dict(MARKER, opened=True)}, "WAS_OPENED"),
+        (
+            {"observations": Observations((report(S1, listed=(DR, S1), fingerprint=TRIAL, marker={"opened": True}),))},
+            "WAS_OPENED",
+        ),
+        ({"own_listed": (DR, N1)}, "NOT_A_TRIAL_HOST"),
+        ({"own_listed": (DR, S1), "declared_hosts": ("dr1",)}, "NOT_A_TRIAL_HOST"),
+        ({"observations": Observations((report(S1, listed=(S1, N1), fingerprint=TRIAL),))}, "NOT_A_TRIAL_HOST"),
+        ({"observations": Observations((report(N1, listed=(N1, DR)),))}, "STILL_LISTED"),
+    ],
+)
+def test_each_thing_alone_forbids_a_reset_of_a_trial(changes, code):
+    assert codes(own_trial(**changes), hard=True) == [code]
+
+
+def test_a_host_that_joined_a_trial_wants_to_hear_the_one_that_it_was_created_on():
+    joined = dict(MARKER, created_on="spare1")
+    assert codes(own_trial(marker=joined)) == ["CREATOR_SILENT"]
+    assert codes(own_trial(marker=joined), hard=True) == []
+    still_there = Observations((report(S1, listed=(DR, S1), fingerprint=TRIAL, marker=MARKER),))
+    already_clean = Observations((report(S1, listed=(), fingerprint=None, membership="none"),))
+    assert (
+        own_trial(marker=joined, observations=still_there) == own_trial(marker=joined, observations=already_clean) == []
+    )
+
+
+def test_not_knowing_production_is_soft():
+    reasons = own_trial(marker=dict(MARKER, production_fingerprint=None))
+    assert codes(reasons) == ["LEDGER_MISSING"]
+    assert codes(reasons, hard=True) == []
+
+
+# -- reset because retired ---------------------------------------------------------------------------------------------
+
+NEW = "n" * 64
+
+
+def retired(**changes):
+    """Reasons against resetting a host of the old production; the new one is accepted, healthy and backed up."""
+    ledger = record(
+        S1,
+        S2,
+        DR,
+        fingerprint=NEW,
+        generations=[{"fingerprint": PRODUCTION, "fenced": True}, {"fingerprint": NEW, "accepted": True}],
+        backups={"b1": {"verdict": "ok", "fingerprint": NEW}},
+    )
+    case = {
+        "subject": N1,
+        "host_role": "retired",
+        "membership": "member",
+        "membership_why": "-",
+        "fingerprint": PRODUCTION,
+        "marker": None,
+        "opened": False,
+        "own_listed": (N1, N2, N3),
+        "declared_hosts": (),
+        "approval": {"by": "someone", "reason": "fail back is done"},
+        "observations": Observations(
+            (report(S1, listed=(DR, S1, S2), fingerprint=NEW, up=("dr1", "spare1", "spare2")),), ledger
+        ),
+    }
+    ledger_changes = changes.pop("ledger", None)
+    if ledger_changes is not None:
+        changed = dict(ledger, **ledger_changes) if ledger_changes else None
+        case["observations"] = dataclasses.replace(case["observations"], ledger=changed)
+    case.update(changes)
+    return membership_guards.reset_reasons("retired", membership_guards.ResetCase(**case))
+
+
+def test_a_retired_host_may_be_reset():
+    assert retired() == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({"host_role": "dr"}, ["ROLE_FORBIDS"]),
+        ({"approval": None}, ["NOT_APPROVED"]),
+        ({"approval": {"by": "x", "reason": ""}}, ["NOT_APPROVED"]),
+        ({"fingerprint": NEW}, ["NOT_SUPERSEDED"]),
+        ({"fingerprint": OTHER}, ["NOT_SUPERSEDED"]),
+        ({"fingerprint": None}, ["NOT_SUPERSEDED"]),
+        (
+            {"ledger": {"generations": [{"fingerprint": PRODUCTION}, {"fingerprint": NEW, "accepted": True}]}},
+            ["NOT_FENCED"],
+        ),
+        (
+            {"ledger": {"generations": [{"fingerprint": PRODUCTION, "fenced": True}, {"fingerprint": NEW}]}},
+            ["NOT_ACCEPTED"],
+        ),
+        ({"ledger": {"backups": {}}}, ["NO_VERIFIED_BACKUP"]),
+        ({"ledger": {"backups": {"b": {"verdict": "failed", "fingerprint": NEW}}}}, ["NO_VERIFIED_BACKUP"]),
+        ({"ledger": {"backups": {"b": {"verdict": "ok", "fingerprint": PRODUCTION}}}}, ["NO_VERIFIED_BACKUP"]),
+        ({"subject": S2}, ["STILL_LISTED"]),
+        (
+            {"ledger": {}},
+            ["LEDGER_MISSING", "NOT_ACCEPTED", "NOT_SUPERSEDED", "NO_VERIFIED_BACKUP", "SUCCESSOR_THIN"],
+        ),
+    ],
+)
+def test_each_thing_alone_forbids_retiring(changes, expected):
+    assert codes(retired(**changes)) == expected
+    assert codes(retired(**changes), hard=True) == expected
+
+
+@pytest.mark.parametrize("up", [(), ("dr1",), ("dr1", "spare1")])
+def test_a_thin_successor_forbids_retiring(up):
+    ledger = record(
+        S1,
+        fingerprint=NEW,
+        generations=[{"fingerprint": PRODUCTION, "fenced": True}, {"fingerprint": NEW, "accepted": True}],
+        backups={"b1": {"verdict": "ok", "fingerprint": NEW}},
+    )
+    thin = Observations((report(S1, listed=(DR, S1, S2), fingerprint=NEW, up=up),), ledger)
+    assert codes(retired(observations=thin)) == ["SUCCESSOR_THIN"]
+
+
+STORY = (
+    (
+        "observed_members",
+        PRODUCTION[:16],
+        {"fingerprint": PRODUCTION, "members": [{"name": "dc1-n1"}]},
+        "NOT_SUPERSEDED",
+    ),
+    ("restored", "dr1", {"fingerprint": NEW, "backup": "b0", "drill": False}, "NOT_FENCED"),
+    ("fenced", PRODUCTION[:16], {"fingerprint": PRODUCTION}, "NOT_ACCEPTED"),
+    ("accepted", NEW[:16], {"fingerprint": NEW, "by": "someone"}, "NO_VERIFIED_BACKUP"),
+    ("shipped", "b1", {"fingerprint": NEW}, "NO_VERIFIED_BACKUP"),
+    ("verified", "b1", {"verdict": "ok"}, None),
+)
+
+
+def test_what_the_gate_of_the_service_records_is_what_retiring_asks_for():
+    events = []
+    for kind, subject, data, missing in STORY:
+        head = events[-1] if events else None
+        made = {"time": "2026-01-01T00:00:00Z", "run_id": "r", "kind": kind, "subject": subject, "data": data}
+        events.append(ledger_state.make(head, **made))
+        found = codes(retired(ledger=ledger_state.fold(events).as_dict()))
+        assert missing in found if missing else found == [], (kind, found)
+
+
+# -- removal -----------------------------------------------------------------------------------------------------------
+
+
+def cluster(states, ring_known=True):
+    """Nodes n0, n1, … with these states: ``up``, ``down``, ``joining``, ``ghost`` (in the ring only), ``ringless``."""
+    nodes, ring = [], []
+    for index, state in enumerate(states):
+        address = f"10.2.{index}.1"
+        if state != "ghost":
+            nodes.append(
+                cluster_model.Member(f"n{index}", (address,), state != "down", f"dc{index}", "2026-11-22T00:00:00Z")
+            )
+        code = {"up": "UN", "down": "DN", "joining": "UJ", "ghost": "DN"}.get(state)
+        if code:
+            ring.append(cluster_model.RingNode(f"dc{index}", code, address, f"id-{index}", "r"))
+    return cluster_model.Cluster(
+        cluster_model.compose(nodes, [], ring if ring_known else None), ring_known, fingerprint=PRODUCTION
+    )
+
+
+def removal(states, target=0, here=1, also_dead=(), minimum=3, observations=None, ring_known=True):
+    seen = cluster(states, ring_known)
+    member = seen.member(f"10.2.{target}.1")
+    return membership_guards.removal_reasons(
+        seen, member, Party(f"n{here}", (f"10.2.{here}.1",)), also_dead, minimum, observations or Observations()
+    )
+
+
+@pytest.mark.parametrize(
+    "states", [["up"] * 4, ["down", "up", "up"], *([one, "up", "up", "up"] for one in ("ghost", "ringless"))]
+)
+def test_a_node_that_others_can_spare_may_leave(states):
+    assert removal(states) == []
+
+
+def test_a_healthy_node_below_the_minimum_is_a_soft_reason():
+    reasons = removal(["up"] * 3)
+    assert codes(reasons) == ["BELOW_MINIMUM"]
+    assert not reasons[0].hard
+
+
+@pytest.mark.parametrize(
+    ("state", "planned", "expected"), [("up", "n0", []), ("down", "n0", ["QUORUM_LOST"]), ("up", "n9", ["QUORUM_LOST"])]
+)
+def test_a_node_that_is_up_counts_for_its_own_planned_removal(state, planned, expected):
+    observations = Observations(planned=peer_results.PlannedStep("remove", planned))
+    assert codes(removal([state, "up"], minimum=1, observations=observations)) == expected
+
+
+def test_another_dead_node_must_be_named():
+    assert codes(removal(["down", "down", "up", "up", "up"], here=2)) == ["OTHER_NODE_DOWN"]
+    assert removal(["down", "down", "up", "up", "up"], here=2, also_dead=["n1"]) == []
+    assert removal(["down", "down", "up", "up", "up"], here=2, also_dead=["10.2.1.1"]) == []
+
+
+@pytest.mark.parametrize(
+    ("states", "arguments", "expected"),
+    [
+        (["up"], {"here": 5}, ["LAST_NODE", "BELOW_MINIMUM"]),
+        (["up", "up", "up", "up"], {"here": 0}, ["SELF_REMOVAL"]),
+        (["down", "up"], {}, ["QUORUM_LOST"]),
+        (["up", "up"], {}, ["QUORUM_LOST", "BELOW_MINIMUM"]),
+        (["down", "up", "down"], {"also_dead": ["n2"]}, ["QUORUM_LOST"]),
+        (["down", "up", "up", "down"], {"also_dead": ["n3"]}, ["QUORUM_LOST"]),
+        (["up", "up", "up", "up"], {"also_dead": ["n3"]}, ["ALSO_DEAD_ALIVE"]),
+        (["up", "up", "up", "up", "joining"], {"also_dead": ["n4"]}, ["CHANGE_IN_PROGRESS"]),
+        (["up", "up", "up", "up", "joining"], {}, ["CHANGE_IN_PROGRESS", "OTHER_NODE_DOWN"]),
+        (["up", "up", "up", "up"], {"ring_known": False}, ["RING_UNKNOWN"]),
+    ],
+)
+def test_each_thing_alone_forbids_a_removal(states, arguments, expected):
+    assert codes(removal(states, **arguments)) == sorted(expected)
+
+
+def test_lost_quorum_says_what_to_do_instead():
+    reasons = removal(["down", "up", "down"], also_dead=["n2"])
+    assert "fail over" in reasons[0].remedy and "reboot" in reasons[0].remedy
+
+
+def test_a_member_that_sees_other_nodes_forbids_it():
+    listed = [Party(f"n{i}", (f"10.2.{i}.1",)) for i in range(4)]
+    agreeing = Observations((report(Party("n2"), listed=listed),))
+    differing = Observations((report(Party("n2"), listed=listed[:3]),))
+    elsewhere = Observations((report(Party("n2"), listed=listed[:3], fingerprint=OTHER),))
+    assert removal(["up"] * 4, observations=agreeing) == []
+    assert codes(removal(["up"] * 4, observations=differing)) == ["VIEWS_DIFFER"]
+    before_the_join = Observations((dataclasses.replace(differing.reports[0], outdated=True),))
+    assert removal(["up"] * 4, observations=before_the_join) == []
+    assert removal(["up"] * 4, observations=elsewhere) == []
+
+
+@given(st.lists(st.sampled_from(["up", "down", "joining", "ghost", "ringless"]), min_size=1, max_size=9), st.data())
+def test_a_removal_that_is_allowed_keeps_quorum_before_and_after(states, data):
+    target = data.draw(st.integers(0, len(states) - 1))
+    dead = [f"10.2.{i}.1" for i in range(len(states)) if i != target and states[i] != "up"]
+    reasons = removal(states, target=target, here=99, also_dead=data.draw(st.sampled_from([[], dead])))
+    survivors = sum(1 for i, state in enumerate(states) if i != target and state == "up")
+    if not [reason for reason in reasons if reason.hard]:
+        assert survivors >= quorum.needed(len(states))
+        assert survivors >= quorum.needed(len(states) - 1)
+        assert all(state != "joining" for i, state in enumerate(states) if i != target)
+
+
+# -- joining -----------------------------------------------------------------------------------------------------------
+
+GOOD = "abcdef.0123456789abcdef"
+
+
+@pytest.mark.parametrize(
+    ("token", "peer", "expected"),
+    [
+        (GOOD, "10.0.0.1", []),
+        (GOOD, "dsm-1.example.com", []),
+        (GOOD, "fd00::1", []),
+        ("fc853c.6fd193ba34870ddfGO", "10.0.0.1", ["TOKEN_MALFORMED"]),
+        ("", "10.0.0.1", ["TOKEN_MALFORMED"]),
+        (GOOD + "\n", "10.0.0.1", ["TOKEN_MALFORMED"]),
+        (" " + GOOD, "10.0.0.1", ["TOKEN_MALFORMED"]),
+        (GOOD, "", ["PEER_MALFORMED"]),
+        (GOOD, "10.0.0.1 --force", ["PEER_MALFORMED"]),
+        (GOOD, "\u2013-x", ["PEER_MALFORMED"]),
+        (GOOD, "me", ["PEER_IS_SELF"]),
+        ("x", "me", ["PEER_IS_SELF", "TOKEN_MALFORMED"]),
+    ],
+)
+def test_arguments_of_a_join(token, peer, expected):
+    reasons = membership_guards.join_input_reasons(token, peer, ["me", "10.0.0.9"])
+    assert codes(reasons) == expected
+    assert all("6fd193ba34870ddf" not in reason.message for reason in reasons)
+
+
+# -- creating ----------------------------------------------------------------------------------------------------------
+
+
+def create(**changes):
+    case = {
+        "subject": DR,
+        "host_role": "dr",
+        "membership": "none",
+        "membership_why": "-",
+        "state_paths": (),
+        "marker": None,
+        "run_id": "r1",
+        "fingerprint": None,
+        "observations": Observations(),
+    }
+    case.update(changes)
+    return codes(membership_guards.create_reasons(membership_guards.CreateCase(**case)))
+
+
+HALF_DONE = {"marker": MARKER, "state_paths": ("/etc/kubernetes",)}
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        *({"host_role": role} for role in ("dr", "spare", "rollback")),
+        # The same run resumes an interrupted create.
+        *({**HALF_DONE, "membership": standing} for standing in ("leftover", "unknown")),
+        {**HALF_DONE, "membership": "member", "fingerprint": TRIAL},
+    ],
+)
+def test_a_clean_dr_host_may_create(changes):
+    assert create(**changes) == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({"host_role": "production"}, ["ROLE_FORBIDS"]),
+        ({"host_role": "retired"}, ["ROLE_FORBIDS"]),
+        ({"membership": "member"}, ["ALREADY_MEMBER"]),
+        ({"membership": "unknown"}, ["MEMBERSHIP_UNKNOWN"]),
+        ({"state_paths": ("/var/lib/etcd",), "membership": "leftover"}, ["DATA_PRESENT"]),
+        (
+            {"marker": dict(MARKER, run_id="r0"), "state_paths": ("/var/lib/etcd",), "membership": "leftover"},
+            ["DATA_PRESENT"],
+        ),
+        (
+            {"marker": dict(MARKER, host="dr2"), "state_paths": ("/var/lib/etcd",), "membership": "leftover"},
+            ["DATA_PRESENT"],
+        ),
+        ({"marker": dict(MARKER, run_id="r0"), "membership": "member"}, ["ALREADY_MEMBER"]),
+        ({"observations": Observations((report(N1, listed=(N1, DR)),))}, ["STILL_LISTED"]),
+        ({"fingerprint": PRODUCTION, "observations": Observations((), record(N1))}, ["IS_PRODUCTION"]),
+    ],
+)
+def test_each_thing_alone_forbids_a_create(changes, expected):
+    assert create(**changes) == expected
+
+
+# -- observations ----------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("raw", [None, {}, {"witnesses": None}, {"witnesses": []}, "x", {"ledger": {}}])
+def test_no_testimony_is_not_an_empty_testimony(raw):
+    assert peer_results.read(raw) is None
+
+
+def result(name="n1", **changes):
+    value = {
+        "host": {"name": name, "addresses": ["10.0.1.1"], "serial": None},
+        "membership": "member",
+        "marker": None,
+        "cluster": {
+            "fingerprint": PRODUCTION,
+            "version": None,
+            "nodes": [{"name": "n1", "addresses": ["10.0.1.1"], "host_id": "id-1", "up": True}],
+        },
+    }
+    value.update(changes)
+    return value
+
+
+def test_a_witness_is_read():
+    observations = peer_results.read({"witnesses": {"alias": result()}, "ledger": {"folded": record(N1)}})
+    assert observations.members_of(PRODUCTION)[0].party == Party("n1", ("10.0.1.1",))
+    assert observations.members_of(PRODUCTION)[0].up == ("n1",)
+    assert observations.recorded_members() == [N1]
+    assert observations.log.production == PRODUCTION
+
+
+def test_a_witness_without_a_cluster_is_no_member_of_any():
+    observations = peer_results.read({"witnesses": {"dr1": result("dr1", cluster=None, membership="none")}})
+    assert observations.members_of(None) == []
+    assert len(observations.reports) == 1
+
+
+@pytest.mark.parametrize(
+    "broken", [{}, None, [], {"host": {}}, result(host=None), result(cluster={"nodes": [{"x": 1}]})]
+)
+def test_a_witness_that_is_not_understood_counts_for_nothing_and_is_named(broken):
+    observations = peer_results.read({"witnesses": {"n1": broken, "n2": result("n2")}})
+    assert observations.unusable == ("n1",)
+    assert [report.host for report in observations.reports] == ["n2"]
+
+
+@pytest.mark.parametrize("ledger", [None, {}, {"folded": None}, {"folded": []}, "x"])
+def test_a_ledger_without_a_fold_is_missing(ledger):
+    assert peer_results.read({"witnesses": {}, "ledger": ledger}).ledger is None

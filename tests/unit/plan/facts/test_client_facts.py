@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each clause of the questions about clients, with a case on either side. `make mutations` shows if one is missing."""
+
+from __future__ import annotations
+
+from plan_sites import cases, names, production, recovery, site
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import (
+    Use,
+    use_by_clients,
+    why_in_use,
+    why_reachable,
+)
+
+UNSEEN = "nothing shows that it is still isolated, or where the service name points"
+
+
+def isolated(*clusters, **fields):
+    return site(*(clusters or [recovery()]), isolated="d1 d2", **fields)
+
+
+@cases(
+    "seen use",
+    {
+        "the name leads there": (isolated(service="d1"), Use.YES),
+        "also to others": (isolated(service="d1 p1"), Use.YES),
+        "only the records say so": (isolated(service="d1", service_is_assumed=True), Use.UNKNOWN),
+        "the name leads to other nodes": (isolated(service="p1"), Use.NO),
+        "only the records say that": (isolated(service="p1", service_is_assumed=True), Use.UNKNOWN),
+        "it has another address that serves": (isolated(service="p1", service_answers=True), Use.UNKNOWN),
+        "a value of others was read": (isolated(service="p1", is_balanced=True, service_answers=True), Use.NO),
+        "its own value was not": (isolated(is_balanced=True, service_answers=True, served_elsewhere=True), Use.NO),
+        "the read has failed": (isolated(is_balanced=True), Use.UNKNOWN),
+        "the load balancer has no node": (isolated(balancer_has_no_node=True), Use.NO),
+        "which may be because it is down": (isolated(recovery(quorum=False), balancer_has_no_node=True), Use.UNKNOWN),
+    },
+)
+def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
+    assert use_by_clients(seen.clusters["rec"], seen) is use
+
+
+@cases(
+    "seen why",
+    {
+        "it is seen to be isolated": (isolated(service="p1"), ""),
+        "the name leads there": (isolated(service="d1"), "the service name points there"),
+        "nobody knows where it leads": (isolated(), UNSEEN),
+        "but the store is seen to be shut out": (isolated(seen_isolated=names("d1")), ""),
+        "which shows nothing of another member": (isolated(recovery("d1 d2"), seen_isolated=names("d1")), UNSEEN),
+        "a run has opened it": (
+            isolated(recovery(was_opened=True), service="p1"),
+            "a run has begun to redirect them there",
+        ),
+        "one of its hosts has no note": (isolated(recovery("d1 d3"), service="p1"), "d3 is not isolated"),
+        "the note is outdated": (
+            isolated(service="p1", reached_by_store=names("d1")),
+            "the store reaches the API of d1",
+        ),
+    },
+)
+def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
+    assert why_reachable(seen.clusters["rec"], seen) == why
+
+
+@cases(
+    "seen says",
+    {
+        "silence": (isolated(), ""),
+        "the name leads there": (isolated(service="d1"), "the service name points there"),
+        "it does not work": (isolated(recovery(quorum=False), service="d1"), ""),
+        "the name leads elsewhere": (site(recovery(), service="p1"), ""),
+        "something serves": (
+            isolated(recovery(), production(quorum=False), service_answers=True),
+            "the service name responds, and no other cluster is seen to work",
+        ),
+        "which may be one of the others": (
+            isolated(recovery(), production(), recovery("d2", "down", quorum=False), service_answers=True),
+            "",
+        ),
+        "its isolation is gone": (site(recovery()), "d1 is not isolated"),
+    },
+)
+def test_only_a_sign_of_clients_stops_what_a_run_does_by_itself(seen, says):
+    assert why_in_use(seen.clusters["rec"], seen) == says

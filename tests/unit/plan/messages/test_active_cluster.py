@@ -1,0 +1,165 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What the person on call is told first, and that nobody is sent to switch off what works."""
+
+from __future__ import annotations
+
+from plan_sites import (
+    RECORDED,
+    accepted_recovery,
+    backup,
+    cases,
+    empty_recovery,
+    former,
+    names,
+    production,
+    recovery,
+    site,
+)
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
+    standing,
+    who_failed_over,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, Accepted
+
+ALL = "p1 p2 p3"
+OUT_OF_REACH = {"silent": ALL, "service": ALL, "api_responds": names(ALL), "api_writes": names(ALL)}
+VPN_IS_DOWN = {**OUT_OF_REACH, "reached_by_store": names(ALL)}
+BY_NAME = frozenset({"IS_IT_OFF", "NOT_ATTESTED"})
+OPEN = Goal("open", "d1", accept=BY_NAME)
+BACKUPS = [backup(opens_on="d1 d2")]
+
+
+def told(seen, log=None):
+    return " ".join(standing(seen, EventLog(log), "store1"))
+
+
+@cases(
+    "seen expected",
+    {
+        "all is well": (site(production(), service=ALL), "Clients reach p1, p2, p3. That cluster works."),
+        "a load balancer": (site(production(), service=ALL, service_is_assumed=True), "By the records, clients reach"),
+        "down": (site(empty="d1", silent=ALL, service=ALL), "does not respond, neither here nor to store1."),
+        "only the VPN is down": (site(empty="d1", **VPN_IS_DOWN), "works, and answers store1. Only this controller"),
+        "only SSH is down": (site(empty="d1", **OUT_OF_REACH), "works. Only SSH fails"),
+        "not in the inventory": (site(empty="d1"), "(p1, p2, p3) is not in the inventory"),
+        "not trusted": (
+            site(production(state=UNKNOWN, certificate_problem="expired"), service=ALL),
+            "responds. Its certificate is not trusted",
+        ),
+        "one survivor": (site(production("p1", quorum=False, why="1 of 3"), service=ALL), "has no quorum: 1 of 3."),
+        "nothing responds": (site(silent=ALL, store=None), "check your own connection first."),
+        "two clusters": (
+            site(production(), recovery(), service="p1 d1"),
+            "Clients reach two clusters: p1, p2, p3, and d1.",
+        ),
+        "the former one serves": (site(production(), former(), service="o1"), "o1, which was replaced as production"),
+        "a recovery waits": (
+            site(recovery(), silent=ALL, backups=BACKUPS),
+            "on d1 is not open to clients. It has backup backup-1.",
+        ),
+        "a recovery has begun": (site(empty_recovery(), silent=ALL), "A recovery was begun on d1"),
+    },
+)
+def test_each_finding_has_its_own_words(seen, expected):
+    assert expected in told(seen)
+
+
+def test_it_names_who_has_accepted_production_and_when():
+    record = {"fingerprint": "prod", "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
+    assert "since 2026-01-01T13:25:00Z, approved by Ada" in told(
+        site(production(), service=ALL), {"generations": [record]}
+    )
+
+
+def test_it_names_who_began_a_failover_until_production_has_moved():
+    seen = site(recovery(), silent=ALL, backups=BACKUPS)
+    (name,) = seen.clusters
+    begun = {"clusters": {name: {"drill": False, "begun_at": "2026-01-01T13:00:00Z", "begun_by": "Bob"}}}
+    sentence = "The failover to d1 was begun by Bob at 2026-01-01T13:00:00Z"
+
+    def who(*generations):
+        return who_failed_over(seen, EventLog({**begun, "generations": list(generations)}))
+
+    assert who() == [f"{sentence}."]
+    record = {"fingerprint": name, "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
+    assert who(record) == [f"{sentence}, and approved by Ada at 2026-01-01T13:25:00Z."]
+    assert who({**record, "moved_at": "2026-02-01T00:00:00Z"}) == []
+
+
+def remedy(goal, seen):
+    (refusal,) = plan(goal, seen).refusals
+    return plan_wording.reason(refusal).remedy
+
+
+@cases(
+    "seen",
+    {
+        "production works": (
+            site(
+                production(),
+                recovery(keys_proved=True),
+                isolated="d1",
+                service=ALL,
+                api_responds=names(ALL),
+                backups=BACKUPS,
+            ),
+        ),
+        "only the store reaches it": (site(recovery(keys_proved=True), isolated="d1", backups=BACKUPS, **VPN_IS_DOWN),),
+    },
+)
+def test_calling_the_recovery_off_comes_before_any_switch_off_and_works(seen):
+    text = remedy(OPEN, seen)
+    assert text.index("abort_recovery -e dsm_confirm=d1") < text.index("Only if") < text.index("poweroff")
+    assert plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals == ()
+
+
+def test_a_failover_that_has_not_begun_is_just_left():
+    text = remedy(OPEN, site(empty="d1", backups=BACKUPS, **VPN_IS_DOWN))
+    assert text.index("no failover is needed") < text.index("poweroff")
+    assert "abort_recovery" not in text
+
+
+def test_a_survivor_without_a_majority_is_just_switched_off():
+    survivor = production("p1", quorum=False)
+    seen = site(survivor, recovery(keys_proved=True), isolated="d1", api_responds=names("p1"), backups=BACKUPS)
+    assert remedy(OPEN, seen).startswith("ssh p1 sudo poweroff")
+
+
+@cases("reached codes", {"it is isolated": ("", []), "the store reaches it": ("d2", ["NEWER_RECOVERY"])})
+def test_clients_may_have_written_to_another_recovery_of_the_same_backup(reached, codes):
+    both = recovery(keys_proved=True), recovery("d2", name="other")
+    seen = site(*both, isolated="d1 d2", silent=ALL, backups=BACKUPS, reached_by_store=names(reached))
+    seen = seen._replace(seen_isolated=names("d1 d2"))
+    assert [refusal.code for refusal in plan(OPEN, seen).refusals] == codes
+
+
+def test_an_open_port_does_not_let_a_recovery_go():
+    seen = site(recovery(), isolated="d1", backups=BACKUPS, **{**VPN_IS_DOWN, "api_writes": frozenset()})
+    assert [one.code for one in plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals] == ["PRODUCTION_SILENT"]
+
+
+@cases("kind", {"redirecting": ("open",), "restoring again": ("fail_over",)})
+def test_a_second_operator_has_one_refusal_and_it_wipes_only_that_recovery(kind):
+    seen = site(
+        accepted_recovery(),
+        recovery("d2", name="late", keys_proved=True),
+        service="d1",
+        isolated="d2",
+        silent=ALL,
+        api_responds=names("d1"),
+        backups=BACKUPS,
+        recorded=(*RECORDED, Accepted(3, "rec", names("d1"))),
+    )
+    text = remedy(Goal(kind, "d2", accept=BY_NAME), seen)
+    assert "abort_recovery -e dsm_confirm=d2" in text
+    assert "poweroff" not in text
+    assert "on d2 is not needed any more" in told(seen)
+    assert plan(Goal("abort", "d2", accept=BY_NAME), seen).refusals == ()

@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each kind of step is declared once, and has everything that a run needs."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from pathlib import Path
+
+import pytest
+from model.steps import Tasks
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import task_arguments
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.legacy_steps import as_released
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import GoalKind, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CONFIG, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+
+TASKS = Path(__file__).resolve().parents[4] / "roles" / "carry_out" / "tasks" / "steps"
+
+
+def test_each_step_has_tasks_and_each_file_of_tasks_has_a_step() -> None:
+    assert {path.stem for path in TASKS.glob("*.yml")} == STEP_KINDS.keys() - {"await_quorum", "prune"}
+
+
+def test_the_model_can_carry_out_each_step() -> None:
+    assert [name for name in STEP_KINDS if not hasattr(Tasks, f"_do_{name}")] == ["await_quorum"]
+
+
+@pytest.mark.parametrize("kind", STEP_KINDS.values(), ids=repr)
+def test_a_declaration_names_only_what_exists(kind) -> None:
+    assert set(kind.needs) <= {CONFIG, *variables.BY_NAME}
+    assert "{" not in Step(kind).summary(Site({}, {}, None))
+
+
+def test_each_goal_has_a_function() -> None:
+    assert set(GOALS) == set(t.get_args(GoalKind))
+
+
+@pytest.mark.parametrize(
+    ("name", "fields", "released"),
+    [
+        ("join_as_guest", {"host": "dr1", "cluster": "c"}, ("visit", "dr1", "c")),
+        ("restore", {"host": "dr1"}, ("restore", "dr1", 0)),
+        ("restore", {"host": "dr1", "backup": 7}, ("restore", "dr1", 7)),
+        ("accept", {"host": "dr1", "generation": 2}, ("accept", "dr1", 2)),
+        ("redirect", {"host": "dr1", "nodes": frozenset({"s1", "dr1"})}, ("redirect", "dr1", "dr1,s1")),
+        ("raise_copies", {"node": "n1", "datacenter": "dc", "copies": 3}, ("replicate", "n1", "dc")),
+    ],
+)
+def test_results_keep_their_released_form(name, fields, released) -> None:
+    found = as_released(Step(STEP_KINDS[name], **fields))
+    assert (found["do"], found["on"], found["what"]) == released
+
+
+def test_tasks_read_only_values_that_the_plan_gives_them() -> None:
+    read = set()
+    for path in TASKS.parents[1].rglob("*.yml"):
+        read |= set(re.findall(r"__carry_out_step\.(\w+)", path.read_text(encoding="utf-8")))
+    source = Path(task_arguments.__file__).read_text(encoding="utf-8")
+    of_some_kinds = re.findall(r'(?:"(\w+)":|found\["(\w+)"\] =)', source)
+    given = {*task_arguments.TaskArguments.__annotations__, "waived", *map("".join, of_some_kinds)}
+    assert len(read) > 20
+    assert read - given == set()

@@ -1,0 +1,155 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The gate before clients. Backup number N is taken in hour N, the node has backup 2, and the target is two hours."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import math
+
+import plan_sites
+from plan_sites import cases, recovery, with_host
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, Backup, SealTarget, Waiver
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import Taken
+
+HOUR = 3600
+ON_D1 = frozenset({SealTarget("d1")})
+GENERATIONS = (Accepted(1, "old"), Accepted(2, "prod"), Accepted(3, "later"))
+OPEN = None
+
+
+def backup(number, hour=None, **fields):
+    return plan_sites.backup(number, **{"taken": Taken.at((hour or number) * HOUR), **fields})
+
+
+def delivery(hour, **fields):
+    return Backup(0, "prod", taken=Taken.at(hour * HOUR))._replace(**fields)
+
+
+def ask(stored=(), unshipped=None, waiver=None, origin=None, **of_recovery):
+    """Return the lost hours and the numbers of the backups that are left to try, or None if the gate is open."""
+    cluster = recovery(**{"restored": "b2", **of_recovery})
+    backups = [backup(1), origin or backup(2), *stored]
+    site = plan_sites.site(
+        cluster, backups=backups, unshipped=unshipped, recorded=GENERATIONS, empty="d2", target_data_loss=2 * HOUR
+    )
+    site = with_host(with_host(site, "d1", release="5.4"), "p1", cluster="prod")
+    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], waiver or Waiver(), site)
+    return loss and (loss.seconds / HOUR, [one.number for one in loss.left_to_try])
+
+
+@cases(
+    "stored answer",
+    {
+        "nothing is newer": ([], OPEN),
+        "not tried": ([backup(3)], (1, [3])),
+        "not read": ([backup(3, verified=None)], (1, [3])),
+        "suspect": ([backup(3, suspect="it has shrunk")], (1, [3])),
+        "damaged, just within the target": ([backup(4, verified=False)], OPEN),
+        "damaged, beyond the target": ([backup(3, verified=False), backup(5, verified=False)], (3, [])),
+        "did not open": ([backup(3, failed_on=ON_D1)], OPEN),
+        "one did not open, and one is left": ([backup(3), backup(4, failed_on=ON_D1)], (2, [3])),
+        "of another release": ([backup(3, release="5.6")], OPEN),
+        "of another release, beyond the target": ([backup(9, release="5.6")], (7, [])),
+        "opens on an empty node": ([backup(3, opens_on="d2")], (1, [3])),
+        "opens on a node that has a cluster": ([backup(3, opens_on="p1")], OPEN),
+        "of a former production": ([backup(3, of="old")], (1, [3])),
+        "of a recovery that was never accepted": ([backup(3, of="other")], (1, [3])),
+        "of the same second": ([backup(3, hour=2)], (0, [3])),
+        "from after the clock went back": ([backup(3, hour=1, verified=False)], (math.inf, [])),
+        "without a time": ([backup(3, taken=None, verified=False)], (math.inf, [])),
+    },
+)
+def test_backups_in_the_store(stored, answer):
+    assert ask(stored) == answer
+
+
+@cases(
+    "unshipped answer",
+    {
+        "silent source": (None, OPEN),
+        "older": ((delivery(1),), OPEN),
+        "as old": ((delivery(2),), OPEN),
+        "broken or lost": ((delivery(3, can_be_fetched=False),), OPEN),
+        "broken or lost, beyond the target": ((delivery(5, can_be_fetched=False),), (3, [])),
+        "newer": ((delivery(3),), (1, [0])),
+        "suspect": ((delivery(3, suspect="flood"),), (1, [0])),
+        "without a time": ((delivery(1, taken=None),), (math.inf, [0])),
+        "older, but of a later production": ((delivery(1, cluster="later"),), (math.inf, [0])),
+    },
+)
+def test_deliveries(unshipped, answer):
+    assert ask(unshipped=unshipped) == answer
+
+
+@cases(
+    "waiver answer",
+    {
+        "all after a time": (Waiver(3 * HOUR, math.inf), OPEN),
+        "a time that leaves one": (Waiver(4 * HOUR, math.inf), (1, [3])),
+        "all that existed": (Waiver(until=9 * HOUR), OPEN),
+        "one has come since": (Waiver(until=3 * HOUR), (7, [9])),
+    },
+)
+def test_what_a_choice_covers(waiver, answer):
+    assert ask([backup(3), backup(9)], waiver=waiver) == answer
+
+
+@cases(
+    "stored makes_backups answer",
+    {
+        "its own": (backup(3, of="rec"), True, OPEN),
+        "its last one": (backup(3, of="rec", is_last=True), False, OPEN),
+        "filed as its own before it made any": (backup(3, of="rec"), False, (1, [3])),
+        "in doubt": (backup(3, of="rec", is_in_doubt=True), True, (1, [3])),
+        "of the old site": (backup(3), True, (1, [3])),
+    },
+)
+def test_a_recovery_has_the_data_of_its_own_backups(stored, makes_backups, answer):
+    assert ask([stored], makes_backups=makes_backups) == answer
+
+
+def test_idle_backups_of_a_recovery_do_not_hide_what_the_old_site_has():
+    assert ask([backup(3), backup(4, of="rec")], makes_backups=True) == (1, [3])
+
+
+def test_the_last_backup_of_a_former_production_lacks_what_the_later_one_has():
+    assert ask(origin=backup(2, of="old"), unshipped=(delivery(1, cluster="other"),)) == (math.inf, [1])
+
+
+def test_what_a_replaced_cluster_has_made_beside_production_is_in_none_of_its_backups():
+    assert ask(unshipped=(delivery(1, cluster="old", is_divergent=True),)) == (math.inf, [0])
+    assert ask(unshipped=(delivery(1, is_divergent=True),)) is OPEN
+
+
+def test_the_other_store_counts():
+    site = plan_sites.site(recovery(), backups=[backup(1)], in_other_store=(backup(2),))
+    assert client_gate.list_newer_backups(recovery(), site) == [backup(2)]
+
+
+def test_what_was_seen_once_stays_known():
+    assert ask(passed_over=(delivery(4),)) is OPEN
+    assert ask(passed_over=(delivery(5),)) == (3, [])
+
+
+def test_the_time_of_a_backup_that_the_store_lacks_is_that_of_its_id():
+    assert ask([backup(4)], restored="gone", noted_origin=delivery(3, cluster="")) == (1, [4])
+    assert ask(restored="unknown") == (math.inf, [1, 2])
+
+
+def test_the_gap_is_the_longest_that_the_times_allow():
+    assert client_gate.measure_gap(backup(1, taken=Taken(10, 20)), backup(2, taken=Taken(15, 40))) == 30
+
+
+def test_the_loss_names_both_ends():
+    site = plan_sites.site(recovery(), backups=[backup(1), backup(2), backup(3)], unshipped=(delivery(4),))
+    loss = client_gate.find_unapproved_loss(recovery(), site.nodes["d1"], Waiver(), site)
+    assert (loss.restored.number, loss.newest.number) == (1, 0)
+
+
+def test_the_gate_imports_nothing_of_the_choice():
+    imports = [node for node in ast.walk(ast.parse(inspect.getsource(client_gate))) if isinstance(node, ast.ImportFrom)]
+    assert {node.module for node in imports if node.level} == {"site", "_cluster.parsers"}

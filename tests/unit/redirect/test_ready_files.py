@@ -1,0 +1,186 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the ready task files decide. ``tests/integration/redirection`` runs them against real servers."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ready_files import node
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.site_task_files import why_failed
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import dns_records, haproxy
+
+OLD, DR1 = node("dsm1.paris.example.com", "192.0.2.11"), node("dsm1.lyon.example.com", "198.51.100.21")
+#: The first columns of ``show servers state``, and the last one that is read
+COLUMNS = "# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_fqdn"
+
+
+def step(nodes: Any = (DR1,), service_name: str = "DSM.example.com", trial: bool = False, **settings: Any) -> Any:
+    return {"service_name": service_name, "nodes": nodes, "leaving": [OLD], "trial": trial, "settings": settings}
+
+
+def server(name: str, address: str, fqdn: str = "-", weight: int = 1, backend: str = "dsm", state: int = 0) -> str:
+    return f"3 {backend} 1 {name} {address} 2 {state} {weight} {fqdn}"
+
+
+def balancer(*servers: str, name: str = "lb1") -> dict[str, Any]:
+    return {"__carry_out_balancer": name, "rc": 0, "stdout": "\n".join(["admin", "", "1", COLUMNS, *servers])}
+
+
+@pytest.mark.parametrize(
+    ("servers", "enabled"),
+    [
+        ([server("a", DR1["address"]), server("b", DR1["address"]), server(DR1["name"], "203.0.113.1")], ["a", "b"]),
+        ([server(DR1["name"].upper(), "203.0.113.1")], [DR1["name"].upper()]),
+        ([server("a", "203.0.113.1", fqdn=DR1["name"])], ["a"]),
+        ([server("dsm1", "203.0.113.1")], []),
+        ([server(DR1["name"], OLD["address"])], []),
+    ],
+    ids=["address first", "name", "name that it resolves", "name without its domain", "name of a server that leaves"],
+)
+def test_which_servers_lead_to_a_node(servers: list[str], enabled: list[str]) -> None:
+    switch = haproxy.switch([balancer(*servers)], step(backend="dsm"))
+    assert [found["name"] for found in switch["enable"]] == enabled
+    assert ("has no server for dsm1.lyon.example.com" in switch["problem"]) == (not enabled)
+
+
+@pytest.mark.parametrize(
+    ("answer", "said"),
+    [
+        (balancer(server("old", OLD["address"])), "has no server for"),
+        (balancer(server("dr1", DR1["address"], weight=0)), "would send no client to dr1"),
+        (balancer(server("dr1", DR1["address"])[:-4]), "has no backend dsm"),
+        ({"rc": 0, "stdout": "Unknown command."}, "does not list its servers"),
+        ({"rc": 0, "stdout": ""}, "does not list its servers"),
+        ({"rc": 1, "stderr": "Traceback\nTimeoutError: timed out"}, "cannot be asked (TimeoutError: timed out)"),
+    ],
+)
+def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, Any], said: str) -> None:
+    usable = balancer(server("old", OLD["address"]), server("dr1", DR1["address"]))
+    switch = haproxy.switch([usable, {**answer, "__carry_out_balancer": "lb2"}], step(backend="dsm"))
+    assert f"HAProxy on lb2 {said}" in switch["problem"]
+    assert switch["disable"] == switch["enable"] == []
+
+
+@pytest.mark.parametrize(
+    ("state", "result", "said"),
+    [
+        ("disabled", {"state_after": [{"status": "MAINT"}]}, ""),
+        ("enabled", {"state_after": [{"status": "DOWN"}]}, ""),
+        ("disabled", {"state_after": [{"status": "UP"}]}, "HAProxy on lb1 has not disabled dsm/a, whose status is UP."),
+        (
+            "enabled",
+            {"state_after": [{"status": "MAINT (resolution)"}]},
+            "HAProxy on lb1 has not enabled dsm/a, whose status is MAINT (resolution).",
+        ),
+        (
+            "enabled",
+            {"state_after": [{"status": "DRAIN"}]},
+            "HAProxy on lb1 has not enabled dsm/a, whose status is DRAIN.",
+        ),
+        ("enabled", {"msg": "Broken pipe"}, "HAProxy on lb1 has not enabled dsm/a: Broken pipe."),
+        ("disabled", {"unreachable": True, "msg": "No route"}, "lb1 has become unreachable: No route."),
+    ],
+)
+def test_a_server_that_was_not_switched_is_named(state: Any, result: dict[str, Any], said: str) -> None:
+    looped = {"__carry_out_server": {"balancer": "lb1", "backend": "dsm", "name": "a"}, **result}
+    assert haproxy.unswitched(**{"enabled": {}, "disabled": {}, state: {"results": [looped]}}) == said
+
+
+def test_only_a_backend_that_has_a_new_server_loses_its_old_ones() -> None:
+    old = [haproxy.Server(balancer="lb1", backend=backend, name="old") for backend in ("api", "kmip")]
+    results = [
+        {"__carry_out_server": {**one, "name": "new"}, "state_after": [{"status": status}]}
+        for one, status in zip(old, ("UP", "MAINT"))
+    ]
+    assert haproxy.replaced(old, {"results": results}) == old[:1]
+
+
+@pytest.mark.parametrize(
+    ("other", "is_named"),
+    [
+        (server("a", "203.0.113.1", backend="kmip"), True),
+        (server("a", DR1["address"], backend="kmip", state=5), True),
+        (server("a", OLD["address"], backend="kmip", state=1), False),
+        (server("a", "203.0.113.2", backend="kmip"), False),
+    ],
+    ids=["old node in another network", "disabled new node", "switched by hand", "another service"],
+)
+def test_another_backend_that_has_the_nodes_is_named(other: str, is_named: bool) -> None:
+    answer = balancer(server(OLD["name"], "203.0.113.1"), server("dr1", DR1["address"]), other)
+    warnings = haproxy.switch([answer], step(backend="dsm", trial=True))["findings"]["warnings"]
+    assert ["also has the nodes in kmip" in warning for warning in warnings] == [True] * is_named
+
+
+def test_servers_that_dns_fills_get_a_warning() -> None:
+    slots = [server(f"dsm{at}", one["address"], fqdn="all.example.com") for at, one in enumerate((OLD, DR1))]
+    (warning,) = haproxy.switch([balancer(*slots)], step(backend="dsm", trial=True))["findings"]["warnings"]
+    assert "in place of the server-template" in warning
+
+
+@pytest.mark.parametrize(("ttl", "said"), [(60, "it did not show the one"), (None, "it shows no such record")])
+def test_a_change_that_the_dns_server_does_not_show_is_untried(ttl: int | None, said: str) -> None:
+    findings = dns_records.nsupdate_findings({"ttl": ttl, "is_stored": False}, step(trial=True, server="ns1"))
+    assert said in findings["untried"][-1]
+
+
+def test_zones_that_hide_the_changed_one_are_named_unless_a_step_has_them() -> None:
+    named = {"OWN": "example.com.", "INNER": "example.com.", "BELOW": "dsm.example.com.", "ABOVE": "com."}
+    zones = [
+        {"id": f"/hostedzone/{key}", "name": name, "config": {"private_zone": key != "OWN"}}
+        for key, name in named.items()
+    ]
+    tried, listing = step(trial=True, zone="example.com"), {"hosted_zones": zones}
+    steps = [{"tasks": "route53", "settings": {"zone": "example.com", "private_zone": one}} for one in ("no", "yes")]
+    records = [{"set": {"ttl": "3600"}}, {"set": []}]
+    alone = dns_records.route53_findings(records, tried, listing, steps[:1])
+    assert alone["ttl"] == 3600 and "a TTL of 3600 seconds" in alone["warnings"][0]
+    assert "changes: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]
+    assert "changes: dsm.example.com (BELOW)." in dns_records.route53_findings([], tried, listing, steps)["warnings"][0]
+    mistyped = step(trial=True, zone="example.com", hosted_zone_id="ABOVE")
+    assert "hosted_zone_id is no zone named example.com" in dns_records.route53_problem([], mistyped, listing)
+
+
+@pytest.mark.parametrize(
+    ("settings", "ttl", "present", "absent"),
+    [
+        ({}, 60, {"A": ["198.51.100.21"]}, ["AAAA"]),
+        ({"ttl": 0, "addresses": "2001:DB8:0::1,\n2001:db8::1"}, 0, {"AAAA": ["2001:db8::1"]}, ["A"]),
+        ({"ttl": "5", "addresses": ["192.0.2.9/26", "::1"]}, 5, {"A": ["192.0.2.9"], "AAAA": ["::1"]}, []),
+    ],
+)
+def test_the_records_of_a_name(settings: dict[str, Any], ttl: int, present: Any, absent: list[str]) -> None:
+    expected = {"problem": "", "name": "dsm.example.com.", "ttl": ttl, "present": present, "absent": absent}
+    assert dns_records.records(step(zone="Example.com.", **settings)) == expected
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        ({"service_name": ""}, "No record is named"),
+        ({"service_name": "192.0.2.1"}, "192.0.2.1 is an address"),
+        ({"zone": "ample.com"}, "dsm.example.com is not in the zone ample.com"),
+        ({"ttl": "1M"}, "The setting ttl is 1M"),
+        ({"addresses": "192.0.2.1, lb.example.com"}, "The setting addresses has lb.example.com:"),
+        ({"nodes": [DR1, node("spare1", "")]}, "No IP address is known of the node spare1"),
+        ({"nodes": []}, "No IP address is known of the cluster"),
+    ],
+)
+def test_wrong_settings_of_dns_give_no_records(given: dict[str, Any], said: str) -> None:
+    records = dns_records.records(step(**given))
+    assert said in records["problem"]
+    assert (records["present"], records["absent"]) == ({}, [])
+
+
+@pytest.mark.parametrize(
+    "result",
+    [
+        {"msg": "Task failed: Module failed: The key has expired."},
+        {"msg": "MODULE FAILURE\nSee stdout/stderr", "module_stderr": "Traceback\nThe key has expired\n"},
+    ],
+    ids=["since ansible-core 2.19", "before"],
+)
+def test_the_error_of_a_module_that_has_crashed_is_found(result: dict[str, Any]) -> None:
+    assert why_failed(result) == "The key has expired"

@@ -1,0 +1,28 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Valid settings that are slips stop a run that deletes, and ordinary ones do not."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.retention_mistakes import find_slips
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        ({"dsm_keep_history": None, "daily": 7, "monthly": 3}, "indent daily and monthly"),
+        ({"dsm_keep_whithin": "2d"}, "Did you mean dsm_keep_within?"),
+        ({"dsm_source_clean_older_than": "3m"}, "write 3min or 93d"),
+        ({"dsm_max_age": "1d", "_raw_params": "12h"}, "without blanks"),
+    ],
+)
+def test_a_slip_is_named(given: dict[str, object], said: str) -> None:
+    (reason,) = find_slips(list(given), given)
+    assert said in reason.remedy
+
+
+def test_ordinary_settings_pass() -> None:
+    given = {"dsm_max_age": "90m", "dsm_keep": 3, "dsm_keep_within": 30, "dsm_keep_wiped_days": 7, "daily": "own"}
+    assert find_slips([*given, "dsm_keep_note", "keep"], given) == []

@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Values as YAML reads them and as people type them."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module, names, reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import setup_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import controller_files, value_checks
+
+ROOT = Path(__file__).resolve().parents[3]
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "typed"),
+    [
+        ("dsm_datacenter", True, '"ON"'),
+        ("dsm_datacenter", False, '"NO"'),
+        ("dsm_node_name", False, '"NO"'),
+        ("dsm_also_dead", ["dsm1", True], '"ON"'),
+        ("dsm_layout", {False: 3, "SE": 3}, '"NO"'),
+    ],
+)
+def test_names_that_yaml_reads_as_true_or_false(name: str, value: Any, typed: str) -> None:
+    assert [(one.code, one.remedy) for one in value_checks.wrong(name, value)] == [
+        ("VARIABLE_TYPE", f"put the name in quotes: {typed}")
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "value"), [("dsm_datacenter", 1), ("dsm_serial", 12345), ("dsm_labelled", False), ("dsm_keep", 0)]
+)
+def test_a_number_is_a_name_as_well(name: str, value: Any) -> None:
+    assert value_checks.wrong(name, value) == []
+
+
+def test_a_serial_number_without_quotes() -> None:
+    """YAML reads 0012345 as the octal number 5349."""
+    found = module.reported_identity_reasons({"name": "dr1", "serial": "0012345"}, serial=5349)
+    assert [one.code for one in found] == ["SERIAL_MISMATCH"] and "dsm_serial in quotes" in found[0].remedy
+    assert module.reported_identity_reasons({"name": "dr1", "serial": "5349"}, serial=5349) == []
+
+
+@pytest.mark.parametrize(
+    "typed", ["STALE, LATE", "stale late", "STALE\nLATE\n", ["STALE, LATE"], ["STALE", " late"], '["STALE", "LATE"]']
+)
+def test_codes_to_accept_as_people_type_them(typed: Any) -> None:
+    assert reasons.codes(typed) == ["STALE", "LATE"]
+
+
+def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
+    soft = {"code": "LATE", "message": "m", "remedy": "r", "hard": False}
+    hard, other = {**soft, "code": "DEAD", "hard": True}, {**soft, "code": "STALE"}
+    assert FILTERS["dsm_sentences"]([soft, hard], "OLD") == [
+        """LATE: m. What to do: r. To accept it: -e dsm_accept=OLD,LATE.""",
+        "DEAD: m. What to do: r.",
+    ]
+    told = FILTERS["dsm_sentences"]([soft, other], None)
+    assert told[2:] == ["""To accept LATE and STALE: -e dsm_accept=LATE,STALE."""]
+
+
+def test_lists_as_people_type_them() -> None:
+    assert names.items("keys/first one.pem, keys/second.pem\n") == ["keys/first one.pem", "keys/second.pem"]
+    assert names.items("192.0.2.1:22 192.0.2.2:22", " ,\n") == ["192.0.2.1:22", "192.0.2.2:22"]
+    assert names.items("ssh-ed25519 AAAA a,b", "\n") == ["ssh-ed25519 AAAA a,b"]
+    assert names.items(None) == [] and names.items([{"address": "a"}]) == [{"address": "a"}]
+
+
+def test_null_and_empty_text_are_not_set_and_zero_and_false_are_values() -> None:
+    assert [FILTERS["dsm_or"](value, 3) for value in (None, "", " ", 0, False, "0")] == [3, 3, 3, 0, False, "0"]
+
+
+def test_every_optional_variable_may_be_left_empty() -> None:
+    """``default(...)`` alone keeps null, the value of an empty survey answer and of a variable without a value."""
+    plain = re.compile(
+        r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)(?:\s*\| kmsops\.fortanix_dsm\.dsm_or)?"
+    )
+    files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
+    found = [one for path in files for one in plain.findall(path.read_text("utf-8"))]
+    assert len(found) > 10
+    assert [one for one in found if not one.endswith(("true)", "dsm_or"))] == []
+
+
+def test_a_relative_path_starts_beside_the_inventory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    inventory, here = tmp_path / "inventory", tmp_path / "here"
+    for place in (inventory, here):
+        (place / "keys").mkdir(parents=True)
+        (place / "keys" / "both.pem").touch()
+    (here / "keys" / "one.pem").touch()
+    (inventory / "hosts.yml").touch()
+    monkeypatch.chdir(here)
+    for source in (inventory, inventory / "hosts.yml"):
+        found = controller_files.paths(["keys/both.pem", "keys/one.pem", "/etc/a.pem", ""], [str(source), "a,b,"])
+        assert found == [str(inventory / "keys/both.pem"), str(here / "keys/one.pem"), "/etc/a.pem", ""]
+    missing = controller_files.path("none.pem", [str(inventory)])
+    assert missing == f"none.pem (searched in {inventory} and {here})"
+    assert controller_files.path(missing, [str(inventory)]) == missing
+
+
+def test_two_hosts_with_one_address() -> None:
+    found = setup_check.alike_problems({"dsm1": ["192.0.2.1", "A1"], "dsm2": ["192.0.2.1/24"], "dsm3": ["192.0.2.3"]})
+    assert [(one.code, one.message) for one in found] == [("HOSTS_ALIKE", "dsm1 and dsm2 are both known as 192.0.2.1")]
+
+
+def test_one_data_centre_in_two_spellings() -> None:
+    found = setup_check.place_problems(["paris", "lyon"], {"dr1": "Oslo", "dr2": "oslo"})
+    assert [one.code for one in found] == ["NAME_SPELLING"]
+    found = setup_check.place_problems(["Paris", "paris"], {})
+    assert [one.code for one in found] == ["NAME_SPELLING"]
+
+
+@pytest.mark.parametrize(
+    ("given", "is_refused"),
+    [
+        ({"dsm_backupid": "before:2026-11-22T12:00:00Z"}, True),
+        ({"DSM_backup-id": "00000007-20261122T005300Z"}, True),
+        ({"backup_id": "00000007-20261122T005300Z"}, False),
+        ({"dsm_backup_dir": "/srv/backups"}, False),
+        ({"last_good_backup": "00000007-20261122T005300Z"}, False),
+    ],
+)
+def test_a_mistyped_request_for_an_older_backup_is_not_ignored(given: dict[str, str], is_refused: bool) -> None:
+    similar = {name: given[name] for name in value_checks.like_backup_id(given)}
+    assert bool(value_checks.mistyped_choice(similar)) is is_refused
+
+
+@pytest.mark.parametrize("name", ["dsm_backup_before", "dsm_before", "dsm_restore_point"])
+def test_a_time_under_a_guessed_name_is_refused(name: str) -> None:
+    assert value_checks.like_backup_id([name, "dsm_installed_at"]) == [name]
+    (reason,) = value_checks.mistyped_choice({name: "2026-12-31T17:41:16Z"})
+    assert reason.remedy == "write dsm_backup_id"

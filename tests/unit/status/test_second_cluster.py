@@ -1,0 +1,90 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a second cluster runs beside production, by the event log and what its hosts report."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.second_cluster import beside
+
+OLD, NEW, DRILL = "5" * 64, "7" * 64, "9" * 64
+ADDRESSES = {"a": "192.0.2.1", "b": "192.0.2.2", "c": "192.0.2.3", "dr1": "203.0.113.11"}
+
+
+def nodes(*names: str) -> list[dict[str, Any]]:
+    return [{"name": name, "addresses": [ADDRESSES[name]]} for name in names]
+
+
+FIRST = ("observed_members", "x", {"fingerprint": OLD, "members": nodes("a", "b", "c")})
+RESTORED = ("restored", "dr1", {"fingerprint": NEW, "backup": "b1", "drill": False, "addresses": [ADDRESSES["dr1"]]})
+ACCEPTED = ("accepted", "x", {"fingerprint": NEW, "by": "Ada"})
+BACK = ("accepted", "x", {"fingerprint": OLD, "by": "Ada", "declared": True})
+CALLED_OFF = ("trial_reset", "dr1", {"fingerprint": NEW, "called_off": True})
+REHEARSED = ("trial_created", "dr1", {"fingerprint": DRILL, "drill": True})
+GROWN = ("observed_members", "x", {"fingerprint": NEW, "members": nodes("dr1", "a")})
+
+
+def log(*events: tuple[str, str, dict[str, Any]]) -> EventLog:
+    head, chained = None, []
+    for kind, subject, data in events:
+        head = ledger_state.make(head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data)
+        chained.append(head)
+    return EventLog(ledger_state.fold(chained).as_dict())
+
+
+def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> str:
+    """What is said when these hosts respond, and when they report these fingerprints."""
+    endpoints = beside(events, {"rack-a": ["a"]}, (), ())["clusters"]
+    found = [dict(one, state=states.get(one["name"], "unreachable")) for one in endpoints]
+    read = [
+        {"__dsm_endpoint": one, "membership": "member", "fingerprint": holds[one["name"]]}
+        for one in beside(events, {}, found, ())["unidentified"]
+        if one["name"] in holds
+    ]
+    return " ".join(beside(events, {}, found, read)["told"])
+
+
+REPLACED = (FIRST, RESTORED, ACCEPTED)
+ALL = dict.fromkeys(("rack-a", "b", "c", "dr1"), "full")
+
+
+@pytest.mark.parametrize(
+    ("events", "states", "holds", "begin", "named"),
+    [
+        (REPLACED, ALL, {"rack-a": OLD}, "TWO CLUSTERS RUN", "rack-a (192.0.2.1), b (192.0.2.2), c (192.0.2.3)"),
+        (REPLACED, {**ALL, "dr1": "down"}, {}, "THE REPLACED PRODUCTION RUNS", "b (192.0.2.2)"),
+        (REPLACED, {"dr1": "full", "b": "read_only"}, {}, "Hosts of the replaced", "Look at b (192.0.2.2)."),
+        ((*REPLACED, BACK, FIRST), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN", "Look at dr1 (203.0.113.11)."),
+        ((FIRST, RESTORED), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN: production is back", "dr1 (203.0.113.11)"),
+    ],
+)
+def test_a_second_cluster_is_told_with_its_hosts(
+    events: Any, states: dict[str, str], holds: dict[str, str], begin: str, named: str
+) -> None:
+    found = told(log(*events), states, holds)
+    assert found.startswith(begin) and named in found
+    assert "poweroff" not in found and found.endswith("cluster_status"), "only that knows which one clients use"
+
+
+@pytest.mark.parametrize(
+    ("events", "states", "holds"),
+    [
+        (REPLACED, {"dr1": "full"}, {}),
+        ((FIRST, RESTORED), {"dr1": "full"}, {}),
+        ((FIRST, RESTORED, CALLED_OFF), ALL, {}),
+        ((FIRST, REHEARSED), ALL, {}),
+        # A host of the replaced production became a DR node, and a rehearsal runs on it.
+        (REPLACED, {"dr1": "full", "b": "full"}, {"b": DRILL}),
+        # Another one joined the new production.
+        ((*REPLACED, GROWN), {"dr1": "full", "rack-a": "full"}, {}),
+    ],
+)
+def test_nothing_is_told_while_only_one_cluster_serves(
+    events: Any, states: dict[str, str], holds: dict[str, str]
+) -> None:
+    assert told(log(*events), states, holds) == ""

@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A backup is as old as its data, whenever it arrives and whichever clock is wrong."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import (
+    Arrival,
+    Taken,
+    of_described,
+    of_record,
+    positions,
+)
+
+HOUR = 3600
+NOON = 1798545600
+
+
+def at(hours: float) -> int:
+    return int(NOON + hours * HOUR)
+
+
+def described(*written: float, skew: float | None = None, started: float | None = None, **more: Any) -> dict[str, Any]:
+    """A backup that was published ten hours after noon. All times are hours after noon."""
+    return {
+        "files": [{"path": f"part{number}", "mtime": at(hours)} for number, hours in enumerate(written)],
+        "source": {"clock_skew": None if skew is None else int(skew * HOUR)},
+        "snapshot_started": None if started is None else utc_text(at(started)),
+        "published_at": utc_text(at(10)),
+        **more,
+    }
+
+
+TABLES = [{"path": "keys/nb-1-big-Data.db", "mtime": at(-900)}, {"path": "keys/nb-2-big-TOC.txt", "mtime": at(1)}]
+TIMES = {
+    "a clock that was not measured is right": (described(1), 1, 1),
+    "a clock that is ahead": (described(4, skew=3), 1, 1),
+    "a clock that is behind": (described(-2, skew=-3), 1, 1),
+    "parts that were written in turn": (described(1, 2), 1, 2),
+    "tables that are older than their snapshot": (described(files=TABLES), 1, 1),
+    "an observed snapshot": (described(3, started=1, snapshot_source="observed"), 1, 1),
+    "a scheduled time is only the earliest": (described(3, started=1, snapshot_source="attested"), 1, 3),
+    "no backup is taken after its arrival": (described(500), 10, 10),
+    "nor is one of a node whose clock is ahead": (described(3, started=500, snapshot_source="observed"), 10, 10),
+    "a server that reports no times": (described(files=[{"path": "backup", "mtime": 0}]), 10, 10),
+    "a delivery that is not published yet": (described(1, published_at=None), 1, 1),
+}
+
+
+@pytest.mark.parametrize("case", TIMES)
+def test_when_a_backup_was_taken(case: str) -> None:
+    backup, earliest, latest = TIMES[case]
+    assert of_described(backup) == (at(earliest), at(latest))
+
+
+def test_a_backup_without_any_time_has_none() -> None:
+    assert of_described({"id": "00000001-20261229T130000Z"}) is None
+
+
+def test_the_event_log_tells_the_time_of_a_backup_without_a_manifest() -> None:
+    assert of_record("00000001-20261229T160000Z", {"clock_skew": 3 * HOUR}) == Taken.at(at(1))
+
+
+def test_only_the_latest_time_shows_that_a_backup_is_from_before_a_moment() -> None:
+    taken = Taken(at(1), at(3))
+    assert [taken.may_be_before(at(hours)) for hours in (1, 2, 3, 4)] == [False, True, True, True]
+    assert [taken.is_before(at(hours)) for hours in (1, 2, 3, 4)] == [False, False, False, True]
+    assert taken.age(at(5)) == 4 * HOUR
+    assert taken.text == "2026-12-29T13:00:00Z"
+
+
+def arrival(number: int, taken: float, published: float, events: int = 0, was_requested: bool = False) -> Arrival:
+    return Arrival(number, Taken.at(at(taken)), was_requested, utc_text(at(published)), events or number)
+
+
+ORDERS = {
+    "an old one returns": ([arrival(1, 1, 2), arrival(2, 3, 4), arrival(3, -900, 5)], [3, 1, 2]),
+    "arrival breaks a tie": ([arrival(2, 1, 3), arrival(1, 1, 2)], [1, 2]),
+    "a requested one of a node whose clock is behind": (
+        [arrival(1, 1, 2), arrival(2, -50, 3, was_requested=True), arrival(3, -9, 4), arrival(4, 4, 5)],
+        [3, 1, 2, 4],
+    ),
+    "the clock of the store goes back": (
+        [arrival(1, 1, 2), arrival(2, -50, -49), arrival(3, -48, -47), arrival(4, -49, -46)],
+        [1, 2, 4, 3],
+    ),
+    "an interrupted transfer is finished last": ([arrival(1, 1, 9, events=7), arrival(2, -900, 8)], [2, 1]),
+}
+
+
+@pytest.mark.parametrize("case", ORDERS)
+def test_which_backup_is_newer(case: str) -> None:
+    arrivals, oldest_first = ORDERS[case]
+    found = positions(arrivals)
+    assert sorted(found, key=found.__getitem__) == oldest_first

@@ -1,0 +1,277 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The event log is signed with real keys, and verified by the script that an auditor gets."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from many_backups import CLUSTER, Filler
+from report_documents import example
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures, ledger_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+
+SCRIPT = Path(__file__).resolve().parents[4] / "roles" / "evidence" / "files" / "verify_evidence.py"
+
+
+def make_key(path: Path, passphrase: str = "") -> Path:
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-C", "drills", "-f", path], check=True)
+    return path
+
+
+class Site:
+    """A store, a key on the controller, and an auditor."""
+
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        filler = Filler(root / "store", 3)
+        filler.publish(sealed=())
+        filler.close()
+        self.key = make_key(root / "key")
+        self.directory = root / "store" / CLUSTER
+        self.log = self.directory / "ledger.jsonl"
+        self.report = root / "report.html"
+        self.report.write_text("<p>passed</p>")
+
+    @property
+    def store(self) -> ClusterStore:
+        return ClusterStore.require(str(self.root / "store"))
+
+    def record(self, subject: str, run_id: str = "") -> None:
+        self.store.ledger.append(run_id=run_id, kind="joined", subject=subject, data={})
+
+    def head(self) -> dict[str, Any]:
+        head = self.store.ledger.chain().head
+        return head.as_dict() if head else {}
+
+    def run(self, *subjects: str, reports: tuple[Path, ...] = ()) -> Path:
+        """Record events and sign them, as one run does. Returns the file with the signature."""
+        began = self.head()
+        for subject in subjects:
+            self.record(subject)
+        said, _log = ledger_signatures.draft(self.store, began, [str(path) for path in reports])
+        path, new = ledger_signatures.keep(self.store, *ledger_signatures.sign(Runner(), str(self.key), said), True)
+        assert new
+        return Path(path)
+
+    def audit(self, *reports: Path, keys: Path | None = None) -> tuple[int, str]:
+        """Run the auditor's script without this collection. Returns its exit code and output."""
+        command = [sys.executable, "-I", str(SCRIPT), str(self.directory), str(keys or f"{self.key}.pub"), *reports]
+        done = subprocess.run(command, capture_output=True, text=True, check=False, cwd="/")
+        assert done.stderr == ""
+        return done.returncode, done.stdout
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Site:
+    return Site(tmp_path)
+
+
+def test_events_of_a_run_are_told_from_those_that_somebody_appended(site: Site) -> None:
+    site.run("dr1", reports=(site.report,))
+    site.record("dr2", run_id="timer-1")
+    site.record("stranger")
+    site.run("dr3")
+    code, told = site.audit(site.report)
+    assert code == 3 and "6 events, 2 signed" in told and "INTACT, but not all is signed" in told
+    unsigned = [line for line in told.splitlines() if line.startswith("  ")]
+    assert ["dr1" in line or "dr3" in line for line in unsigned] == [False] * 4
+    assert '"stranger"' in unsigned[-1] and '"timer-1"' in unsigned[-2]
+    _said, log = ledger_signatures.draft(site.store, {}, ())
+    assert log == {"events": 6, "head": site.head()["hash"], "signed": 2, "lost": []}
+
+
+def test_all_is_signed_when_the_log_began_with_signed_runs(site: Site) -> None:
+    said, _log = ledger_signatures.draft(site.store, {}, [str(site.report)])
+    ledger_signatures.keep(site.store, *ledger_signatures.sign(Runner(), str(site.key), said), True)
+    assert site.audit(site.report)[0] == 0
+    assert ledger_signatures.draft(site.store, site.head(), ())[0] == {}, "there is nothing new to sign"
+
+
+def test_every_byte_counts(site: Site) -> None:
+    first = site.run("dr1")
+    second = site.run("dr2", reports=(site.report,))
+    assert site.audit(site.report)[0] == 3
+    for path in (site.log, first, second, site.report):
+        data = path.read_bytes()
+        for at in range(0, len(data), len(data) // 6 + 1):
+            changed = bytes([data[at] ^ 1])
+            for wrong in (
+                data[:at] + changed + data[at + 1 :],
+                data[:at] + data[at + 1 :],
+                data[:at] + b" " + data[at:],
+            ):
+                path.write_bytes(wrong)
+                code, told = site.audit(site.report)
+                assert code == 1 and "FAILED" in told, (path.name, at)
+        path.write_bytes(data + b"\n")
+        assert site.audit(site.report)[0] == 1
+        path.write_bytes(data)
+    assert site.audit(site.report)[0] == 3
+
+
+def test_what_is_missing_or_exchanged_is_noticed(site: Site) -> None:
+    cut = site.log.read_bytes()
+    first = site.run("dr1")
+    older = site.log.read_bytes()
+    site.run("dr2")
+    newest = site.run("dr3", reports=(site.report,))
+    whole, backup = site.log.read_bytes(), site.root / "backup"
+    shutil.copytree(site.directory, backup)
+
+    first.unlink()
+    assert "the signature before it is missing" in site.audit()[1]
+    shutil.copy(backup / "evidence" / first.name, first)
+
+    site.log.write_bytes(cut)
+    assert site.audit()[0] == 1
+    # The log ends at an older signed event, and all later signatures are missing: only the signed report shows it.
+    site.log.write_bytes(older)
+    for path in first.parent.iterdir():
+        if path != first:
+            path.unlink()
+    assert site.audit()[0] == 3
+    code, told = site.audit(site.report)
+    assert code == 1 and "report.html: its signature is missing" in told
+
+    lines = whole.splitlines(keepends=True)
+    site.log.write_bytes(b"".join([lines[1], lines[0], *lines[2:]]))
+    shutil.copy(backup / "evidence" / newest.name, newest)
+    assert site.audit()[0] == 1
+
+
+@pytest.mark.parametrize("kind", ["drill", "readiness"])
+def test_a_changed_report_is_told_from_one_that_nobody_signed(site: Site, kind: str) -> None:
+    def write(name: str, signed_by: str, **more: str) -> Path:
+        path = site.root / name
+        path.write_text(page({**example(kind), "log": {"signed_by": signed_by}, **more}), "utf-8")
+        return path
+
+    signed = write("signed.html", "drills")
+    site.run("dr1", reports=(signed,))
+    assert "signed.html: signed 20" in site.audit(signed)[1]
+    # Who changed the report may have renamed it, or made it say that it is not signed.
+    for changed in (write("a.html", "drills", sentence="All is well"), write("b.html", "")):
+        code, told = site.audit(signed, changed)
+        assert code == 1 and f"{changed.name}: changed after it was signed 20" in told, told
+    later = {"drill": "ended", "readiness": "made_at"}[kind]
+    other = write("signed.html", "", **{later: "2027-01-01T00:00:00Z"})
+    code, told = site.audit(other)
+    assert code == 4 and "signed.html: not signed" in told and told.endswith("\nNOT SIGNED\n"), told
+    # The run died before it signed, or its signature was removed.
+    code, told = site.audit(other, write("died.html", "drills", **{later: "2027-01-01T00:00:00Z"}))
+    assert code == 1 and "died.html: its signature is missing" in told, told
+
+
+def test_another_key_proves_nothing(site: Site) -> None:
+    site.run("dr1")
+    code, told = site.audit(keys=Path(f"{make_key(site.root / 'other')}.pub"))
+    assert code == 1 and "not signed with one of the keys" in told
+
+
+def test_the_auditor_is_told_what_cannot_be_read(site: Site) -> None:
+    assert site.audit(Path("/no/report")) == (1, "FAILED: /no/report: No such file or directory\n")
+
+
+@pytest.mark.parametrize(
+    ("make", "code"),
+    [
+        (lambda path: None, "EVIDENCE_KEY_MISSING"),
+        (lambda path: make_key(path, "secret-passphrase"), "EVIDENCE_KEY_LOCKED"),
+        (lambda path: make_key(path).chmod(0o644), "EVIDENCE_KEY_OPEN"),
+        (lambda path: path.write_text("no key"), "EVIDENCE_KEY_UNREADABLE"),
+    ],
+)
+def test_a_key_that_cannot_sign_is_refused_with_what_to_do(tmp_path: Path, make: Any, code: str) -> None:
+    make(tmp_path / "key")
+    if code == "EVIDENCE_KEY_UNREADABLE":
+        (tmp_path / "key").chmod(0o600)
+    with pytest.raises(DsmError) as caught:
+        ledger_signatures.sign(Runner(), str(tmp_path / "key"), {})
+    assert caught.value.code == code and str(tmp_path / "key") in caught.value.message and caught.value.remedy
+
+
+def test_a_log_that_was_exchanged_during_the_run_is_not_signed(site: Site) -> None:
+    began = dict(site.head(), hash="0" * 64)
+    with pytest.raises(DsmError, match="event 2 is missing or another one"):
+        ledger_signatures.draft(site.store, began, ())
+
+
+def test_a_missing_report_and_a_changed_signature_are_refused(site: Site) -> None:
+    site.run("dr1")
+    with pytest.raises(DsmError, match="no report"):
+        ledger_signatures.draft(site.store, {}, [str(site.root / "none.html")])
+    (signature,) = site.directory.glob("evidence/*.json")
+    signature.write_bytes(signature.read_bytes().replace(b'"format":1', b'"format":2'))
+    with pytest.raises(DsmError) as caught:
+        ledger_signatures.draft(site.store, {}, [])
+    assert caught.value.code == "EVIDENCE_DAMAGED"
+
+
+def test_a_broken_log_is_not_signed(site: Site) -> None:
+    site.log.write_bytes(site.log.read_bytes().replace(b"shipped", b"pruned!"))
+    with pytest.raises(DsmError) as caught:
+        ledger_signatures.draft(site.store, {}, ())
+    assert caught.value.code == "LEDGER_BROKEN" and caught.value.remedy
+
+
+def test_a_signature_for_another_log_is_not_kept(site: Site) -> None:
+    said, _log = ledger_signatures.draft(site.store, {}, ())
+    with pytest.raises(DsmError) as caught:
+        ledger_signatures.keep(site.store, dict(said, head="0" * 64), "U1NIU0lH", True)
+    assert caught.value.code == "EVIDENCE_FOREIGN" and not (site.directory / "evidence").exists()
+
+
+def test_a_run_that_is_killed_while_it_writes_leaves_no_signature(site: Site) -> None:
+    site.run("dr1")
+    before = site.audit()
+    said, _log = ledger_signatures.draft(site.store, {}, [str(site.report)])
+    killed = f"""import os, sys
+sys.path.insert(0, {str(SCRIPT.parents[3] / "tests")!r})
+import conftest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import evidence, store
+os.replace = lambda *_paths: os.kill(os.getpid(), 9)
+evidence.keep(store.ClusterStore.require({str(site.root / "store")!r}), {said!r}, "U1NIU0lH", True)"""
+    assert subprocess.run([sys.executable, "-c", killed], check=False).returncode == -9
+    assert site.audit() == before
+    site.run("dr2")
+    assert site.audit()[0] == 3
+
+
+@pytest.mark.slow(reason="writes and reads 100,000 events")
+def test_a_log_of_a_hundred_thousand_events_needs_little_memory(site: Site) -> None:
+    head, lines = None, []
+    for number in range(100_000):
+        said = {"time": "2026-12-22T00:00:00Z", "run_id": "r", "kind": "verified", "subject": f"backup-{number}"}
+        head = ledger_state.make(head, data={"verdict": "ok", "codes": ["x" * 200]}, **said)
+        lines.append(head.line())
+    site.log.write_bytes(b"".join(lines))
+    site.run()
+    command = f"""import json, resource, subprocess, sys
+subprocess.run([sys.executable, {str(SCRIPT)!r}, {str(site.directory)!r}, {str(site.key)!r} + ".pub"], check=False)
+print(json.dumps(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss))"""
+    done = subprocess.run([sys.executable, "-c", command], capture_output=True, text=True, check=True)
+    assert "100000 events, 0 signed" in done.stdout
+    assert json.loads(done.stdout.splitlines()[-1]) < 300_000, "kB"
+
+
+def test_a_key_in_the_old_format_needs_its_public_half(tmp_path: Path) -> None:
+    key = tmp_path / "key"
+    make = ["ssh-keygen", "-q", "-t", "rsa", "-b", "2048", "-m", "PEM", "-N", "", "-f", str(key)]
+    subprocess.run(make, check=True, stdin=subprocess.DEVNULL)
+    said = {"cluster": "c1"}
+    assert ledger_signatures.sign(Runner(), str(key), said)[1]
+    key.with_suffix(".pub").unlink()
+    with pytest.raises(DsmError) as refused:
+        ledger_signatures.sign(Runner(), str(key), said)
+    assert f"ssh-keygen -y -f {key} > {key}.pub" in refused.value.remedy
