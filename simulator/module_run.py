@@ -19,8 +19,11 @@ from ansible.module_utils import basic
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import site_commands
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Completed, OperationResult
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import redact
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import (
+    CompletedCommand,
+    OperationResult,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import redact_secrets
 
 PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins"
 
@@ -43,16 +46,16 @@ class FakeRunner:
         secrets: Sequence[str] = (),
         environ: Mapping[str, str] | None = None,
         reading: bool = False,
-    ) -> Completed:
+    ) -> CompletedCommand:
         words = list(argv)
         self.calls.append(words)
         rc, out, err = self._answer(words)
-        shown = site_commands.shown(argv, secrets)
+        shown = site_commands.redact_command(argv, secrets)
         if not reading:
             self.actions.append({"argv": shown, "rc": rc, "seconds": 0.0})
         if check and rc != 0:
             raise CommandFailed(f"{' '.join(shown)} ended with exit code {rc}", argv=shown, rc=rc)
-        return Completed(shown, rc, redact(out, secrets), redact(err, secrets), 0.0)
+        return CompletedCommand(shown, rc, redact_secrets(out, secrets), redact_secrets(err, secrets), 0.0)
 
     def _answer(self, words: list[str]) -> tuple[int, str, str]:
         for length in range(len(words), 0, -1):
@@ -128,7 +131,7 @@ class FakeOperations:
         note: Mapping[str, Any] | None = None,
         sign: str = "",
     ) -> OperationResult:
-        shown = site_commands.shown(argv, secrets)
+        shown = site_commands.redact_command(argv, secrets)
         before = self.records.get(name)
         attached = self.would_attach(name, argv)
         if not attached:
@@ -138,7 +141,9 @@ class FakeOperations:
         rc = self.ends.get(name, 0)
         started_at = before.started_at if before is not None and attached else self.now
         kept = before.note if before is not None and attached else note
-        output = redact(self.outputs.get(name, "output of " + name), site_commands.to_hide(argv, secrets))
+        output = redact_secrets(
+            self.outputs.get(name, "output of " + name), site_commands.list_secrets_to_hide(argv, secrets)
+        )
         result = OperationResult(rc, output, started_at, attached, 0.0, False, wait, kept)
         self.records[name] = result
         self.actions.append({"argv": shown, "rc": rc, "seconds": 0.0})
@@ -171,7 +176,7 @@ def run(
         patches.enter_context(mock.patch.object(_module, "Runner", lambda: runner))
         if operations is not None:
             operations.actions = runner.actions
-            patches.enter_context(mock.patch.object(_module, "Operations", operations.made_with))
+            patches.enter_context(mock.patch.object(_module, "DetachedOperations", operations.made_with))
         return call(importlib.import_module(f"{PACKAGE}.modules.{name}").main, params, check)
 
 

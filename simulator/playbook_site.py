@@ -374,7 +374,7 @@ class World:
         for _sequence in range(2):
             body = bytes([0x30, len(body)]) + body
         ca = f"-----BEGIN CERTIFICATE-----\n{b64encode(body).decode()}\n-----END CERTIFICATE-----\n"
-        fingerprint = ca_fingerprint.fingerprint(ca)
+        fingerprint = ca_fingerprint.compute_ca_fingerprint(ca)
         self.clusters[fingerprint] = Cluster(ca)
         return fingerprint
 
@@ -391,7 +391,7 @@ class World:
 
 def deliver(cluster: Cluster, release: str, path: Path, now: float | None = None) -> None:
     """Write a backup as DSM delivers it. ``now``: its modification time."""
-    made = {"by": release, "under": cluster.sealed_under, "of": ca_fingerprint.fingerprint(cluster.ca)}
+    made = {"by": release, "under": cluster.sealed_under, "of": ca_fingerprint.compute_ca_fingerprint(cluster.ca)}
     if cluster.audit:
         made["audit"] = cluster.audit
     if cluster.api_key != API_KEY:
@@ -515,7 +515,7 @@ class Site:
             "dsm_store": [STORE_HOST],
             "dsm_backup_sources": ["landing"],
         }
-        #: inventory variables that override :meth:`_variables`; None removes a variable
+        #: inventory variables that override :meth:`_parse_extra_vars`; None removes a variable
         self.variables: dict[str, Any] = {}
         #: value of ``--inventory``; the default is the file that :meth:`prepare` writes
         self.inventory = "inventory.json"

@@ -72,7 +72,7 @@ from site_appliance import DOCKER0
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, TimedOut
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import (
-    Completed,
+    CompletedCommand,
     OperationResult,
     Runner,
 )
@@ -80,7 +80,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.fir
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint, password_delivery
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import staged_names
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.staging import described, read_published_file
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.staging import (
+    build_staged_result,
+    read_published_file,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import controller_probe
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
@@ -209,10 +212,10 @@ class Network:
         yield mock.patch.object(socket, "create_connection", lambda to, *_rest, **_more: self._open(*to))
         yield mock.patch.object(socket, "getaddrinfo", self.resolve)
         yield mock.patch.object(socket, "gethostname", lambda: self._here.name)
-        yield mock.patch.object(client, "_context", lambda ca_path, ca_pem: ca_path or ca_pem)
+        yield mock.patch.object(client, "_build_tls_context", lambda ca_path, ca_pem: ca_path or ca_pem)
         yield mock.patch.object(ssl, "SSLContext", TLS_CONTEXT)
         yield mock.patch.object(endpoint.SftpEndpoint, "connect", lambda there: self._sftp(there.host))
-        yield mock.patch.object(password_delivery, "open_session", self._log_in)
+        yield mock.patch.object(password_delivery, "open_password_session", self._log_in)
         yield mock.patch.object(client, "_Connection", lambda to, ca, _timeout: Connection(self, to, ca))
 
     def reach(self, address: str, port: int) -> Host:
@@ -244,13 +247,13 @@ class Network:
         """Whether this name or address belongs to the load balancer."""
         return self._world.balancer and address in (SERVICE, BALANCER_ADDRESS)
 
-    def node_at(self, endpoint: client.Endpoint) -> Host | None:
+    def node_at(self, endpoint: client.ApiEndpoint) -> Host | None:
         """The node that gets the requests for an endpoint; None if that is a load balancer without a working node."""
         if self.is_balancer(endpoint.address):
             return self._world.node_for_clients()
         return self.reach(endpoint.address, endpoint.port)
 
-    def cluster_at(self, endpoint: client.Endpoint) -> Cluster | None:
+    def cluster_at(self, endpoint: client.ApiEndpoint) -> Cluster | None:
         """The cluster whose API answers there; None if that is a load balancer without a working node."""
         there = self.node_at(endpoint)
         if there is None:
@@ -295,7 +298,7 @@ class Network:
         with open(TOP / "logins", "a", encoding="utf-8") as log:
             log.write(f"{target.label}\n")
         if self._world.delivers_as_configured and (there is None or password != there.scp_password):
-            raise password_delivery.Undeliverable(password_delivery.PASSWORD, "the login is refused")
+            raise password_delivery.UndeliverableError(password_delivery.PASSWORD, "the login is refused")
         yield files
 
     def _open(self, address: str, port: int) -> Any:
@@ -355,7 +358,7 @@ class RemoteFiles(Files):
     """Tells only what SFTP does: it has no time of the last change of a file's inode."""
 
     def lstat(self, path: str) -> Any:
-        return endpoint.Attributes(*super().lstat(path)[:3])
+        return endpoint.FileAttributes(*super().lstat(path)[:3])
 
 
 class Connection:
@@ -364,7 +367,7 @@ class Connection:
     length = 0
     connected = False
 
-    def __init__(self, network: Network, endpoint: client.Endpoint, authority: str | None) -> None:
+    def __init__(self, network: Network, endpoint: client.ApiEndpoint, authority: str | None) -> None:
         self._network, self._endpoint, self._authority = network, endpoint, authority
         self.status, self._body = 0, b""
 
@@ -464,7 +467,7 @@ class Commands(module_run.FakeRunner):
         super().__init__()
         self._world, self._here = world, here
 
-    def run(self, argv: Sequence[str], **more: Any) -> Completed:
+    def run(self, argv: Sequence[str], **more: Any) -> CompletedCommand:
         """Run ``ssh-keygen`` for real, because keys and signatures must be valid."""
         for text, seconds in self._here.slow_commands.items():
             if text in " ".join(argv) and more.get("timeout", 60) < seconds:
@@ -739,17 +742,17 @@ def push(network: Network) -> Callable[..., Any]:
     def stage(options: dict[str, Any], write: bool) -> tuple[bool, dict[str, Any]]:
         fingerprint = (options["cluster"] or {}).get("fingerprint", "")
         store = ClusterStore.require(options["store"], cluster_id=options["cluster_id"] or "", fingerprint=fingerprint)
-        manifest = store.published(options["id"])
+        manifest = store.require_manifest(options["id"])
         directory = f"{options['push']['path'].rstrip('/')}/{manifest.id}"
         there = TOP / "hosts" / network.reach(options["push"]["host"], 22).name / directory.strip("/")
-        staged, changed = described(manifest, directory), not there.exists()
+        staged, changed = build_staged_result(manifest, directory), not there.exists()
         if changed and write:
             data = Path(store.data_path(manifest.id))
             contents = {
                 file.path: b"".join(read_published_file(str(data), manifest.id, file)) for file in manifest.files
             }
             shutil.copytree(data.parent, there, ignore=lambda where, _names: ["data"] * (where == str(data.parent)))
-            for delivered, name in staged_names.of_files(manifest).items():
+            for delivered, name in staged_names.build_safe_file_names(manifest).items():
                 (there / "data" / name).parent.mkdir(parents=True, exist_ok=True)
                 (there / "data" / name).write_bytes(contents[delivered])
         return changed, {"cluster_id": manifest.cluster_id, "staged": staged, "bytes": 0, "seconds": 0.0}
@@ -797,11 +800,13 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
             patches.callback(site_clock.stamp, TOP / "hosts" / host.name, began, world.ahead + host.clock_ahead)
         for patch in chain(files_of(world, here.name), network.patches(), waiting(world)):
             patches.enter_context(patch)
-        patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage", push(network)))
+        patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage_backup", push(network)))
         for patch in real_buckets(network, args) if name == "backup_ship" else ():
             patches.enter_context(patch)
-        patches.enter_context(mock.patch.object(MODULES["node_firewall"], "source_towards", lambda _to: here.address))
-        patches.enter_context(mock.patch.object(node_firewall, "_session", node_firewall.Session))
+        patches.enter_context(
+            mock.patch.object(MODULES["node_firewall"], "find_source_address", lambda _to: here.address)
+        )
+        patches.enter_context(mock.patch.object(node_firewall, "_find_ssh_session", node_firewall.SshSession))
         patches.enter_context(mock.patch.object(MODULES["store_access"], "find_user", find_user))
         if name in OURS:
             # The hosts have the same Python and the same user on every machine that runs the tests.
@@ -998,7 +1003,7 @@ def between_retries(seconds: float) -> None:
 
 def take_over() -> None:
     """Run all modules of this process on the simulated site, and do not wait between retries."""
-    plan_result.plan = remembered(plan_result.plan)
+    plan_result.build_plan = remembered(plan_result.build_plan)
     with opened(TOP) as world:
         site_clock.put_ahead(world.ahead)
         if world.listing_seconds:

@@ -12,23 +12,25 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Shell, result_of
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, codes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext, build_module_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, parse_accepted_codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planner_observations import (
-    accepted_by_name,
-    accepted_now,
+    choose_observation_window,
     collect_planner_input,
     expect_new_store,
-    today,
-    window_of,
+    list_codes_accepted_by_name,
+    read_utc_date,
+    select_unexpired_acceptances,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.duration_settings import require_clear_steps
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.duration_settings import (
+    require_valid_step_durations,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
 
-def _checked(args: dict[str, t.Any]) -> dict[str, t.Any]:
+def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     """Return the options with their defaults. All errors are refused at once."""
     checked = ArgumentSpecValidator(plan.ARGUMENT_SPEC, required_if=plan.REQUIRED_IF).validate(args)
     wrong = [
@@ -50,20 +52,22 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         try:
-            params = _checked(self._task.args)
+            params = _validate_options(self._task.args)
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
             is_first_plan = not params["after"]
             if is_first_plan and params["goal"] != "status":
-                require_clear_steps(settings, known, self._templar.template)
-            window = window_of(params, known)
+                require_valid_step_durations(settings, known, self._templar.template)
+            window = choose_observation_window(params, known)
             observations = collect_planner_input(known, settings, params, window)
             if self._task.check_mode and params["goal"] == "prepare":
                 expect_new_store(observations, known)
-            accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
+            accepted = select_unexpired_acceptances(
+                parse_accepted_codes(params["accept"]), read_utc_date()
+            ) + list_codes_accepted_by_name(settings)
             params.update(accept=accepted, seen=observations)
-            shell = Shell(params, self._task.check_mode)
-            result.update(result_of(plan.body(shell), shell))
+            shell = ModuleContext(params, self._task.check_mode)
+            result.update(build_module_result(plan.run_planner(shell), shell))
             if known.get("__dsm_plan_is_not_followed"):
                 result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):

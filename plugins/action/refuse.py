@@ -10,7 +10,7 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
 
 
 class ActionModule(ActionBase):
@@ -23,5 +23,5 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         options = self._task.args
         reasons = list(options["reasons"])
-        refused = refusal(reasons, options.get("accepted"), options.get("notes") or ())
+        refused = build_refusal_result(reasons, options.get("accepted"), options.get("notes") or ())
         return {**result, "changed": False, "failed": bool(reasons), **refused}

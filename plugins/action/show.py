@@ -25,10 +25,10 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        shown = show.texts(self._task.args)
+        shown = show.build_message_result(self._task.args)
         # That callback prints the result itself.
-        if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps():
-            stdout_owner.tell(shown["msg"])
+        if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps_callback_active():
+            stdout_owner.print_message(shown["msg"])
         if (task_vars or {}).get(DETAILS_ARE_EXTRA):
             result["details_are_extra"] = True
         return {**result, "changed": False, **shown}

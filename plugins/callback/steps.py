@@ -35,7 +35,11 @@ from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import SHOW, part, shown_by
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
+    SHOW,
+    read_result_attribute,
+    read_shown_messages,
+)
 
 
 class CallbackModule(UsualOutput):
@@ -54,8 +58,12 @@ class CallbackModule(UsualOutput):
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """Module ``show`` leaves the printing to this callback, whichever output it has chosen."""
-        if not self._view and stdout_owner.is_steps() and part(result, "task").action == SHOW:
-            for lines in shown_by(result).values():
+        if (
+            not self._view
+            and stdout_owner.is_steps_callback_active()
+            and read_result_attribute(result, "task").action == SHOW
+        ):
+            for lines in read_shown_messages(result).values():
                 self._display.display("\n".join(lines))
         self._pass_on("v2_runner_on_ok", result)
 
@@ -64,7 +72,7 @@ class CallbackModule(UsualOutput):
         if not self._view:
             super().v2_on_file_diff(result)
             return
-        found = part(result, "result")
+        found = read_result_attribute(result, "result")
         changed = [one for one in found.get("results") or [found] if one.get("diff") and one.get("changed")]
         if differences := "".join(self._get_diff(one["diff"]) for one in changed):
             self._view.print_differences(result, differences)
@@ -74,7 +82,7 @@ class CallbackModule(UsualOutput):
             getattr(super(), event)(*arguments, **options)
             return
         if event.startswith(("v2_runner_on_", "v2_runner_item_on_")) and event != "v2_runner_on_start":
-            self._print_warnings(self._view, part(arguments[0], "result"))
+            self._print_warnings(self._view, read_result_attribute(arguments[0], "result"))
         if hasattr(self._view, event):
             getattr(self._view, event)(*arguments, **options)
 
@@ -84,7 +92,7 @@ class CallbackModule(UsualOutput):
             self._handle_warnings(found)
 
 
-def _handler_of(event: str) -> t.Callable[..., None]:
+def _build_event_handler(event: str) -> t.Callable[..., None]:
     def handle(self: CallbackModule, *arguments: t.Any, **options: t.Any) -> None:
         self._pass_on(event, *arguments, **options)
 
@@ -94,4 +102,4 @@ def _handler_of(event: str) -> t.Callable[..., None]:
 # Which events the usual output prints depends on the release of ansible-core.
 for _event in vars(UsualOutput):
     if _event.startswith("v2_") and _event not in vars(CallbackModule):
-        setattr(CallbackModule, _event, _handler_of(_event))
+        setattr(CallbackModule, _event, _build_event_handler(_event))

@@ -9,9 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, FOR_USERS
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.host_text import marking
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.host_text import mark_results_unsafe
 
 
 class FilterModule:
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        return {name: marking(function) for name, function in FILTERS.items() if name not in FOR_USERS}
+        return {name: mark_results_unsafe(function) for name, function in FILTERS.items() if name not in FOR_USERS}

@@ -64,25 +64,27 @@ answers:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import api_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.appliance_survey import Survey
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import build_local_api_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.appliance_survey import (
+    ApplianceSurvey,
+)
 
 
-def body(shell: module.Shell) -> module.Outcome:
-    return module.Outcome(False, answers=Survey(shell).answers())
+def survey_appliance(shell: module.ModuleContext) -> module.ModuleOutcome:
+    return module.ModuleOutcome(False, answers=ApplianceSurvey(shell).collect_answers())
 
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(60.0),
+        module.build_kubeconfig_spec(60.0),
         config_path={"type": "path", "default": "/etc/dsm/config.yaml"},
         deliveries={"type": "list", "elements": "path", "default": []},
         store_path={"type": "path", "default": "/srv/dsm-store"},
         thorough={"type": "bool", "default": True},
-        **module.appliance_spec(),
-        **api_spec(),
+        **module.build_appliance_spec(),
+        **build_local_api_spec(),
     )
-    module.run_module(spec, body)
+    module.run_module(spec, survey_appliance)
 
 
 if __name__ == "__main__":

@@ -220,8 +220,8 @@ BLOCK = {
 }
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
 ARGUMENT_SPEC = dict(
-    module.accept_spec(),
-    **module.appliance_spec(),
+    module.build_accept_spec(),
+    **module.build_appliance_spec(),
     path={"type": "path", "required": True},
     backup={"type": "dict", "options": BLOCK},
     audit_backup={"type": "dict", "options": BLOCK},
@@ -237,14 +237,14 @@ OPERATION = "apply-config"
 Blocks = t.Dict[str, t.Optional[t.Dict[str, t.Any]]]
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def configure_backups(shell: module.ModuleContext) -> module.ModuleOutcome:
     """Edit the file and apply it. A note that it must be applied is written first, so that the next run can resume."""
     params = shell.params
     config = ConfigFile(params["path"], params["state_dir"])
     old = config.read()
-    now, wanted, new, emptied = _plan(old, params)
+    now, wanted, new, emptied = _plan_config_edit(old, params)
     text_changes = new != old
-    has_secrets = any(map(backup_config_rules.secrets, now.values()))
+    has_secrets = any(map(backup_config_rules.list_secret_values, now.values()))
     others_have_access = bool(config.mode & (stat.S_IRWXG | stat.S_IRWXO))
     exposed = has_secrets and others_have_access
     pending = bool(config.pending_since())
@@ -252,26 +252,26 @@ def body(shell: module.Shell) -> module.Outcome:
     rewrite = text_changes or exposed
     apply = params["apply"] and backup_config_rules.has_to_be_applied(text_changes, pending, inherited)
 
-    argv, spoiled = _command(params) if apply else ([], [])
-    reasons = emptied + backup_config_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
+    argv, spoiled = _build_apply_command(params) if apply else ([], [])
+    reasons = emptied + backup_config_rules.check_backup_blocks(wanted, params["dsm_version"], exposed) + spoiled
     sets_a_block = bool(params["backup"] or params["audit_backup"])
     if sets_a_block:
-        reasons += backup_config_rules.mixed_reasons(wanted)
+        reasons += backup_config_rules.check_audit_directory(wanted)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
 
     ends_applied = params["apply"] or not pending
-    before = _shown(now, None, config.mode, not pending)
-    after = _shown(wanted, now, 0o600 if rewrite else config.mode, ends_applied)
+    before = _build_redacted_state(now, None, config.mode, not pending)
+    after = _build_redacted_state(wanted, now, 0o600 if rewrite else config.mode, ends_applied)
     if not shell.check_mode:
         if apply:
             config.note_pending(again=text_changes)
         if rewrite:
             config.replace(old, new)
         if apply:
-            _apply(shell, argv, _secrets(now) + _secrets(wanted), config.pending_since())
+            _apply_config(shell, argv, _list_secrets(now) + _list_secrets(wanted), config.pending_since())
             config.note_applied()
     has_previous = text_changes or os.path.exists(config.previous)
-    return module.Outcome(
+    return module.ModuleOutcome(
         bool(rewrite or apply),
         before,
         after,
@@ -280,22 +280,22 @@ def body(shell: module.Shell) -> module.Outcome:
         applied=bool(apply),
         inherited=inherited,
         accepted=[reason.as_dict() for reason in accepted],
-        settings=config_yaml.digests_besides(old, now, backup_config_rules.SECRET),
+        settings=config_yaml.hash_other_blocks(old, now, backup_config_rules.SECRET),
     )
 
 
-def _command(params: dict[str, t.Any]) -> tuple[list[str], list[Reason]]:
+def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Reason]]:
     """Return the command that applies the file, and the errors of its template."""
     try:
         values = {"config": params["path"]}
-        return runner.fill_template(
+        return runner.fill_argv_template(
             params["apply_argv"], values, name="apply_argv (applies a changed file)", article=params["article"]
         ), []
     except errors.DsmError as error:
-        return [], errors.reasons_of(error)
+        return [], errors.list_error_reasons(error)
 
 
-def _apply(shell: module.Shell, argv: list[str], hidden: list[str], since: str) -> None:
+def _apply_config(shell: module.ModuleContext, argv: list[str], hidden: list[str], since: str) -> None:
     """Run the command. A run that started before the file was written is awaited first, and does not count."""
     timeout = shell.params["timeout"]
     earlier = shell.operations.status(OPERATION)
@@ -314,16 +314,16 @@ def _apply(shell: module.Shell, argv: list[str], hidden: list[str], since: str) 
         )
 
 
-def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Reason]]:
+def _plan_config_edit(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Reason]]:
     """Return the current blocks, the wanted blocks, the new text, and a reason if all other settings are missing."""
     try:
         now = {key: config_yaml.read_block(text, key) for key in backup_config_rules.BLOCKS.values()}
         wanted = {}
         new = text
         for option, key in backup_config_rules.BLOCKS.items():
-            wanted[key] = backup_config_rules.desired(now[key], params[option])
+            wanted[key] = backup_config_rules.build_desired_block(now[key], params[option])
             new = config_yaml.write_block(new, key, wanted[key])
-        emptied = backup_config_rules.emptied(params["path"], config_yaml.settings_besides(text, now))
+        emptied = backup_config_rules.check_other_settings(params["path"], config_yaml.list_other_keys(text, now))
     except config_yaml.ConfigTextError as error:
         raise errors.Refused(
             f"{params['path']} cannot be edited safely: {error}",
@@ -334,21 +334,21 @@ def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, lis
     return now, wanted, new, emptied
 
 
-def _secrets(blocks: Blocks) -> list[str]:
+def _list_secrets(blocks: Blocks) -> list[str]:
     """Return the values in all blocks that may be secrets."""
-    return [secret for block in blocks.values() for secret in backup_config_rules.hidden_values(block)]
+    return [secret for block in blocks.values() for secret in backup_config_rules.list_values_to_hide(block)]
 
 
-def _shown(blocks: Blocks, other: Blocks | None, mode: int, applied: bool) -> dict[str, t.Any]:
+def _build_redacted_state(blocks: Blocks, other: Blocks | None, mode: int, applied: bool) -> dict[str, t.Any]:
     """Return the state of the file for ``before`` and ``after``, without secrets."""
     found = {}
     for key, block in blocks.items():
-        found[key] = backup_config_rules.shown(block, None if other is None else other[key] or {})
+        found[key] = backup_config_rules.redact_block(block, None if other is None else other[key] or {})
     return dict(found, mode=f"{mode:04o}", applied=applied)
 
 
 def main() -> None:
-    module.run_module(ARGUMENT_SPEC, body)
+    module.run_module(ARGUMENT_SPEC, configure_backups)
 
 
 if __name__ == "__main__":

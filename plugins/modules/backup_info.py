@@ -200,32 +200,45 @@ table:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import brief_info, info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
+    ONE_NAME,
+    build_store_spec,
+    read_cluster_options,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import (
+    read_packed_store_info,
+    read_store_info,
+)
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster", "parts"),
+        **build_store_spec("cluster", "parts"),
         "details": {"type": "bool", "default": True},
         "brief": {"type": "bool", "default": False},
     }
 
 
-def body(shell: Shell) -> Outcome:
+def read_backup_catalogue(shell: ModuleContext) -> ModuleOutcome:
     """Read the catalogue."""
     params = shell.params
     if params["brief"]:
-        return Outcome(False, **brief_info(params["store"], **chosen(params)))
-    found = info(params["store"], **chosen(params), details=params["details"], require=params["require"])
-    return Outcome(False, **found)
+        return ModuleOutcome(False, **read_packed_store_info(params["store"], **read_cluster_options(params)))
+    found = read_store_info(
+        params["store"], **read_cluster_options(params), details=params["details"], require=params["require"]
+    )
+    return ModuleOutcome(False, **found)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), read_backup_catalogue, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

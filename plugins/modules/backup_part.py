@@ -58,34 +58,45 @@ sha256:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import chosen_store, store_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import store_bundle_file
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
+    build_store_spec,
+    open_chosen_store,
+)
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster", "run"),
+        **build_store_spec("cluster", "run"),
         "part": {"type": "str", "choices": ["config", "secrets"], "required": True},
         "src": {"type": "path", "required": True},
     }
 
 
-def body(shell: Shell) -> Outcome:
+def store_backup_part(shell: ModuleContext) -> ModuleOutcome:
     """Store the bundle."""
     params = shell.params
-    store = chosen_store(params)
+    store = open_chosen_store(params)
     fingerprint = params["fingerprint"] or store.identity.generations[-1].fingerprint
-    before, after = put(store, params["part"], params["src"], fingerprint, params["run_id"], not shell.check_mode)
+    before, after = store_bundle_file(
+        store, params["part"], params["src"], fingerprint, params["run_id"], not shell.check_mode
+    )
     left = None if before is None else {"part": before.part, "sha256": before.sha256}
     right = {"part": after.part, "sha256": after.sha256}
-    return Outcome(left != right, before=left, after=right, cluster_id=store.identity.cluster_id, sha256=after.sha256)
+    return ModuleOutcome(
+        left != right, before=left, after=right, cluster_id=store.identity.cluster_id, sha256=after.sha256
+    )
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body)
+    run_module(argument_spec(), store_backup_part)
 
 
 if __name__ == "__main__":

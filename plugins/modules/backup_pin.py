@@ -84,16 +84,22 @@ import time
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    utc_seconds,
-    utc_text,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.suspect_clearing import clear
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    format_utc_time,
+    parse_utc_time,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.suspect_clearing import (
+    clear_suspect_backup,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    chosen_store,
-    store_spec,
+    build_store_spec,
+    open_chosen_store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation
 
@@ -101,7 +107,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retenti
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster"),
+        **build_store_spec("cluster"),
         "id": {"type": "str", "required": True},
         "state": {
             "type": "str",
@@ -114,27 +120,27 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def body(shell: Shell) -> Outcome:
+def annotate_backup(shell: ModuleContext) -> ModuleOutcome:
     """Pin, unpin, release or annotate the backup."""
     params = shell.params
     if params["until"] is not None:
         try:
-            utc_seconds(params["until"])
+            parse_utc_time(params["until"])
         except ValueError as error:
             raise Refused(f"until: {error}.", "BAD_TIME", "Write it as 2026-12-31T00:00:00Z.") from None
         if params["state"] != "pinned":
             raise Refused("Only a pin has an end.", "BAD_OPTION", "Omit until, or set state to pinned.")
     if not params["who"].strip() or not params["why"].strip():
         raise Refused("who or why is empty.", "BAD_OPTION", "Set who to the name of the person, and why to the reason.")
-    store = chosen_store(params)
+    store = open_chosen_store(params)
     if params["state"] == "cleared":
-        cleared = clear(store, params["id"], params["who"], params["why"], not shell.check_mode)
+        cleared = clear_suspect_backup(store, params["id"], params["who"], params["why"], not shell.check_mode)
         pinned = store.entry(params["id"]).notes.pin is not None
         returns = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
-        return Outcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **returns)
-    annotation = Annotation(params["who"], utc_text(time.time()), params["why"], params["until"])
-    before, after = store.note(params["id"], params["state"], annotation, not shell.check_mode)
-    return Outcome(
+        return ModuleOutcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **returns)
+    annotation = Annotation(params["who"], format_utc_time(time.time()), params["why"], params["until"])
+    before, after = store.annotate_backup(params["id"], params["state"], annotation, not shell.check_mode)
+    return ModuleOutcome(
         after is not before,
         before=before.as_dict(),
         after=after.as_dict(),
@@ -145,7 +151,7 @@ def body(shell: Shell) -> Outcome:
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), annotate_backup, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

@@ -229,28 +229,32 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    accept_spec,
+    ModuleContext,
+    ModuleOutcome,
+    build_accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import rotation_problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import needed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import check_rotation_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
+    list_reasons_to_keep,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import as_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    chosen_store,
-    store_spec,
+    build_store_spec,
+    open_chosen_store,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import Pruning
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import Policy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import PruneRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
+    RetentionPolicy,
+)
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster", "parts", "metrics", "run"),
+        **build_store_spec("cluster", "parts", "metrics", "run"),
         "keep": {"type": "int", "required": True},
         "max_copies": {"type": "int"},
         "max_age": {"type": "float"},
@@ -262,27 +266,27 @@ def argument_spec() -> dict[str, t.Any]:
         "headroom": {"type": "float", "default": 0.1},
         "incoming_grace": {"type": "float", "default": 604800},
         "rotated_at": {"type": "str", "default": ""},
-        **accept_spec(),
+        **build_accept_spec(),
     }
 
 
-def body(shell: Shell) -> Outcome:
+def prune_backups(shell: ModuleContext) -> ModuleOutcome:
     """Remove the backups that the retention policy does not keep."""
     params = shell.params
-    policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
+    policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     remedy = "Correct it. keep is the number of verified copies that are always kept: use 1 or more, preferably 3."
-    wrong = as_reasons(policy.problems(), remedy) + rotation_problems(policy.rotated_at)
+    wrong = convert_to_reasons(policy.problems(), remedy) + check_rotation_time(policy.rotated_at)
     if wrong:
         raise Refused("This retention policy is refused; nothing was removed.", wrong[0].code, reasons=wrong)
-    metrics.check_path(params["metrics"])
-    store = chosen_store(params)
-    run = Pruning(store, policy, needed, params["run_id"], not shell.check_mode)
+    metrics.require_metrics_path(params["metrics"])
+    store = open_chosen_store(params)
+    run = PruneRun(store, policy, list_reasons_to_keep, params["run_id"], not shell.check_mode)
     results = run.run(params["accept"])
     if not shell.check_mode:
         with run.guarded("the metrics"):
-            metrics.remember_policy(store, run.policy)
+            metrics.record_retention_policy(store, run.policy)
             if params["metrics"]:
-                metrics.write(store, params["metrics"], needed)
+                metrics.write_store_metrics(store, params["metrics"], list_reasons_to_keep)
     lost_history = results.pop("lost_history")
     deleted = len(results["removed"])
     codes = {failure.code for failure in run.failures}
@@ -297,12 +301,12 @@ def body(shell: Shell) -> Outcome:
     if lost_history:
         summary += f" The store is too small for the history, which loses {len(lost_history)} of them."
     results.update(summary=summary, cluster_id=store.identity.cluster_id)
-    return Outcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)
+    return ModuleOutcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), prune_backups, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

@@ -199,17 +199,17 @@ notes:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    accept_spec,
+    ModuleContext,
+    ModuleOutcome,
+    build_accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate import replicate
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate import replicate_store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    login_spec,
-    store_spec,
-    transfer_spec,
+    build_login_spec,
+    build_store_spec,
+    build_transfer_spec,
 )
 
 
@@ -223,24 +223,24 @@ def argument_spec() -> dict[str, t.Any]:
     }
     return {
         "state": {"type": "str", "choices": ["replicated", "repaired"], "default": "replicated"},
-        "other": {"type": "dict", "required": True, "options": {**login_spec(), **other}},
-        **store_spec("cluster", "new", "run"),
-        **transfer_spec(),
-        **accept_spec(),
+        "other": {"type": "dict", "required": True, "options": {**build_login_spec(), **other}},
+        **build_store_spec("cluster", "new", "run"),
+        **build_transfer_spec(),
+        **build_accept_spec(),
     }
 
 
-def body(shell: Shell) -> Outcome:
+def run_replication(shell: ModuleContext) -> ModuleOutcome:
     """Replicate backups from the other store, or repair damaged ones."""
-    before, after, returns = replicate(shell.params, not shell.check_mode)
+    before, after, returns = replicate_store(shell.params, not shell.check_mode)
     for note in returns["notes"]:
         shell.warn(note)
-    return Outcome(before != after, before=before, after=after, **returns)
+    return ModuleOutcome(before != after, before=before, after=after, **returns)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), run_replication, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

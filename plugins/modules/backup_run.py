@@ -162,13 +162,13 @@ seconds:
 
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job import BackingUp
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job import BackupTrigger
 
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
 ARGUMENT_SPEC = {
-    **module.kubeconfig_spec(),
-    **module.accept_spec(),
-    **module.appliance_spec(),
+    **module.build_kubeconfig_spec(),
+    **module.build_accept_spec(),
+    **module.build_appliance_spec(),
     "mode": {"type": "str", "choices": ["now", "cron"], "default": "now"},
     "argv": {"type": "list", "elements": "str"},
     "article": {"type": "str", "default": ARTICLE},
@@ -180,7 +180,7 @@ ARGUMENT_SPEC = {
 
 
 def main() -> None:
-    module.run_module(ARGUMENT_SPEC, lambda shell: BackingUp(shell).run())
+    module.run_module(ARGUMENT_SPEC, lambda shell: BackupTrigger(shell).run())
 
 
 if __name__ == "__main__":

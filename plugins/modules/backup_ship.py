@@ -634,21 +634,21 @@ ahead_of_time:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    accept_spec,
+    ModuleContext,
+    ModuleOutcome,
+    build_accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import fill_template
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import fill_argv_template
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets import bucket_settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import list_sources, ship
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.staging import stage
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import list_source_deliveries, ship_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.staging import stage_backup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives.sidecar_files import EXCLUDE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    bucket_spec,
-    login_spec,
-    store_spec,
-    transfer_spec,
+    build_bucket_spec,
+    build_login_spec,
+    build_store_spec,
+    build_transfer_spec,
 )
 
 
@@ -662,9 +662,9 @@ def argument_spec() -> dict[str, t.Any]:
         "members": {"type": "list", "elements": "dict", "default": []},
     }
     source = {
-        **login_spec(),
+        **build_login_spec(),
         "host": {"type": "str"},
-        "bucket": {"type": "dict", "options": bucket_spec()},
+        "bucket": {"type": "dict", "options": build_bucket_spec()},
         "audit_log": {"type": "bool", "default": False},
         "named_for": {"type": "list", "elements": "str"},
         "user": {"type": "str"},
@@ -692,8 +692,8 @@ def argument_spec() -> dict[str, t.Any]:
     }
     return {
         "state": {"type": "str", "choices": ["published", "staged", "listed"], "default": "published"},
-        **store_spec("new", "run"),
-        **transfer_spec(),
+        **build_store_spec("new", "run"),
+        **build_transfer_spec(),
         "cluster": {"type": "dict", "options": cluster},
         "cluster_id": {"type": "str"},
         "sources": {"type": "list", "elements": "dict", "default": [], "options": source},
@@ -715,43 +715,43 @@ def argument_spec() -> dict[str, t.Any]:
         "complete": {"type": "list", "elements": "str", "default": []},
         "patience": {"type": "float", "default": 300},
         "id": {"type": "str"},
-        "push": {"type": "dict", "options": {**login_spec(), **push}},
-        **accept_spec(),
+        "push": {"type": "dict", "options": {**build_login_spec(), **push}},
+        **build_accept_spec(),
     }
 
 
-def body(shell: Shell) -> Outcome:
+def run_shipping(shell: ModuleContext) -> ModuleOutcome:
     """Ship backups to the store, or copy one to a node."""
     if shell.params["state"] == "staged":
-        changed, returns = stage(shell.params, not shell.check_mode)
+        changed, returns = stage_backup(shell.params, not shell.check_mode)
         there = {"staged": returns["staged"]["directory"]}
-        return Outcome(changed, before={"staged": None} if changed else there, after=there, **returns)
-    for warning in bucket_settings.warnings(shell.params["sources"]):
+        return ModuleOutcome(changed, before={"staged": None} if changed else there, after=there, **returns)
+    for warning in bucket_settings.list_tls_warnings(shell.params["sources"]):
         shell.warn(warning)
     if shell.params["state"] == "listed":
-        return Outcome(False, **list_sources(shell.params))
-    changed, returns = ship(shell.params, not shell.check_mode, _identify(shell))
+        return ModuleOutcome(False, **list_source_deliveries(shell.params))
+    changed, returns = ship_backups(shell.params, not shell.check_mode, _build_cluster_identifier(shell))
     for note in returns["notes"]:
         shell.warn(note)
     had = [item["id"] for item in returns["backups"] if item["already"]]
     has = [item["id"] for item in returns["backups"]]
-    return Outcome(changed, before={"published": had}, after={"published": has}, **returns)
+    return ModuleOutcome(changed, before={"published": had}, after={"published": has}, **returns)
 
 
-def _identify(shell: Shell) -> t.Callable[[str], str] | None:
+def _build_cluster_identifier(shell: ModuleContext) -> t.Callable[[str], str] | None:
     """Return a function that asks the operator's command which cluster a backup belongs to."""
     argv = shell.params["identify_argv"]
     if not argv:
         return None
-    fill_template(argv, {"path": "/"}, required=("path",), name="identify_argv")
-    return lambda path: shell.runner.run(fill_template(argv, {"path": path}), timeout=3600, reading=True).stdout
+    fill_argv_template(argv, {"path": "/"}, required=("path",), name="identify_argv")
+    return lambda path: shell.runner.run(fill_argv_template(argv, {"path": path}), timeout=3600, reading=True).stdout
 
 
 def main() -> None:
     """Entry point."""
     run_module(
         argument_spec(),
-        body,
+        run_shipping,
         required_if=[
             ("state", "published", ["cluster", "sources"]),
             ("state", "staged", ["id", "push"]),

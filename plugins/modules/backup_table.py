@@ -94,23 +94,42 @@ summary:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import rotation_problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import needed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import Contents, lines, listing
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import as_reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import Room
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import decide
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import Policy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore, identities
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import check_rotation_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
+    list_reasons_to_keep,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
+    ClusterBackups,
+    build_backup_listing,
+    format_backup_table,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
+    ONE_NAME,
+    build_store_spec,
+    read_cluster_options,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
+    RetentionPolicy,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import (
+    ClusterStore,
+    read_store_identities,
+)
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster", "parts"),
+        **build_store_spec("cluster", "parts"),
         "dr_nodes": {"type": "dict", "default": {}},
         "keep": {"type": "int", "required": True},
         "max_copies": {"type": "int"},
@@ -124,51 +143,55 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def stores(root: str, cluster: t.Mapping[str, str]) -> list[ClusterStore]:
+def select_cluster_stores(root: str, cluster: t.Mapping[str, str]) -> list[ClusterStore]:
     """Return the part of the store that ``cluster`` names, or all parts."""
     if any(cluster.values()):
         return [ClusterStore.require(root, **cluster)]
-    return [ClusterStore(root, identity) for identity in identities(root).values()]
+    return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
 
 
-def read(store: ClusterStore, policy: Policy | None) -> Contents:
+def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) -> ClusterBackups:
     """Return the backups of a cluster with the plan of retention, which makes no room for a next backup here."""
     entries = store.entries()
-    return Contents(
+    return ClusterBackups(
         cluster_id=store.identity.cluster_id,
         entries=entries,
         state=store.ledger.state(),
         log_remedy=store.ledger.remedy if store.ledger.chain().problems else "",
-        plan=decide(store, entries, policy or Policy(keep=1), needed, Room()),
-        truncated={entry.id for entry in entries if entry.usable and store.lacking(entry)},
+        plan=plan_pruning(store, entries, policy or RetentionPolicy(keep=1), list_reasons_to_keep, DiskSpace()),
+        truncated={entry.id for entry in entries if entry.usable and store.check_file_sizes(entry)},
         has_policy=policy is not None,
     )
 
 
-def body(shell: Shell) -> Outcome:
+def build_backup_table(shell: ModuleContext) -> ModuleOutcome:
     """Make the table."""
     params = shell.params
-    policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
+    policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     if (policy.max_age or 0) <= 0:
         policy = policy._replace(max_age=None)
     unclear = [Reason(reason["code"], reason["message"], "") for reason in params["unclear"]]
     # In a disaster people need the IDs, so wrong variables only cost the column that depends on them.
-    wrong_time = rotation_problems(policy.rotated_at)
-    wrong = [*unclear, *as_reasons(policy.problems(), ""), *wrong_time]
+    wrong_time = check_rotation_time(policy.rotated_at)
+    wrong = [*unclear, *convert_to_reasons(policy.problems(), ""), *wrong_time]
     remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse." for reason in wrong]
     if not params["dr_nodes"]:
         remarks.append("The inventory has no DR node, so there is none that could decrypt a backup.")
     rotated_at = "" if wrong_time else policy.rotated_at
     listings = [
-        listing(read(store, None if wrong else policy), params["dr_nodes"], rotated_at)
-        for store in stores(params["store"], chosen(params))
+        build_backup_listing(read_cluster_backups(store, None if wrong else policy), params["dr_nodes"], rotated_at)
+        for store in select_cluster_stores(params["store"], read_cluster_options(params))
     ]
-    return Outcome(False, table=remarks + lines(listings, fold=False), summary=remarks + lines(listings, fold=True))
+    return ModuleOutcome(
+        False,
+        table=remarks + format_backup_table(listings, fold=False),
+        summary=remarks + format_backup_table(listings, fold=True),
+    )
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), build_backup_table, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

@@ -201,27 +201,38 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    accept_spec,
+    ModuleContext,
+    ModuleOutcome,
+    build_accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import CronError, parse
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import (
+    CronError,
+    parse_cron_schedule,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import needed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.verify import Request, Verification
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import check_path, write
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
+    list_reasons_to_keep,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.verify import (
+    Verification,
+    VerifyOptions,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import (
+    require_metrics_path,
+    write_store_metrics,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    chosen_store,
-    store_spec,
+    build_store_spec,
+    open_chosen_store,
 )
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster", "parts", "metrics", "run"),
+        **build_store_spec("cluster", "parts", "metrics", "run"),
         "ids": {"type": "list", "elements": "str", "default": []},
         "newest": {"type": "bool", "default": False},
         "max_age": {"type": "float"},
@@ -232,11 +243,11 @@ def argument_spec() -> dict[str, t.Any]:
         "provenance": {"type": "str", "choices": ["by_template"]},
         "slice": {"type": "str"},
         "report_only": {"type": "bool", "default": False},
-        **accept_spec(),
+        **build_accept_spec(),
     }
 
 
-def request_of(params: dict[str, t.Any]) -> Request:
+def build_verification_request(params: dict[str, t.Any]) -> VerifyOptions:
     """Build the request. Raises :class:`Refused` with all invalid options."""
     reasons = Reasons()
     match = re.fullmatch(r"(?:auto|0*([1-9][0-9]{0,3}))/([0-9]{1,4})", params["slice"] or "1/1")
@@ -245,7 +256,7 @@ def request_of(params: dict[str, t.Any]) -> Request:
         reasons.add("BAD_SLICE", f"slice is {params['slice']!r}.", "Use 3/7 for the third of seven slices, or auto/7.")
     schedule = None
     try:
-        schedule = parse(params["cron_schedule"]) if params["cron_schedule"] else None
+        schedule = parse_cron_schedule(params["cron_schedule"]) if params["cron_schedule"] else None
     except CronError as error:
         reasons.add("BAD_SCHEDULE", f"cron_schedule: {error}.", "Copy cron_schedule from config.yaml.")
     for name in ("max_age", "max_lag", "grace", "min_ratio"):
@@ -253,28 +264,30 @@ def request_of(params: dict[str, t.Any]) -> Request:
             reasons.add("BAD_NUMBER", f"{name} is {params[name]:g}: it cannot be negative.", f"Correct {name}.")
     if reasons:
         raise Refused("Invalid verification options.", reasons[0].code, "Correct the options.", reasons=reasons)
-    same = {name: params[name] for name in Request._fields if name in params}
-    return Request(turn=turn, turns=turns, schedule=schedule, **same)
+    same = {name: params[name] for name in VerifyOptions._fields if name in params}
+    return VerifyOptions(turn=turn, turns=turns, schedule=schedule, **same)
 
 
-def body(shell: Shell) -> Outcome:
+def run_verification(shell: ModuleContext) -> ModuleOutcome:
     """Verify the chosen backups."""
     params = shell.params
-    request = request_of(params)
-    check_path(params["metrics"])
-    store = chosen_store(params)
+    request = build_verification_request(params)
+    require_metrics_path(params["metrics"])
+    store = open_chosen_store(params)
     run = Verification(store, request, not shell.check_mode)
     run.run()
     if params["metrics"] and not shell.check_mode:
-        write(store, params["metrics"], needed)
-    return Outcome(False, cluster_id=store.identity.cluster_id, **run.results(params["accept"], params["report_only"]))
+        write_store_metrics(store, params["metrics"], list_reasons_to_keep)
+    return ModuleOutcome(
+        False, cluster_id=store.identity.cluster_id, **run.results(params["accept"], params["report_only"])
+    )
 
 
 def main() -> None:
     """Entry point."""
     run_module(
         argument_spec(),
-        body,
+        run_verification,
         mutually_exclusive=[*ONE_NAME, ("ids", "newest"), ("newest", "slice"), ("ids", "slice")],
     )
 

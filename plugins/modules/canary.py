@@ -182,17 +182,21 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_app, canary_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
-    Api,
-    Endpoint,
-    Intercepted,
-    login_spec,
+    ApiClient,
+    ApiEndpoint,
+    InterceptedError,
+    build_api_login_spec,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
 
 ARGUMENT_SPEC = dict(
-    login_spec(),
+    build_api_login_spec(),
     name={"type": "str", "default": "kmsops-canary"},
     state={"type": "str", "choices": ["present", "written", "proved"], "default": "proved"},
     group_id={"type": "str"},
@@ -208,43 +212,43 @@ MODULE_RULES = {
 }
 
 
-def body(shell: Shell) -> Outcome:
+def run_canary_session(shell: ModuleContext) -> ModuleOutcome:
     """Log in, do what ``state`` says, and always log out."""
     params = shell.params
-    refuse_unless_accepted(_reasons(params), (), "The cluster was not queried.")
-    api = Api(Endpoint(**params["endpoint"]), params["ca_path"], params["timeout"], params["ca_pem"])
+    refuse_unless_accepted(_check_options(params), (), "The cluster was not queried.")
+    api = ApiClient(ApiEndpoint(**params["endpoint"]), params["ca_path"], params["timeout"], params["ca_pem"])
     api.log_in(params["api_key"], params["user"], params["password"], params["account_id"])
     try:
-        return _canary(shell, api)
+        return _apply_canary_state(shell, api)
     finally:
         api.log_out()
 
 
-def _canary(shell: Shell, api: Api) -> Outcome:
+def _apply_canary_state(shell: ModuleContext, api: ApiClient) -> ModuleOutcome:
     params = shell.params
     state = shell.params["state"]
     keys = CanaryKeys(api, params["name"])
-    keys.look(proving=state == "proved")
-    before = _state(keys)
+    keys.find_keys(proving=state == "proved")
+    before = _build_diff_state(keys)
     changed = state == "written" or (state == "present" and bool(keys.missing))
     proofs = {}
     lacking = []
     if state == "proved":
         proofs = keys.prove(params["minimum_sequence"], params["expected"])
     elif shell.check_mode:
-        lacking = _lacking(api, params["api_key"])
+        lacking = _list_missing_permissions(api, params["api_key"])
     else:
         keys.create_missing(params["group_id"], params["run_id"])
         if state == "written":
             keys.write()
     known = keys.marker
-    after = _state(keys)
+    after = _build_diff_state(keys)
     if shell.check_mode and changed:
         after["keys"] = {kind: kid or "(new)" for kind, kid in keys.ids.items()}
         if state == "written":
             known = None
             after["sequence"] = (before["sequence"] or 0) + 1
-    return Outcome(
+    return ModuleOutcome(
         changed,
         before,
         after,
@@ -255,15 +259,15 @@ def _canary(shell: Shell, api: Api) -> Outcome:
         proofs=proofs,
         lacking_permissions=lacking,
         objects=keys.count() if state == "proved" or shell.check_mode else None,
-        **_of_marker(known, params["reference_time"]),
+        **_build_marker_results(known, params["reference_time"]),
     )
 
 
-def _of_marker(marker: canary_rules.Marker | None, reference_time: str | None) -> dict[str, t.Any]:
+def _build_marker_results(marker: canary_rules.CanaryMarker | None, reference_time: str | None) -> dict[str, t.Any]:
     """Return the results that describe what the canary holds. All are None if it was never written."""
     if marker is None:
         return dict.fromkeys(("written_at", "writing", "known_answers", "recovery_point_seconds"))
-    age = canary_rules.recovery_point_seconds(marker.written_at, reference_time) if reference_time else None
+    age = canary_rules.compute_recovery_point(marker.written_at, reference_time) if reference_time else None
     return {
         "written_at": marker.written_at,
         "writing": marker.writing,
@@ -272,26 +276,26 @@ def _of_marker(marker: canary_rules.Marker | None, reference_time: str | None) -
     }
 
 
-def _lacking(api: Api, api_key: str | None) -> list[str]:
+def _list_missing_permissions(api: ApiClient, api_key: str | None) -> list[str]:
     """Return the permissions that the app needs and does not have, as far as the API shows them."""
-    name = canary_app.app_id(api_key or "")
+    name = canary_app.parse_app_id(api_key or "")
     path = f"/sys/v1/apps/{name}?group_permissions=true"
     try:
-        return canary_app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
-    except Intercepted:
+        return canary_app.list_missing_permissions(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
+    except InterceptedError:
         return []
 
 
-def _state(keys: CanaryKeys) -> dict[str, t.Any]:
+def _build_diff_state(keys: CanaryKeys) -> dict[str, t.Any]:
     return {"keys": dict(keys.ids), "sequence": keys.marker.sequence if keys.marker else None}
 
 
-def _reasons(params: dict[str, t.Any]) -> list[Reason]:
+def _check_options(params: dict[str, t.Any]) -> list[Reason]:
     """Return the errors in the options that do not depend on the cluster."""
     reasons = Reasons()
     if params["reference_time"]:
         try:
-            canary_rules.parse_time(params["reference_time"])
+            canary_rules.parse_iso_time(params["reference_time"])
         except ValueError as error:
             reasons.add("TIME_INVALID", f"reference_time: {error}", "Write it as 2026-11-22T01:02:03Z.")
     if params["user"] and params["state"] != "present":
@@ -304,7 +308,7 @@ def _reasons(params: dict[str, t.Any]) -> list[Reason]:
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body, **MODULE_RULES)
+    run_module(ARGUMENT_SPEC, run_canary_session, **MODULE_RULES)
 
 
 if __name__ == "__main__":

@@ -113,13 +113,17 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import DATABASE, Cluster, Pod
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import (
+    DATABASE,
+    ClusterReading,
+    Pod,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import (
     ClusterReader,
-    reader_of,
+    build_cluster_reader,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import keyspace_holders
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import local_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import read_cluster_fingerprint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import nodetool, pod_roles
 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
@@ -130,47 +134,51 @@ ATTEMPTS = 3
 ARTICLE = "How to perform Cassandra replication"
 
 
-def database_pods(cluster: Cluster) -> dict[str, list[Pod]]:
+def list_database_pods(cluster: ClusterReading) -> dict[str, list[Pod]]:
     """Return the database pods of each node that is up in the ring."""
     up = [member for member in cluster.members if member.ring and member.ring.up]
     return {member.name: member.pods_of(DATABASE) for member in up}
 
 
-def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> tuple[dict[str, t.Any] | None, list[str]]:
+def read_keyspaces(reader: ClusterReader, cluster: ClusterReading) -> tuple[dict[str, t.Any] | None, list[str]]:
     """Return replication and holders of each keyspace, or None if the database names none, and what went wrong."""
-    pods = database_pods(cluster)
+    pods = list_database_pods(cluster)
     anywhere = [pod for own in pods.values() for pod in own]
     ask = functools.partial(reader.ask_database, seconds=SECONDS)
     named, problem = ask(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))
 
     def filled(node: str) -> tuple[dict[str, bool] | None, str | None]:
         # All keyspaces are asked for, because the list of describecluster has no end that shows that it is whole.
-        return ask(pods[node], ["tablestats"], lambda text: nodetool.parse_filled(text, LOGINS))
+        return ask(pods[node], ["tablestats"], lambda text: nodetool.parse_keyspaces_with_data(text, LOGINS))
 
     with ThreadPoolExecutor() as pool:
         answers = dict(zip(pods, pool.map(filled, pods)))
     problems = [cluster.ring_problem or problem, *(why for _found, why in answers.values())]
-    keyspaces = keyspace_holders.of_keyspaces(named or {}, {node: found for node, (found, _why) in answers.items()})
+    keyspaces = keyspace_holders.find_keyspace_holders(
+        named or {}, {node: found for node, (found, _why) in answers.items()}
+    )
     return keyspaces or None, [why for why in problems if why]
 
 
-def read_all(shell: module.Shell) -> tuple[Cluster, dict[str, t.Any] | None, str]:
+def read_cluster_and_keyspaces(shell: module.ModuleContext) -> tuple[ClusterReading, dict[str, t.Any] | None, str]:
     """Return the cluster, its keyspaces, and why some are unknown. They are read again while an answer is missing."""
-    reader = reader_of(shell)
+    reader = build_cluster_reader(shell)
     for _attempt in range(ATTEMPTS):
         try:
             cluster = reader.read()
         except errors.DsmError as error:
-            cluster = Cluster((), False, ring_problem=error.message.rstrip("."))
+            cluster = ClusterReading((), False, ring_problem=error.message.rstrip("."))
         keyspaces, problems = read_keyspaces(reader, cluster)
         if keyspaces and all(keyspace["holders"] is not None for keyspace in keyspaces.values()):
             return cluster, keyspaces, ""
     return cluster, keyspaces, "; ".join(problems) or "the nodes do not list the same keyspaces"
 
 
-def repair_commands(shell: module.Shell, cluster: Cluster, keyspaces: t.Collection[str]) -> list[list[str]]:
+def build_repair_commands(
+    shell: module.ModuleContext, cluster: ClusterReading, keyspaces: t.Collection[str]
+) -> list[list[str]]:
     """Return the commands that repair all token ranges. Each node repairs its own, so none may be missing."""
-    pods = database_pods(cluster)
+    pods = list_database_pods(cluster)
     missing = [member.name for member in cluster.members if not pods.get(member.name)]
     if missing or not keyspaces:
         why = f"it is not up on {', '.join(missing)}" if missing else "it did not name its keyspaces"
@@ -181,15 +189,17 @@ def repair_commands(shell: module.Shell, cluster: Cluster, keyspaces: t.Collecti
         )
     kubectl = ["kubectl", f"--kubeconfig={shell.params['kubeconfig']}"]
     return [
-        [*kubectl, *pod_roles.nodetool_in(own[0], shell.appliance), "repair", "-full", "-pr", keyspace]
+        [*kubectl, *pod_roles.build_nodetool_arguments(own[0], shell.appliance), "repair", "-full", "-pr", keyspace]
         for keyspace in keyspaces
         for own in pods.values()
     ]
 
 
-def run_all(shell: module.Shell, operation: str, steps: t.Sequence[tuple[str, list[str]]], code: str) -> None:
+def run_commands_in_order(
+    shell: module.ModuleContext, operation: str, steps: t.Sequence[tuple[str, list[str]]], code: str
+) -> None:
     """Run named commands in order, from the one that still runs. Ended runs do not count: copies may have changed."""
-    commands = [runner.digest(argv) for _name, argv in steps]
+    commands = [runner.hash_command(argv) for _name, argv in steps]
     earlier = shell.operations.status(operation)
     note = (earlier.note if earlier is not None and earlier.running else None) or {}
     for done in range(note["done"] if note.get("commands") == commands else 0, len(steps)):
@@ -203,7 +213,7 @@ def run_all(shell: module.Shell, operation: str, steps: t.Sequence[tuple[str, li
             note={"commands": commands, "done": done},
         )
         # kubectl exec can end with 0 when its connection is closed, while the command still runs.
-        is_cut_off = ended.rc == 0 and operation == "repair" and not nodetool.has_repaired(ended.output_tail)
+        is_cut_off = ended.rc == 0 and operation == "repair" and not nodetool.is_repair_complete(ended.output_tail)
         if ended.rc != 0 or is_cut_off:
             how = "without saying that it is complete" if is_cut_off else f"with exit code {ended.rc}"
             said = " ".join(line for line in ended.output_tail.splitlines() if not line.startswith("\tat "))
@@ -219,51 +229,56 @@ def run_all(shell: module.Shell, operation: str, steps: t.Sequence[tuple[str, li
             )
 
 
-def replicate(shell: module.Shell) -> None:
+def run_replication_steps(shell: module.ModuleContext) -> None:
     """Run the operator's steps. All placeholders are checked before the first one starts."""
     params = shell.params
     values = {key: str(params[key]) for key in ("node", "datacenter", "copies") if params[key] is not None}
     steps = [
-        (f'The step "{step["name"]}"', runner.fill_template(step["argv"], values, name=step["name"], article=ARTICLE))
+        (
+            f'The step "{step["name"]}"',
+            runner.fill_argv_template(step["argv"], values, name=step["name"], article=ARTICLE),
+        )
         for step in params["steps"]
     ]
     if steps and not shell.check_mode:
-        run_all(shell, "replicate", steps, "REPLICATION_FAILED")
+        run_commands_in_order(shell, "replicate", steps, "REPLICATION_FAILED")
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def update_and_read_replicas(shell: module.ModuleContext) -> module.ModuleOutcome:
     kubeconfig = shell.params["kubeconfig"]
     wanted = shell.params["repair"]
-    replicate(shell)
-    cluster, keyspaces, problem = read_all(shell)
-    commands = repair_commands(shell, cluster, keyspaces or ()) if wanted else []
+    run_replication_steps(shell)
+    cluster, keyspaces, problem = read_cluster_and_keyspaces(shell)
+    commands = build_repair_commands(shell, cluster, keyspaces or ()) if wanted else []
     repairs = wanted and not shell.check_mode
     if repairs:
-        run_all(shell, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED")
-        cluster, keyspaces, problem = read_all(shell)
+        run_commands_in_order(
+            shell, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED"
+        )
+        cluster, keyspaces, problem = read_cluster_and_keyspaces(shell)
     if problem:
         shell.warn(f"It is not known which nodes have copies of the data: {problem}")
     datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
     copies = {
-        "cluster": local_fingerprint(kubeconfig),
+        "cluster": read_cluster_fingerprint(kubeconfig),
         "datacenters": datacenters if cluster.ring_known else None,
         "keyspaces": keyspaces,
     }
-    return module.Outcome(wanted or bool(shell.params["steps"]), copies=copies, repaired=repairs, problem=problem)
+    return module.ModuleOutcome(wanted or bool(shell.params["steps"]), copies=copies, repaired=repairs, problem=problem)
 
 
 def main() -> None:
     step = {"name": {"type": "str", "required": True}, "argv": {"type": "list", "elements": "str", "required": True}}
     spec = dict(
-        module.kubeconfig_spec(14400.0),
+        module.build_kubeconfig_spec(14400.0),
         steps={"type": "list", "elements": "dict", "default": [], "options": step},
         node={"type": "str"},
         datacenter={"type": "str"},
         copies={"type": "int"},
         repair={"type": "bool", "default": False},
-        **module.appliance_spec(),
+        **module.build_appliance_spec(),
     )
-    module.run_module(spec, body)
+    module.run_module(spec, update_and_read_replicas)
 
 
 if __name__ == "__main__":

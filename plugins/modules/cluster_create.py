@@ -138,21 +138,21 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.fir
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(1800.0),
+        module.build_kubeconfig_spec(1800.0),
         self_address={"type": "str", "required": True},
         config={"type": "path", "required": True},
         drop_directory={"type": "str"},
         forbidden_paths={"type": "list", "elements": "str", "default": []},
         own_version={"type": "str"},
         purpose={"type": "str", "choices": ["recovery", "drill"], "default": "recovery"},
-        **module.confirmed_spec(),
-        **module.accept_spec(),
-        **module.appliance_spec(),
-        **local_node.state_paths_spec(),
-        **isolation_check.isolation_spec(),
+        **module.build_confirm_role_spec(),
+        **module.build_accept_spec(),
+        **module.build_appliance_spec(),
+        **local_node.build_state_paths_spec(),
+        **isolation_check.build_isolation_spec(),
     )
     spec["run_id"] = {"type": "str", "required": True}
-    module.run_module(spec, lambda shell: create.Creating(shell).run())
+    module.run_module(spec, lambda shell: create.ClusterCreation(shell).run())
 
 
 if __name__ == "__main__":

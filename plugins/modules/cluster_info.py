@@ -264,11 +264,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import free_bytes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import read_free_space
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import appliance_mismatch, local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Party
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import NodeIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import (
     backup_schedule,
     config_addresses,
@@ -284,60 +284,62 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.sur
 )
 
 
-def body(shell: module.Shell) -> module.Outcome:
-    host = shell.host_identity()
+def read_node_state(shell: module.ModuleContext) -> module.ModuleOutcome:
+    host = shell.read_host_identity()
     config = shell.params["config_path"]
     secrets = shell.params["secrets_path"]
-    reader = _cluster.reader_of(shell, shell.params["timeout"])
-    api = _cluster.api_of(shell.params, host.addresses)
+    reader = _cluster.build_cluster_reader(shell, shell.params["timeout"])
+    api = _cluster.build_local_api_client(shell.params, host.addresses)
     with ThreadPoolExecutor(3) as pool:
         # The API and the control plane are queried in parallel, because each may respond late or not at all.
-        health = pool.submit(api.health_answers) if api is not None else None
-        version = pool.submit(_cluster.ask_version, api) if api is not None else None
-        printed = pool.submit(_printed_release, shell.runner, shell.params["version_argv"])
-        me = Party(host.name, tuple(host.addresses))
-        membership, why, cluster = reader.own_standing(me, shell.params["state_paths"], api)
+        health = pool.submit(api.run_health_checks) if api is not None else None
+        version = pool.submit(_cluster.read_dsm_version, api) if api is not None else None
+        printed = pool.submit(_read_release_from_command, shell.runner, shell.params["version_argv"])
+        me = NodeIdentity(host.name, tuple(host.addresses))
+        membership, why, cluster = reader.read_own_membership(me, shell.params["state_paths"], api)
         described = None
         unfit = []
         if cluster is not None:
-            unfit = appliance_mismatch.of_cluster(cluster, shell.appliance)
-            described = _cluster.describe(reader.with_replication(cluster, host.name))
+            unfit = appliance_mismatch.check_pod_settings(cluster, shell.appliance)
+            described = _cluster.build_cluster_result(reader.with_replication(cluster, host.name))
         if cluster is not None and described is not None and health is not None and version is not None:
             described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
             described["version"], described["server_mode"] = version.result()
             is_connected = any(answer.connected for answer in health.result().values())
-            unfit += appliance_mismatch.of_api(cluster.member(*me.names), shell.params["api_port"], is_connected)
+            unfit += appliance_mismatch.check_api_port(
+                cluster.member(*me.names), shell.params["api_port"], is_connected
+            )
         # The API of a host that is no member may be that of another one, behind a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
-    copies = kept_copies.listed(shell.appliance.kept_path)
-    firewall = firewall_state.state(shell.runner)
-    return module.Outcome(
+    copies = kept_copies.list_kept_copies(shell.appliance.kept_path)
+    firewall = firewall_state.read_isolation_state(shell.runner)
+    return module.ModuleOutcome(
         False,
         host=host.as_dict(),
         membership=membership,
         membership_why=why,
-        fingerprint=local_node.local_fingerprint(shell.params["kubeconfig"]),
+        fingerprint=local_node.read_cluster_fingerprint(shell.params["kubeconfig"]),
         cluster=described,
-        marker=local_node.read_marker(),
-        restore=local_node.read_restore(),
-        requested=local_node.read_request(),
-        staged=local_node.read_staged(),
+        marker=local_node.read_creation_marker(),
+        restore=local_node.read_last_restore(),
+        requested=local_node.read_requested_backup(),
+        staged=local_node.read_staged_backup(),
         joining=_is_joining(shell, membership),
-        isolated=bool(firewall or local_node.present_state([local_node.ISOLATED_MARKER])),
+        isolated=bool(firewall or local_node.select_paths_with_files([local_node.ISOLATED_MARKER])),
         firewall=firewall,
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
-        free=free_bytes(shell.params["staging"]),
+        free=read_free_space(shell.params["staging"]),
         kept_copies=[dict(copy._asdict(), expired=copy.has_expired(time.time())) for copy in copies],
-        store_keys=leftover_secrets.store_keys(),
+        store_keys=leftover_secrets.list_store_key_files(),
         plain_secrets=secrets if secrets and leftover_secrets.has_plain_secrets(secrets) else None,
         misfits=[reason.as_dict() for reason in unfit],
-        state_files=local_node.files_of(local_node.cluster_files(shell.params["state_paths"])),
-        **(_of_config(shell, config, membership) if config else {}),
+        state_files=local_node.flatten_cluster_files(local_node.find_cluster_files(shell.params["state_paths"])),
+        **(_read_config_results(shell, config, membership) if config else {}),
     )
 
 
-def _is_joining(shell: module.Shell, membership: str) -> bool:
+def _is_joining(shell: module.ModuleContext, membership: str) -> bool:
     """Return whether a join runs on this host, or has succeeded after the task that began it was interrupted."""
     try:
         join = shell.operations.status("join")
@@ -348,59 +350,59 @@ def _is_joining(shell: module.Shell, membership: str) -> bool:
     return join.running or (join.has_succeeded_unreported and membership == MEMBER)
 
 
-def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t.Any]:
+def _read_config_results(shell: module.ModuleContext, config: str, membership: str) -> dict[str, t.Any]:
     """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
     state_dir = os.path.dirname(local_node.CREATION_MARKER)
     for_recovery = shell.appliance.config_of_recovery
-    found = backup_schedule.configured(config, state_dir)
+    found = backup_schedule.read_backup_config_state(config, state_dir)
     if found is None and for_recovery and membership == NONE:
-        found = backup_schedule.configured(for_recovery, state_dir)
+        found = backup_schedule.read_backup_config_state(for_recovery, state_dir)
     path = for_recovery or config
-    text = _text_of(path)
+    text = _read_config_text(path)
     create_config = {
         "path": path,
         "is_own": bool(for_recovery),
         "readable": text is not None,
-        "addresses": config_addresses.addresses_in(text or "") if shell.appliance.virtual_address else [],
+        "addresses": config_addresses.list_distinct_addresses(text or "") if shell.appliance.virtual_address else [],
         "recovery_address": shell.appliance.recovery_address if shell.appliance.derives_config else "",
-        "of_recovery": _outline(text) if for_recovery else [],
-        "of_node": _outline(_text_of(config)),
+        "of_recovery": _build_outline_result(text) if for_recovery else [],
+        "of_node": _build_outline_result(_read_config_text(config)),
     }
     return {"schedule": found, "create_config": create_config}
 
 
-def _text_of(path: str) -> str | None:
+def _read_config_text(path: str) -> str | None:
     try:
         return ConfigFile(path, "").read()
     except DsmError:
         return None
 
 
-def _outline(text: str | None) -> list[dict[str, t.Any]]:
-    return config_outline.as_result(config_outline.outline(text or ""))
+def _build_outline_result(text: str | None) -> list[dict[str, t.Any]]:
+    return config_outline.serialise_outline(config_outline.build_outline(text or ""))
 
 
-def _printed_release(runner: Runner, argv: list[str] | None) -> str | None:
+def _read_release_from_command(runner: Runner, argv: list[str] | None) -> str | None:
     """Return the release that a command prints, or None."""
     if not argv:
         return None
     try:
-        return versions.printed(runner.run(argv, timeout=10, reading=True).stdout) or None
+        return versions.find_version_in_output(runner.run(argv, timeout=10, reading=True).stdout) or None
     except DsmError:
         return None
 
 
 def main() -> None:
-    spec = dict(module.kubeconfig_spec(60.0), **local_node.state_paths_spec())
-    spec.update(_cluster.api_spec())
-    spec.update(module.appliance_spec())
+    spec = dict(module.build_kubeconfig_spec(60.0), **local_node.build_state_paths_spec())
+    spec.update(_cluster.build_local_api_spec())
+    spec.update(module.build_appliance_spec())
     spec.update(
         config_path={"type": "path"},
         secrets_path={"type": "path", "no_log": False},
         staging={"type": "path", "default": "/var/lib/kmsops-staging"},
         version_argv={"type": "list", "elements": "str"},
     )
-    module.run_module(spec, body)
+    module.run_module(spec, read_node_state)
 
 
 if __name__ == "__main__":

@@ -182,8 +182,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(3600.0),
-        **dict(module.host_spec(), confirm={"type": "str"}),
+        module.build_kubeconfig_spec(3600.0),
+        **dict(module.build_confirm_spec(), confirm={"type": "str"}),
         peer={"type": "str", "required": True},
         token={"type": "str", "no_log": True},
         token_expires={"type": "str", "no_log": False},
@@ -201,10 +201,10 @@ def main() -> None:
         wait={"type": "bool", "default": True},
         watch={"type": "bool", "default": False},
     )
-    spec.update(module.accept_spec())
-    spec.update(module.appliance_spec())
-    spec.update(local_node.state_paths_spec())
-    module.run_module(spec, lambda shell: join.Joining(shell).run())
+    spec.update(module.build_accept_spec())
+    spec.update(module.build_appliance_spec())
+    spec.update(local_node.build_state_paths_spec())
+    module.run_module(spec, lambda shell: join.NodeJoin(shell).run())
 
 
 if __name__ == "__main__":

@@ -89,12 +89,16 @@ accepted:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.names import spelling, spellings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.names import normalise_name, normalise_names
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peer_results
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Cluster, Member, Party
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import (
+    ClusterReading,
+    Member,
+    NodeIdentity,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import NodeRecord
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import vendor_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
@@ -102,21 +106,23 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.gua
 REPEAT = "Read the state with cluster_info. Run the task again to complete the removal."
 
 
-def names(cluster: Cluster) -> dict[str, list[str]]:
+def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
     """Return the state of the cluster for ``before`` and ``after``."""
     return {"nodes": sorted(member.name for member in cluster.members)}
 
 
-def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.HostIdentity) -> list[Reason]:
+def require_safe_removal(
+    shell: module.ModuleContext, cluster: ClusterReading, target: Member, host: module.LocalHostIdentity
+) -> list[Reason]:
     """Return the accepted reasons against the removal. Raises Refused if there are others."""
     params = shell.params
-    observations = peer_results.required(params)
-    reasons = shell.wrong_host_reasons(host)
-    reasons += site_commands.argv_reasons([params["node"], *params["extra_args"]])
-    reasons += membership_guards.removal_reasons(
+    observations = peer_results.require_peer_results(params)
+    reasons = shell.check_confirmed_host(host)
+    reasons += site_commands.check_argv_characters([params["node"], *params["extra_args"]])
+    reasons += membership_guards.check_removal(
         cluster,
         target,
-        Party(host.name, tuple(host.addresses)),
+        NodeIdentity(host.name, tuple(host.addresses)),
         params["also_dead"],
         params["minimum_size"],
         observations,
@@ -124,25 +130,27 @@ def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.H
     return errors.refuse_unless_accepted(reasons, params["accept"], f"{target.name} was not removed.")
 
 
-def former_nodes(shell: module.Shell) -> list[frozenset[str]]:
+def list_former_nodes(shell: module.ModuleContext) -> list[frozenset[str]]:
     """Return the names and addresses of each known former member, from this host, its peers and the event log."""
-    observations = peer_results.read(shell.params["testimony"]) or peer_results.Observations()
+    observations = peer_results.read_peer_results(shell.params["testimony"]) or peer_results.PeerResults()
     log = observations.log
     recorded: list[tuple[str, NodeRecord]] = [(member["name"], member) for member in log.newest_members]
     recorded += [*log.joins.items(), *log.removals.items()]
-    former = _cluster.removed_here(shell.operations)
+    former = _cluster.list_nodes_removed_here(shell.operations)
     for report in observations.reports:
         former += [party.names for party in report.listed]
     for name, entry in recorded:
         aliases = (name, *(entry.get("addresses") or ()), entry.get("host_id"))
-        former.append(spellings(filter(None, aliases)))
+        former.append(normalise_names(filter(None, aliases)))
     return former
 
 
-def act(shell: module.Shell, reader: _cluster.ClusterReader, name: str, target: Member) -> Cluster:
+def run_remove_command(
+    shell: module.ModuleContext, reader: _cluster.ClusterReader, name: str, target: Member
+) -> ClusterReading:
     """Run the vendor's command, or attach to it. Return the cluster once the node has left Kubernetes and the ring."""
     params = shell.params
-    removed = [*map(sorted, _cluster.removed_here(shell.operations)), sorted(target.known_as)]
+    removed = [*map(sorted, _cluster.list_nodes_removed_here(shell.operations)), sorted(target.known_as)]
     is_down = not (target.ring.up if target.ring else target.ready)
     earlier = shell.operations.status("remove")
     if earlier and earlier.running:
@@ -150,11 +158,15 @@ def act(shell: module.Shell, reader: _cluster.ClusterReader, name: str, target: 
         is_down = bool((earlier.note or {}).get("is_down"))
     note = {"nodes": removed, "is_down": is_down}
     settings = [*shell.appliance.remove_args, *(shell.appliance.remove_dead_args if is_down else ())]
-    ended = vendor_command.run(
-        shell, vendor_command.remove(name, [*vendor_command.filled(shell, settings), *params["extra_args"]]), note=note
+    ended = vendor_command.run_vendor_command(
+        shell,
+        vendor_command.build_remove_command(
+            name, [*vendor_command.fill_placeholders(shell, settings), *params["extra_args"]]
+        ),
+        note=note,
     )
     keys = ("remove_args", "remove_dead_args") if is_down else ("remove_args",)
-    remedy = f"{REPEAT} {vendor_command.settings_hint(*keys)}"
+    remedy = f"{REPEAT} {vendor_command.format_settings_hint(*keys)}"
 
     def gone() -> tuple[bool, dict[str, t.Any]]:
         seen = reader.read()
@@ -162,31 +174,33 @@ def act(shell: module.Shell, reader: _cluster.ClusterReader, name: str, target: 
         return member is None and seen.ring_known, {"node": member.as_dict() if member else None, "cluster": seen}
 
     try:
-        _elapsed, seen = _cluster.wait_until(gone, params["timeout"] if ended.rc == 0 else 30.0, 2.0, f"{name} is gone")
+        _elapsed, seen = _cluster.poll_until_met(
+            gone, params["timeout"] if ended.rc == 0 else 30.0, 2.0, f"{name} is gone"
+        )
     except errors.TimedOut as error:
         still = error.details.get("last_state") or {}
-        raise vendor_command.failed(
+        raise vendor_command.build_command_error(
             "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
         ) from None
     vendor_command.warn_of_exit_code(shell, "remove", ended, f"{name} was removed")
-    cluster: Cluster = seen["cluster"]
+    cluster: ClusterReading = seen["cluster"]
     return cluster
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def remove_node(shell: module.ModuleContext) -> module.ModuleOutcome:
     params = shell.params
-    host = shell.host_identity()
-    reader = _cluster.reader_of(shell)
+    host = shell.read_host_identity()
+    reader = _cluster.build_cluster_reader(shell)
     cluster = reader.read(prefer_node=host.name)
-    former = former_nodes(shell)
-    target = _cluster.named_node(cluster, params["node"], former)
-    before = names(cluster)
+    former = list_former_nodes(shell)
+    target = _cluster.find_named_node(cluster, params["node"], former)
+    before = build_diff_state(cluster)
     if target is None and cluster.ring_known:
-        reasons = _cluster.never_known(cluster, params["node"], former)
+        reasons = _cluster.check_unknown_node_name(cluster, params["node"], former)
         accepted = errors.refuse_unless_accepted(reasons, params["accept"], "No node was removed.")
-        described = _cluster.describe(cluster)
+        described = _cluster.build_cluster_result(cluster)
         shown = [reason.as_dict() for reason in accepted]
-        return module.Outcome(False, before, before, state="absent", node=None, cluster=described, accepted=shown)
+        return module.ModuleOutcome(False, before, before, state="absent", node=None, cluster=described, accepted=shown)
     if target is None:
         raise errors.Refused(
             f"{params['node']} is not a node of Kubernetes, and the database ring could not be read: "
@@ -196,37 +210,37 @@ def body(shell: module.Shell) -> module.Outcome:
         )
     status = shell.operations.status("remove")
     under_way = status is not None and status.running
-    accepted = [] if under_way else decide(shell, cluster, target, host)
-    name = target.name if target.in_kubernetes else spelling(params["node"])
+    accepted = [] if under_way else require_safe_removal(shell, cluster, target, host)
+    name = target.name if target.in_kubernetes else normalise_name(params["node"])
     after = {"nodes": [known for known in before["nodes"] if known != target.name]}
     if not shell.check_mode:
         shell.require_confirmed_host()
-        cluster = act(shell, reader, name, target)
-        after = names(cluster)
-    return module.Outcome(
+        cluster = run_remove_command(shell, reader, name, target)
+        after = build_diff_state(cluster)
+    return module.ModuleOutcome(
         True,
         before,
         after,
         state="removed",
         node=target.as_dict(),
-        cluster=_cluster.describe(cluster),
+        cluster=_cluster.build_cluster_result(cluster),
         accepted=[reason.as_dict() for reason in accepted],
     )
 
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(1800.0),
+        module.build_kubeconfig_spec(1800.0),
         node={"type": "str", "required": True},
         also_dead={"type": "list", "elements": "str", "default": []},
         minimum_size={"type": "int", "default": 3},
         extra_args={"type": "list", "elements": "str", "default": []},
         testimony={"type": "dict"},
-        **module.host_spec(),
-        **module.accept_spec(),
-        **module.appliance_spec(),
+        **module.build_confirm_spec(),
+        **module.build_accept_spec(),
+        **module.build_appliance_spec(),
     )
-    module.run_module(spec, body)
+    module.run_module(spec, remove_node)
 
 
 if __name__ == "__main__":

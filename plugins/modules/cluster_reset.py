@@ -153,43 +153,43 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Party, Pod
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_results import required
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import NodeIdentity, Pod
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_results import require_peer_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import vendor_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import Keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import DatabaseKeeper
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards.common import ResetCase
 
 
-def holding(shell: module.Shell) -> dict[str, list[str]]:
+def list_state_and_markers(shell: module.ModuleContext) -> dict[str, list[str]]:
     """Return the cluster state and the markers that exist on this node."""
     markers = (local_node.CREATION_MARKER, local_node.OPENED_MARKER)
     return {
-        "state": list(local_node.cluster_files(shell.params["state_paths"])),
-        "markers": local_node.present_state(markers),
+        "state": list(local_node.find_cluster_files(shell.params["state_paths"])),
+        "markers": local_node.select_paths_with_files(markers),
     }
 
 
-def examine(shell: module.Shell, host: module.HostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
+def read_reset_case(shell: module.ModuleContext, host: module.LocalHostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
     """Return the facts about this node, and its pods."""
     params = shell.params
-    observations = required(params)
-    me = Party(host.name, tuple(host.addresses), observations.log.joined(host.name).get("host_id"))
-    reader = _cluster.reader_of(shell)
-    api = _cluster.api_of(params, host.addresses)
-    standing, why, cluster = reader.own_standing(me, params["state_paths"], api)
+    observations = require_peer_results(params)
+    me = NodeIdentity(host.name, tuple(host.addresses), observations.log.find_last_join(host.name).get("host_id"))
+    reader = _cluster.build_cluster_reader(shell)
+    api = _cluster.build_local_api_client(params, host.addresses)
+    standing, why, cluster = reader.read_own_membership(me, params["state_paths"], api)
     members = cluster.members if cluster else ()
-    fingerprint = local_node.local_fingerprint(params["kubeconfig"])
-    restored = local_node.read_restore()
+    fingerprint = local_node.read_cluster_fingerprint(params["kubeconfig"])
+    restored = local_node.read_last_restore()
     case = ResetCase(
         subject=me,
         host_role=params["host_role"],
         membership=standing,
         membership_why=why,
         fingerprint=fingerprint,
-        marker=local_node.read_marker(),
-        opened=bool(local_node.present_state([local_node.OPENED_MARKER])),
-        own_listed=tuple(Party(member.name, member.addresses) for member in members),
+        marker=local_node.read_creation_marker(),
+        opened=bool(local_node.select_paths_with_files([local_node.OPENED_MARKER])),
+        own_listed=tuple(NodeIdentity(member.name, member.addresses) for member in members),
         declared_hosts=tuple(params["trial_hosts"]),
         approval=params["approval"],
         observations=observations,
@@ -199,103 +199,108 @@ def examine(shell: module.Shell, host: module.HostIdentity) -> tuple[ResetCase, 
     return case, tuple(member.pods) if member else ()
 
 
-def decide(shell: module.Shell, host: module.HostIdentity, case: ResetCase) -> list[Reason]:
+def require_safe_reset(shell: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Reason]:
     """Return the accepted reasons against the reset. Raises Refused if there are others."""
     params = shell.params
-    reasons = shell.wrong_host_reasons(host)
-    reasons += membership_guards.reset_reasons(params["because"], case)
-    reasons += site_commands.argv_reasons(params["extra_args"])
-    reasons += vendor_command.conflict_reasons(shell, "reset")
+    reasons = shell.check_confirmed_host(host)
+    reasons += membership_guards.check_reset(params["because"], case)
+    reasons += site_commands.check_argv_characters(params["extra_args"])
+    reasons += vendor_command.check_conflicting_operations(shell, "reset")
     return errors.refuse_unless_accepted(
         reasons, params["accept"], f"{host.name} was not reset.", because=params["because"]
     )
 
 
-def act(shell: module.Shell, note: dict[str, str]) -> None:
+def run_reset_command(shell: module.ModuleContext, note: dict[str, str]) -> None:
     """Run the vendor's command, or attach to it, and check that no cluster state is left."""
-    arguments = [*vendor_command.filled(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
-    ended = vendor_command.run(shell, vendor_command.reset(arguments), note=note)
-    left = local_node.cluster_files(shell.params["state_paths"])
+    arguments = [*vendor_command.fill_placeholders(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
+    ended = vendor_command.run_vendor_command(shell, vendor_command.build_reset_command(arguments), note=note)
+    left = local_node.find_cluster_files(shell.params["state_paths"])
     if left:
-        found = f"but data remains in {', '.join(left)} ({', '.join(local_node.files_of(left))})"
+        found = f"but data remains in {', '.join(left)} ({', '.join(local_node.flatten_cluster_files(left))})"
         remedy = (
             "Run the task again. If the error persists, check which process uses these files. If they are not of the "
-            f"cluster, narrow {appliance.named('state_paths', 'database_path')}. "
-            f"{vendor_command.settings_hint('reset_args')}"
+            f"cluster, narrow {appliance.format_appliance_keys('state_paths', 'database_path')}. "
+            f"{vendor_command.format_settings_hint('reset_args')}"
         )
-        raise vendor_command.failed("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
+        raise vendor_command.build_command_error("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
     vendor_command.warn_of_exit_code(shell, "reset", ended, "this node is clean")
 
 
-def wipe(shell: module.Shell, keeping: Keeping, under_way: bool) -> list[Reason]:
+def copy_and_wipe_node(shell: module.ModuleContext, keeping: DatabaseKeeper, under_way: bool) -> list[Reason]:
     """Check the node, keep its database and reset it, or attach to such a reset. Return the accepted reasons."""
-    host = shell.host_identity()
+    host = shell.read_host_identity()
     accepted = []
     if under_way:
         keeping.resume()
     else:
-        case, pods = examine(shell, host)
-        accepted = decide(shell, host, case)
+        case, pods = read_reset_case(shell, host)
+        accepted = require_safe_reset(shell, host, case)
         shell.require_confirmed_host()
-        accepted += keeping.before_reset(case, pods)
+        accepted += keeping.copy_before_reset(case, pods)
     if not shell.check_mode:
         shell.require_confirmed_host()
-        act(shell, keeping.note())
+        run_reset_command(shell, keeping.note())
         local_node.remove_markers()
         for name in vendor_command.EXCLUDES["reset"]:
             shell.operations.forget(name)
-        keeping.after_reset(host.name)
+        keeping.verify_after_reset(host.name)
     return accepted
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def reset_node(shell: module.ModuleContext) -> module.ModuleOutcome:
     params = shell.params
     if params["keep_days"] < 0:
         message = "keep_days (dsm_keep_wiped_days) is negative, so nothing was done."
         raise errors.Refused(message, "BAD_ARGUMENTS", "Set it to a number of days, or to 0 for no copy.")
-    before = holding(shell)
+    before = list_state_and_markers(shell)
     under_way = bool(shell.operations.running("reset"))
     clean: dict[str, list[str]] = {"state": [], "markers": []}
-    keeping = Keeping(shell)
+    keeping = DatabaseKeeper(shell)
     has_nothing_to_wipe = not before["state"] and not under_way
-    if has_nothing_to_wipe and not vendor_command.conflict_reasons(shell, "reset"):
-        changed = bool(before["markers"] or keeping.expired())
+    if has_nothing_to_wipe and not vendor_command.check_conflicting_operations(shell, "reset"):
+        changed = bool(before["markers"] or keeping.list_expired())
         if changed and not shell.check_mode:
             shell.require_confirmed_host()
             local_node.remove_markers()
         keeping.delete_expired()
-        return module.Outcome(
-            changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeping.returns()
+        return module.ModuleOutcome(
+            changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeping.build_result()
         )
-    observations = required(params)
-    with keeping.reporting():
-        accepted = wipe(shell, keeping, under_way)
-    return module.Outcome(
+    observations = require_peer_results(params)
+    with keeping.report_copies_on_error():
+        accepted = copy_and_wipe_node(shell, keeping, under_way)
+    return module.ModuleOutcome(
         True,
         before,
-        clean if shell.check_mode else holding(shell),
+        clean if shell.check_mode else list_state_and_markers(shell),
         state="clean",
         because=params["because"],
         witnesses=sorted(report.host for report in observations.reports),
         accepted=[reason.as_dict() for reason in accepted],
-        **keeping.returns(),
+        **keeping.build_result(),
     )
 
 
 def main() -> None:
     person = {"by": {"type": "str", "required": True}, "reason": {"type": "str", "required": True}}
     spec = dict(
-        module.kubeconfig_spec(900.0),
+        module.build_kubeconfig_spec(900.0),
         because={"type": "str", "required": True, "choices": ["planned", "removed", "own_trial", "retired"]},
         trial_hosts={"type": "list", "elements": "str", "default": []},
         approval={"type": "dict", "options": person},
         keep_days={"type": "int", "default": 30},
         extra_args={"type": "list", "elements": "str", "default": []},
     )
-    for more in (module.confirmed_spec(), module.accept_spec(), local_node.state_paths_spec(), _cluster.api_spec()):
+    for more in (
+        module.build_confirm_role_spec(),
+        module.build_accept_spec(),
+        local_node.build_state_paths_spec(),
+        _cluster.build_local_api_spec(),
+    ):
         spec.update(more)
-    spec.update(module.appliance_spec())
-    module.run_module(spec, body)
+    spec.update(module.build_appliance_spec())
+    module.run_module(spec, reset_node)
 
 
 if __name__ == "__main__":

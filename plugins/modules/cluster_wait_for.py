@@ -87,84 +87,86 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import replication
 
-OF_THE_API = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all", "started": "quorum"}
-CHOICES = ["member_ready", "ring_normal", "node_absent", "node_object", *OF_THE_API]
+API_HEALTH_CHECKS = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all", "started": "quorum"}
+CHOICES = ["member_ready", "ring_normal", "node_absent", "node_object", *API_HEALTH_CHECKS]
 
 
-def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
+def evaluate_condition(shell: module.ModuleContext, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
     """Check once whether the condition is met. Return this, and the observed state.
 
     :param former: names and addresses of each possible former node; a node that is found is added
     """
     condition = shell.params["condition"]
-    if condition not in OF_THE_API:
-        return look_at_cluster(shell, condition, former)
-    api = _cluster.api_of(shell.params, shell.host_identity().addresses)
+    if condition not in API_HEALTH_CHECKS:
+        return evaluate_cluster_condition(shell, condition, former)
+    api = _cluster.build_local_api_client(shell.params, shell.read_host_identity().addresses)
     if api is None and condition == "started":
-        return look_at_cluster(shell, "ring_normal", former)
+        return evaluate_cluster_condition(shell, "ring_normal", former)
     if api is None:
         raise errors.Refused(
             "The API cannot be queried without a CA to verify it.",
             "API_UNDECLARED",
             "Set dsm_api_ca (ca_path or ca_pem of this module).",
         )
-    answer = api.ask_health(OF_THE_API[condition])
+    answer = api.ask_health(API_HEALTH_CHECKS[condition])
     has_started_unverified = condition == "started" and answer.failure in health.NOT_VERIFIED
     return answer.healthy or has_started_unverified, answer.as_dict()
 
 
-def look_at_cluster(shell: module.Shell, condition: str, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
+def evaluate_cluster_condition(
+    shell: module.ModuleContext, condition: str, former: list[frozenset[str]]
+) -> tuple[bool, t.Any]:
     """Return whether a condition about Kubernetes and the database ring is met, and the observed state."""
     node = shell.params["node"]
-    reader = _cluster.reader_of(shell)
+    reader = _cluster.build_cluster_reader(shell)
     if condition == "node_object":
-        found = _cluster.named_node(cluster_model.Cluster(tuple(reader.nodes()), False), node)
+        found = _cluster.find_named_node(cluster_model.ClusterReading(tuple(reader.nodes()), False), node)
         return found is not None, {"nodes": [found.name] if found else []}
     cluster = reader.read()
-    member = _cluster.named_node(cluster, node, former) if node else None
+    member = _cluster.find_named_node(cluster, node, former) if node else None
     seen = {"node": member.as_dict() if member else None, "ring_known": cluster.ring_known}
     if condition == "ring_normal":
-        ring = ring_codes([member] if node else cluster.members)
+        ring = read_ring_states([member] if node else cluster.members)
         return set(ring.values()) == {"UN"}, dict(seen, ring=ring)
     if member is not None:
         former.append(member.known_as)
     if condition == "node_absent":
         gone = member is None and cluster.ring_known
         if gone:
-            reasons = _cluster.never_known(cluster, node, former)
+            reasons = _cluster.check_unknown_node_name(cluster, node, former)
             errors.refuse_unless_accepted(reasons, shell.params["accept"], "Cannot confirm that this node was removed.")
         return gone, seen
-    return member is not None and topology.is_healthy(member), seen
+    return member is not None and topology.is_member_healthy(member), seen
 
 
-def ring_codes(members: t.Iterable[cluster_model.Member | None]) -> dict[str, str | None]:
+def read_ring_states(members: t.Iterable[cluster_model.Member | None]) -> dict[str, str | None]:
     """Return the state of each member in the database ring, such as ``UN``, or None if it is not there."""
     return {member.name: member.ring.code if member.ring else None for member in members if member}
 
 
-def warn_of_missing_copies(shell: module.Shell) -> None:
+def warn_of_missing_copies(shell: module.ModuleContext) -> None:
     """Warn if some nodes do not hold all data. After a restore or a join, all nodes may respond nevertheless."""
-    reader = _cluster.reader_of(shell, timeout=20)
+    reader = _cluster.build_cluster_reader(shell, timeout=20)
     try:
-        found = replication.finding(reader.with_replication(reader.read()))
+        found = replication.check_full_replication(reader.with_replication(reader.read()))
     except errors.DsmError:
         return  # The condition concerns the API only, and the host that checks it may have no access to Kubernetes.
     if found:
         shell.warn(f"{found[0]}: {found[1]} What to do: {replication.REMEDIES[found[0]]}.")
 
 
-def body(shell: module.Shell) -> module.Outcome:
-    former = _cluster.removed_here(shell.operations)
+def wait_for_condition(shell: module.ModuleContext) -> module.ModuleOutcome:
+    former = _cluster.list_nodes_removed_here(shell.operations)
     if shell.check_mode:
         try:
-            met, seen = look(shell, former)
+            met, seen = evaluate_condition(shell, former)
         except (_cluster.ClusterUnavailable, errors.Unreadable) as error:
             met = False
             seen = {"error_code": error.code, "message": error.message}
-        return module.Outcome(False, met=met, elapsed=0.0, last_state=seen)
+        return module.ModuleOutcome(False, met=met, elapsed=0.0, last_state=seen)
     what = " ".join(filter(None, [shell.params["condition"], shell.params["node"]]))
-    elapsed, seen = _cluster.wait_until(
-        lambda: look(shell, former),
+    elapsed, seen = _cluster.poll_until_met(
+        lambda: evaluate_condition(shell, former),
         shell.params["timeout"],
         shell.params["interval"],
         what,
@@ -172,21 +174,21 @@ def body(shell: module.Shell) -> module.Outcome:
     )
     if shell.params["condition"] in ("health_all", "health_quorum"):
         warn_of_missing_copies(shell)
-    return module.Outcome(False, met=True, elapsed=elapsed, last_state=seen)
+    return module.ModuleOutcome(False, met=True, elapsed=elapsed, last_state=seen)
 
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(600.0),
+        module.build_kubeconfig_spec(600.0),
         condition={"type": "str", "required": True, "choices": CHOICES},
         node={"type": "str"},
         interval={"type": "float", "default": 3},
     )
-    spec.update(module.accept_spec())
-    spec.update(module.appliance_spec())
-    spec.update(_cluster.api_spec())
+    spec.update(module.build_accept_spec())
+    spec.update(module.build_appliance_spec())
+    spec.update(_cluster.build_local_api_spec())
     needs_node = [("condition", name, ["node"]) for name in ("member_ready", "node_absent", "node_object")]
-    module.run_module(spec, body, required_if=needs_node)
+    module.run_module(spec, wait_for_condition, required_if=needs_node)
 
 
 if __name__ == "__main__":

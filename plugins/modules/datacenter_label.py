@@ -71,8 +71,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import relabelling
 
 
-def body(shell: module.Shell) -> module.Outcome:
-    reader = _cluster.reader_of(shell, shell.params["timeout"])
+def label_datacenters(shell: module.ModuleContext) -> module.ModuleOutcome:
+    reader = _cluster.build_cluster_reader(shell, shell.params["timeout"])
     given = shell.params["labels"]
     wanted = {str(node): "" if datacenter is None else str(datacenter) for node, datacenter in given.items()}
     cluster = reader.read()
@@ -88,13 +88,13 @@ def body(shell: module.Shell) -> module.Outcome:
             cluster = reader.read()
             known = [member for member in cluster.members if member.in_kubernetes and member.name in plan.before]
             after = {member.name: member.datacenter for member in known}
-    late = topology.labelled_late(cluster)
+    late = topology.list_mislabelled_nodes(cluster)
     if late:
         shell.warn(
             f"LABELLED_LATE: the database of {', '.join(late)} had already started in another data centre. It does not "
             f"start again unless {relabelling.IGNORE_DC} is set. Before the node restarts, see {relabelling.ARTICLE}"
         )
-    return module.Outcome(
+    return module.ModuleOutcome(
         bool(plan.change),
         plan.before,
         dict(sorted(after.items())),
@@ -104,10 +104,10 @@ def body(shell: module.Shell) -> module.Outcome:
 
 
 def main() -> None:
-    spec = dict(module.kubeconfig_spec(), labels={"type": "dict", "required": True})
-    spec.update(module.accept_spec())
-    spec.update(module.appliance_spec())
-    module.run_module(spec, body)
+    spec = dict(module.build_kubeconfig_spec(), labels={"type": "dict", "required": True})
+    spec.update(module.build_accept_spec())
+    spec.update(module.build_appliance_spec())
+    module.run_module(spec, label_datacenters)
 
 
 if __name__ == "__main__":

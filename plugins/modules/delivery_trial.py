@@ -107,11 +107,15 @@ import time
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import delivery_tries, drill_files
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import Try
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import DeliveryTry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
     FAILED,
     UNTRIED,
@@ -121,8 +125,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh impo
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import delivery_trial
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    chosen_store,
-    store_spec,
+    build_store_spec,
+    open_chosen_store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -132,47 +136,47 @@ Params = t.Mapping[str, t.Any]
 def find_store(params: Params) -> ClusterStore | None:
     """Return the part of the store for this cluster. On the first day, there is none."""
     try:
-        return chosen_store(params)
+        return open_chosen_store(params)
     except DsmError:
         if params["drill"]:
             raise
         return None
 
 
-def record(store: ClusterStore, drill_id: str | None, tries: t.Sequence[Try]) -> dict[str, t.Any]:
+def record_tries(store: ClusterStore, drill_id: str | None, tries: t.Sequence[DeliveryTry]) -> dict[str, t.Any]:
     """Add the tries to a record, and return it."""
-    records = drill_files.read_all(store)
+    records = drill_files.read_drills(store)
     if drill_id:
         candidates = [drill for drill in records if drill["id"] == drill_id]
     else:
         candidates = [drill for drill in records if drill.get("ended")]
-        tries = delivery_tries.select_news(tries, delivery_tries.recorded(records))
+        tries = delivery_tries.select_changed_tries(tries, delivery_tries.list_recorded_tries(records))
     if not candidates or not tries:
         return {}
-    drill = delivery_tries.added(candidates[-1], tries)
-    drill_files.write(store, drill)
+    drill = delivery_tries.add_tries(candidates[-1], tries)
+    drill_files.write_drill(store, drill)
     return drill
 
 
-def make_tries(params: Params, store: ClusterStore | None) -> list[Try]:
-    sizes = [(drill.get("backup") or {}).get("bytes") for drill in drill_files.read_all(store)] if store else []
+def run_delivery_tries(params: Params, store: ClusterStore | None) -> list[DeliveryTry]:
+    sizes = [(drill.get("backup") or {}).get("bytes") for drill in drill_files.read_drills(store)] if store else []
     needed = next(filter(None, reversed(sizes)), 0)
     login = SshTarget("", "", key_file=params["key_file"], known_hosts=params["known_hosts"], connect_timeout=15)
-    tries = delivery_trial.try_all(params["scp"], params["sources"], login, needed)
+    tries = delivery_trial.try_delivery_and_pulls(params["scp"], params["sources"], login, needed)
     playbook = delivery_tries.REHEARSE if params["drill"] else delivery_tries.CHECK_SETUP
-    return [one._replace(at=utc_text(time.time()), by=playbook) for one in tries]
+    return [one._replace(at=format_utc_time(time.time()), by=playbook) for one in tries]
 
 
-def body(shell: Shell) -> Outcome:
+def run_delivery_trial(shell: ModuleContext) -> ModuleOutcome:
     store = find_store(shell.params)
-    tries = [] if shell.check_mode else make_tries(shell.params, store)
-    failed = [Reason(one.code, one.message, one.way_on) for one in tries if one.result == FAILED]
+    tries = [] if shell.check_mode else run_delivery_tries(shell.params, store)
+    failed = [Reason(one.code, one.message, one.remedy_with_retry) for one in tries if one.result == FAILED]
     drill: dict[str, t.Any] = {}
     try:
-        drill = record(store, shell.params["drill"], tries) if store else {}
+        drill = record_tries(store, shell.params["drill"], tries) if store else {}
     except (OSError, DsmError) as error:
         shell.warn(f"The try of dsm_recovery_backup is not recorded, so readiness does not know it: {error}")
-    return Outcome(
+    return ModuleOutcome(
         False,
         reasons=[reason.as_dict() for reason in failed],
         untried=[one.sentence for one in tries if one.result == UNTRIED],
@@ -185,14 +189,14 @@ def main() -> None:
     scp: dict[str, t.Any] = {name: {"type": "str"} for name in ("server_ip", "authmode", "username", "path")}
     scp["password"] = {"type": "str", "no_log": True}
     spec = {
-        **store_spec("cluster"),
+        **build_store_spec("cluster"),
         "scp": {"type": "dict", "default": {}, "options": scp},
         "sources": {"type": "list", "elements": "raw", "default": []},
         "key_file": {"type": "path", "required": True, "no_log": False},
         "known_hosts": {"type": "path", "required": True},
         "drill": {"type": "str"},
     }
-    run_module(spec, body, mutually_exclusive=ONE_NAME)
+    run_module(spec, run_delivery_trial, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

@@ -188,7 +188,11 @@ import time
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
     drill_files,
     drill_record,
@@ -197,8 +201,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    chosen_store,
-    store_spec,
+    build_store_spec,
+    open_chosen_store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -210,7 +214,7 @@ def argument_spec() -> dict[str, t.Any]:
     share = {"type": "float", "default": 0}
     run = {"id": {"type": "str", "required": True}, "seconds": {"type": "float", "required": True}}
     return {
-        **store_spec("cluster"),
+        **build_store_spec("cluster"),
         "id": {"type": "str", "required": True},
         "state": {
             "type": "str",
@@ -238,18 +242,18 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def body(shell: Shell) -> Outcome:
+def update_drill_record(shell: ModuleContext) -> ModuleOutcome:
     """Update the record of the drill."""
     params = shell.params
     now = time.time()
-    store = chosen_store(params)
-    name = drill_files.name_of(params["id"])
-    earlier = drill_files.read(store, name)
+    store = open_chosen_store(params)
+    name = drill_files.build_file_name(params["id"])
+    earlier = drill_files.read_drill(store, name)
     if earlier and (params["run"] or params["state"] == "served"):
-        earlier = time_to_serve.with_runs_from_steps(earlier)
-    nodes = drill_record.nodes_of(params["production"], params["configs"])
+        earlier = time_to_serve.derive_runs_from_steps(earlier)
+    nodes = drill_record.build_production_snapshot(params["production"], params["configs"])
     if params["state"] == "begun":
-        found = drill_record.begin(
+        found = drill_record.begin_record(
             name,
             params["scenario"],
             now,
@@ -272,35 +276,37 @@ def body(shell: Shell) -> Outcome:
     elif params["state"] == "step":
         found = _begin_step(store, earlier, params, now)
     elif params["state"] == "failed":
-        found = drill_record.fail(earlier, now, params["problem"])
+        found = drill_record.fail_step(earlier, now, params["problem"])
     elif params["state"] == "ended":
         more = {key: params[key] for key in ("proved", "not_proved", "objects", "version")}
-        found = drill_record.end(earlier, now, nodes=nodes, problem=params["problem"], **more)
-        found["log"] = _end_of_log(store)
+        found = drill_record.end_record(earlier, now, nodes=nodes, problem=params["problem"], **more)
+        found["log"] = _read_event_log_head(store)
     elif params["state"] == "redirected":
-        found = redirection.tried(earlier, now, params["problem"], params["findings"])
+        found = redirection.record_redirection_try(earlier, now, params["problem"], params["findings"])
     else:
         found = earlier
     if params["run"]:
-        found = time_to_serve.with_run(found, params["run"], now)
+        found = time_to_serve.record_run_time(found, params["run"], now)
     if params["state"] == "served" and not found.get("served"):
-        found = time_to_serve.served(found, now, is_complete=bool(params["run"]), proved=params["proved"])
-        found["log"] = _end_of_log(store)
+        found = time_to_serve.record_clients_served(
+            found, now, is_complete=bool(params["run"]), proved=params["proved"]
+        )
+        found["log"] = _read_event_log_head(store)
     if params["state"] == "served" and not found.get("approved"):
-        found = drill_record.with_approval(found, store.ledger.chain().events)
+        found = drill_record.add_approval(found, store.ledger.chain().events)
     if not shell.check_mode:
-        drill_files.write(store, found)
-    return Outcome(False, drill=found)
+        drill_files.write_drill(store, found)
+    return ModuleOutcome(False, drill=found)
 
 
 def _begin_step(
     store: ClusterStore, record: drill_record.Drill, params: dict[str, t.Any], now: float
 ) -> dict[str, t.Any]:
-    backup = drill_files.backup(store, params["backup"]) if params["backup"] else None
-    return drill_record.step(record, params["step"], now, backup, params["problem"])
+    backup = drill_files.read_backup_summary(store, params["backup"]) if params["backup"] else None
+    return drill_record.begin_step(record, params["step"], now, backup, params["problem"])
 
 
-def _end_of_log(store: ClusterStore) -> dict[str, t.Any]:
+def _read_event_log_head(store: ClusterStore) -> dict[str, t.Any]:
     events = store.ledger.chain().events
     return {"events": len(events), "head": events[-1].hash if events else ""}
 
@@ -308,7 +314,7 @@ def _end_of_log(store: ClusterStore) -> dict[str, t.Any]:
 def main() -> None:
     """Entry point."""
     needed = [("state", "begun", ["node"]), ("state", "step", ["step"]), ("state", "timed", ["run"])]
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME, required_if=needed)
+    run_module(argument_spec(), update_drill_record, mutually_exclusive=ONE_NAME, required_if=needed)
 
 
 if __name__ == "__main__":

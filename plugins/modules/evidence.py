@@ -120,9 +120,13 @@ file:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import chosen_store
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import open_chosen_store
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -140,30 +144,32 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def body(shell: Shell) -> Outcome:
+def read_or_sign_evidence(shell: ModuleContext) -> ModuleOutcome:
     """Read, sign or keep the evidence."""
     params = shell.params
     if params["state"] == "signed":
-        signed, signature = ledger_signatures.sign(shell.runner, params["key"], params["statement"])
-        return Outcome(False, statement=signed, signature=signature)
-    store = chosen_store(params)
+        signed, signature = ledger_signatures.sign_statement(shell.runner, params["key"], params["statement"])
+        return ModuleOutcome(False, statement=signed, signature=signature)
+    store = open_chosen_store(params)
     if params["state"] == "kept":
-        path, new = ledger_signatures.keep(store, params["statement"], params["signature"], not shell.check_mode)
-        return Outcome(new, before={"file": None if new else path}, after={"file": path}, file=path)
-    statement, log = ledger_signatures.draft(store, params["began"], params["reports"], params["checksums"])
+        path, new = ledger_signatures.write_signature(
+            store, params["statement"], params["signature"], not shell.check_mode
+        )
+        return ModuleOutcome(new, before={"file": None if new else path}, after={"file": path}, file=path)
+    statement, log = ledger_signatures.draft_statement(store, params["began"], params["reports"], params["checksums"])
     if log["lost"]:
         shell.warn(
             f"The event log no longer has the events of {len(log['lost'])} signatures. If it was repaired, keep the "
             "damaged log for the auditor. If not, it was exchanged."
         )
-    return Outcome(False, statement=statement, log=log)
+    return ModuleOutcome(False, statement=statement, log=log)
 
 
 def main() -> None:
     """Entry point."""
     run_module(
         argument_spec(),
-        body,
+        read_or_sign_evidence,
         required_if=[
             ("state", "read", ["store"]),
             ("state", "signed", ["key", "statement"]),

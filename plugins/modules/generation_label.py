@@ -72,10 +72,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import m
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import local_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import read_cluster_fingerprint
 
 
-class Labels(t.NamedTuple):
+class NodeLabels(t.NamedTuple):
     """The labels of this collection on one node. None stands for unknown."""
 
     generation: int | None
@@ -84,12 +84,12 @@ class Labels(t.NamedTuple):
 
 def is_among(node: cluster_model.Member, given: t.Iterable[str]) -> bool:
     """Whether one of the names is that of the node."""
-    return any(names.alike(node.name, name) for name in given)
+    return any(names.may_be_same_node(node.name, name) for name in given)
 
 
-def wanted_labels(
+def plan_node_labels(
     params: t.Mapping[str, t.Any], fingerprint: str | None, nodes: list[cluster_model.Member]
-) -> dict[str, Labels]:
+) -> dict[str, NodeLabels]:
     """Return the labels that each node of the cluster with this fingerprint should have."""
     recorded = [
         entry.get("generation") or 0 for entry in params["generations"] if entry.get("fingerprint") == fingerprint
@@ -97,16 +97,16 @@ def wanted_labels(
     # An old copy of the event log may know less than the nodes.
     labelled = [node.generation or 0 for node in nodes]
     number = max(recorded + labelled, default=0)
-    of_a_member = Labels(number, guest=False) if number else Labels(None, None)
+    of_a_member = NodeLabels(number, guest=False) if number else NodeLabels(None, None)
     wanted = {}
     for node in nodes:
         is_guest = node.guest or is_among(node, params["guests"])
         belongs_to_production = is_among(node, params["adopted"]) or (bool(recorded) and not is_guest)
-        wanted[node.name] = of_a_member if belongs_to_production else Labels(node.generation, node.guest)
+        wanted[node.name] = of_a_member if belongs_to_production else NodeLabels(node.generation, node.guest)
     return wanted
 
 
-def relabel(reader: ClusterReader, node: cluster_model.Member, generation: int | None) -> None:
+def relabel_node(reader: ClusterReader, node: cluster_model.Member, generation: int | None) -> None:
     """Label a node as a member of this generation, and no longer as a guest."""
     if node.guest:
         reader.label(node.name, cluster_model.GUEST_LABEL, None)
@@ -114,32 +114,32 @@ def relabel(reader: ClusterReader, node: cluster_model.Member, generation: int |
         reader.label(node.name, cluster_model.GENERATION_LABEL, str(generation))
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def label_generation(shell: module.ModuleContext) -> module.ModuleOutcome:
     params = shell.params
     reader = ClusterReader(shell.runner, params["kubeconfig"], params["timeout"])
     before = {}
     after = {}
     try:
-        fingerprint = local_fingerprint(params["kubeconfig"])
+        fingerprint = read_cluster_fingerprint(params["kubeconfig"])
         nodes = reader.nodes()
-        wanted = wanted_labels(params, fingerprint, nodes)
+        wanted = plan_node_labels(params, fingerprint, nodes)
         for node in nodes:
-            before[node.name] = Labels(node.generation, node.guest)._asdict()
+            before[node.name] = NodeLabels(node.generation, node.guest)._asdict()
             after[node.name] = wanted[node.name]._asdict()
             if before[node.name] != after[node.name] and not shell.check_mode:
-                relabel(reader, node, wanted[node.name].generation)
+                relabel_node(reader, node, wanted[node.name].generation)
     except DsmError as error:
         shell.warn(f"The nodes were not labelled with the generation of production: {error.message} {error.remedy}")
-        return module.Outcome(bool(shell.runner.actions))
-    return module.Outcome(before != after, before, after)
+        return module.ModuleOutcome(bool(shell.runner.actions))
+    return module.ModuleOutcome(before != after, before, after)
 
 
 def main() -> None:
-    spec = module.kubeconfig_spec(20.0)
-    spec.update(module.appliance_spec())
+    spec = module.build_kubeconfig_spec(20.0)
+    spec.update(module.build_appliance_spec())
     for option, elements in (("generations", "dict"), ("guests", "str"), ("adopted", "str")):
         spec[option] = {"type": "list", "elements": elements, "default": []}
-    module.run_module(spec, body)
+    module.run_module(spec, label_generation)
 
 
 if __name__ == "__main__":

@@ -197,19 +197,25 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, api_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
+    ApiClient,
+    ApiEndpoint,
+    build_api_spec,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    appliance_spec,
+    ModuleContext,
+    ModuleOutcome,
+    build_appliance_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cached_cluster_view import cluster_seen
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import resolve
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cached_cluster_view import (
+    read_cached_cluster,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import resolve_host_name
 
 ARGUMENT_SPEC = dict(
-    api_spec(),
-    **appliance_spec(),
+    build_api_spec(),
+    **build_appliance_spec(),
     endpoints={
         "type": "list",
         "elements": "dict",
@@ -230,22 +236,24 @@ ARGUMENT_SPEC = dict(
 )
 
 
-def body(shell: Shell) -> Outcome:
+def probe_endpoints(shell: ModuleContext) -> ModuleOutcome:
     """Query all endpoints in parallel. Otherwise, the timeouts of those that do not respond would add up."""
     params = shell.params
     wanted = [dict(endpoint, service=False) for endpoint in params["endpoints"]]
     if params["service_name"]:
-        wanted.extend(_service(params["service_name"].strip(), params["service_port"]))
+        wanted.extend(_list_service_endpoints(params["service_name"].strip(), params["service_port"]))
     with ThreadPoolExecutor(max_workers=32) as pool:
-        seen = pool.submit(_cluster_seen, shell) if params["kubeconfig"] else None
-        endpoints = list(pool.map(lambda endpoint: _probe(endpoint, params), wanted))
+        seen = pool.submit(_read_cluster_view, shell) if params["kubeconfig"] else None
+        endpoints = list(pool.map(lambda endpoint: _probe_endpoint(endpoint, params), wanted))
         cluster = seen.result() if seen else None
-    return Outcome(False, endpoints=endpoints, cluster_seen=cluster, summary=health.summarise(endpoints))
+    return ModuleOutcome(
+        False, endpoints=endpoints, cluster_seen=cluster, summary=health.summarise_endpoints(endpoints)
+    )
 
 
-def _cluster_seen(shell: Shell) -> dict[str, t.Any]:
+def _read_cluster_view(shell: ModuleContext) -> dict[str, t.Any]:
     params = shell.params
-    return cluster_seen(
+    return read_cached_cluster(
         shell.runner,
         params["kubeconfig"],
         params["nodetool_argv"],
@@ -255,16 +263,16 @@ def _cluster_seen(shell: Shell) -> dict[str, t.Any]:
     )
 
 
-def _service(name: str, port: int) -> list[dict[str, t.Any]]:
+def _list_service_endpoints(name: str, port: int) -> list[dict[str, t.Any]]:
     """Return an endpoint for each address of the service name."""
     entry = {"name": name, "host": name, "port": port, "cluster": None, "service": True}
-    return [dict(entry, address=address) for address in resolve(name) or [name]]
+    return [dict(entry, address=address) for address in resolve_host_name(name) or [name]]
 
 
-def _probe(endpoint: dict[str, t.Any], params: dict[str, t.Any]) -> dict[str, t.Any]:
+def _probe_endpoint(endpoint: dict[str, t.Any], params: dict[str, t.Any]) -> dict[str, t.Any]:
     """Return the state of one endpoint, with the answers to its health checks."""
-    address = Endpoint(endpoint["address"], endpoint["port"], endpoint["host"])
-    api = Api(address, params["ca_path"], params["timeout"], params["ca_pem"])
+    address = ApiEndpoint(endpoint["address"], endpoint["port"], endpoint["host"])
+    api = ApiClient(address, params["ca_path"], params["timeout"], params["ca_pem"])
     verdict, answers, reading = api.state(params["api_key"], endpoint["service"])
     confirmed_by = "login" if params["api_key"] else "version"
     return {
@@ -282,7 +290,7 @@ def _probe(endpoint: dict[str, t.Any], params: dict[str, t.Any]) -> dict[str, t.
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body)
+    run_module(ARGUMENT_SPEC, probe_endpoints)
 
 
 if __name__ == "__main__":

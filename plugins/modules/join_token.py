@@ -98,13 +98,15 @@ import datetime
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Completed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import CompletedCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import kubeadm
 
 MARK = "kmsops.fortanix_dsm"
 
 
-def run(shell: module.Shell, *words: str, reading: bool = False, check: bool = True) -> Completed:
+def run_kubeadm_token(
+    shell: module.ModuleContext, *words: str, reading: bool = False, check: bool = True
+) -> CompletedCommand:
     """Run ``kubeadm token`` with these words, and return how it ended."""
     environ = {"KUBECONFIG": shell.params["kubeconfig"]}
     return shell.runner.run(
@@ -116,45 +118,49 @@ def run(shell: module.Shell, *words: str, reading: bool = False, check: bool = T
     )
 
 
-def listed(shell: module.Shell) -> list[kubeadm.Token]:
+def list_tokens(shell: module.ModuleContext) -> list[kubeadm.BootstrapToken]:
     """Return the tokens. They are read as JSON if this version of kubeadm supports it."""
-    done = run(shell, "list", "-o", "json", reading=True, check=False)
+    done = run_kubeadm_token(shell, "list", "-o", "json", reading=True, check=False)
     if done.rc != 0:
-        done = run(shell, "list", reading=True)
+        done = run_kubeadm_token(shell, "list", reading=True)
     return kubeadm.parse_token_list(done.stdout)
 
 
-def mark(run_id: str | None) -> str:
+def build_token_description(run_id: str | None) -> str:
     return f"{MARK} run={run_id or 'none'}"
 
 
-def present(shell: module.Shell) -> module.Outcome:
+def find_or_create_token(shell: module.ModuleContext) -> module.ModuleOutcome:
     now = datetime.datetime.now(datetime.timezone.utc)
     # Use the token that expires last. Tokens that never expire are a risk and are not reused.
     usable = [
         token
-        for token in listed(shell)
+        for token in list_tokens(shell)
         if "authentication" in token.usages and token.expires and token.seconds_left(now) >= shell.params["min_ttl"]
     ]
     best = max(usable, key=lambda token: token.seconds_left(now), default=None)
     before = {"token_ids": sorted(token.token_id for token in usable)}
     if best is not None:
-        return answer(False, before, before, best)
+        return build_token_outcome(False, before, before, best)
     if shell.check_mode:
-        return answer(True, before, {"token_ids": ["(a new one)"]}, None)
+        return build_token_outcome(True, before, {"token_ids": ["(a new one)"]}, None)
     life = max(shell.params["ttl"], shell.params["min_ttl"])
-    done = run(shell, "create", "--ttl", f"{life}s", "--description", mark(shell.params["run_id"]))
+    done = run_kubeadm_token(
+        shell, "create", "--ttl", f"{life}s", "--description", build_token_description(shell.params["run_id"])
+    )
     value = kubeadm.parse_created_token(done.stdout)
-    made = next((token for token in listed(shell) if token.token == value), None)
+    made = next((token for token in list_tokens(shell) if token.token == value), None)
     if made is None:
         raise errors.Unreadable(
             "A token was created, but is not listed.", remedy="Check kubeadm token list on that member."
         )
-    return answer(True, before, {"token_ids": [made.token_id]}, made)
+    return build_token_outcome(True, before, {"token_ids": [made.token_id]}, made)
 
 
-def answer(changed: bool, before: t.Any, after: t.Any, token: kubeadm.Token | None) -> module.Outcome:
-    return module.Outcome(
+def build_token_outcome(
+    changed: bool, before: t.Any, after: t.Any, token: kubeadm.BootstrapToken | None
+) -> module.ModuleOutcome:
+    return module.ModuleOutcome(
         changed,
         before,
         after,
@@ -165,10 +171,10 @@ def answer(changed: bool, before: t.Any, after: t.Any, token: kubeadm.Token | No
     )
 
 
-def absent(shell: module.Shell) -> module.Outcome:
+def delete_tokens(shell: module.ModuleContext) -> module.ModuleOutcome:
     wanted = (shell.params["token"] or "")[:6]
-    marked = mark(shell.params["run_id"])
-    tokens = listed(shell)
+    marked = build_token_description(shell.params["run_id"])
+    tokens = list_tokens(shell)
     chosen = [token for token in tokens if (token.token_id == wanted if wanted else token.description == marked)]
     foreign = [token.token_id for token in chosen if not token.description.startswith(MARK)]
     if foreign:
@@ -179,10 +185,10 @@ def absent(shell: module.Shell) -> module.Outcome:
         )
     for token in chosen:
         if not shell.check_mode:
-            run(shell, "delete", token.token_id)
+            run_kubeadm_token(shell, "delete", token.token_id)
     ids = [token.token_id for token in tokens]
     gone = [token.token_id for token in chosen]
-    return module.Outcome(
+    return module.ModuleOutcome(
         bool(gone),
         {"token_ids": sorted(ids)},
         {"token_ids": sorted(set(ids) - set(gone))},
@@ -197,15 +203,15 @@ def absent(shell: module.Shell) -> module.Outcome:
 def main() -> None:
     module.run_module(
         dict(
-            module.kubeconfig_spec(),
-            **module.appliance_spec(),
+            module.build_kubeconfig_spec(),
+            **module.build_appliance_spec(),
             state={"type": "str", "choices": ["present", "absent"], "default": "present"},
             min_ttl={"type": "int", "default": 3600},
             ttl={"type": "int", "default": 14400},
             token={"type": "str", "no_log": True},
             run_id={"type": "str"},
         ),
-        lambda shell: present(shell) if shell.params["state"] == "present" else absent(shell),
+        lambda shell: find_or_create_token(shell) if shell.params["state"] == "present" else delete_tokens(shell),
         required_if=[("state", "absent", ["token", "run_id"], True)],
     )
 

@@ -300,30 +300,38 @@ folded:
 import contextlib
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import unwritable
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import check_directory_writable
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
     FoldedLog,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import KINDS, STATE_KINDS, Chain
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import repair
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import (
+    KINDS,
+    STATE_KINDS,
+    EventChain,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import repair_event_log
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    chosen,
-    chosen_store,
-    store_spec,
+    build_store_spec,
+    open_chosen_store,
+    read_cluster_options,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import shortened
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import shorten_event_log
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import brief_info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_packed_store_info
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        **store_spec("cluster", "new", "run"),
+        **build_store_spec("cluster", "new", "run"),
         "state": {"type": "str", "choices": ["read", "appended", "verified", "repaired"], "default": "read"},
         "events": {"type": "bool", "default": True},
         "brief": {"type": "bool", "default": False},
@@ -334,17 +342,21 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def body(shell: Shell) -> Outcome:
+def read_or_update_event_log(shell: ModuleContext) -> ModuleOutcome:
     """Append to the event log, or read, check or repair it."""
-    outcome = {"appended": _append, "repaired": _repair}.get(shell.params["state"], _read)(shell)
+    outcome = {"appended": _append_event, "repaired": _repair_event_log}.get(shell.params["state"], _read_event_log)(
+        shell
+    )
     if shell.params["catalogue"] and outcome.returns["known"]:
         # The log counts without the list. Module backup_info then runs, and says what is wrong.
         with contextlib.suppress(Exception):
-            outcome.returns["catalogue"] = brief_info(shell.params["store"], outcome.returns["cluster_id"], "")
+            outcome.returns["catalogue"] = read_packed_store_info(
+                shell.params["store"], outcome.returns["cluster_id"], ""
+            )
     return outcome
 
 
-def _append(shell: Shell) -> Outcome:
+def _append_event(shell: ModuleContext) -> ModuleOutcome:
     params = shell.params
     if params["fingerprint"]:
         store = ClusterStore.open(
@@ -368,20 +380,20 @@ def _append(shell: Shell) -> Outcome:
     changed = new and params["kind"] in STATE_KINDS
     state = {"kind": event.kind, "subject": event.subject, "data": dict(event.data)}
     chain = store.ledger.chain()
-    return Outcome(
+    return ModuleOutcome(
         changed,
         before=None if changed else state,
         after=state,
         appended=new,
         event=event.as_dict(),
-        **_common(store, chain, shell),
+        **_build_common_results(store, chain, shell),
     )
 
 
-def _repair(shell: Shell) -> Outcome:
-    store = chosen_store(shell.params)
+def _repair_event_log(shell: ModuleContext) -> ModuleOutcome:
+    store = open_chosen_store(shell.params)
     before = [problem.message for problem in store.ledger.chain().problems]
-    repaired, damaged_file = repair(store, shell.params["run_id"], write=not shell.check_mode)
+    repaired, damaged_file = repair_event_log(store, shell.params["run_id"], write=not shell.check_mode)
     if repaired.lost:
         shell.warn(
             f"{len(repaired.lost)} events of the event log are lost, {repaired.kept} are kept. Record lost events "
@@ -390,10 +402,10 @@ def _repair(shell: Shell) -> Outcome:
     if repaired.unverified:
         shell.warn(
             f"{len(repaired.unverified)} backups are not verified. Verify them, also before a failover: "
-            f"{command('verify_backups')}"
+            f"{format_command('verify_backups')}"
         )
     chain = store.ledger.chain()
-    return Outcome(
+    return ModuleOutcome(
         damaged_file is not None,
         before={"problems": before if damaged_file else []},
         after={"problems": []},
@@ -403,36 +415,38 @@ def _repair(shell: Shell) -> Outcome:
         unverified=list(repaired.unverified),
         gone=list(repaired.gone),
         damaged_file=damaged_file,
-        **_common(store, chain, shell),
+        **_build_common_results(store, chain, shell),
     )
 
 
-def _read(shell: Shell) -> Outcome:
+def _read_event_log(shell: ModuleContext) -> ModuleOutcome:
     params = shell.params
     checked = params["state"] == "verified"
-    store = chosen_store(params) if checked else ClusterStore.find(params["store"], **chosen(params))
+    store = open_chosen_store(params) if checked else ClusterStore.find(params["store"], **read_cluster_options(params))
     if store is None:
-        return Outcome(False, events=[], **_common(None, Chain(), shell))
-    chain = store.ledger.trusted() if checked else store.ledger.chain()
+        return ModuleOutcome(False, events=[], **_build_common_results(None, EventChain(), shell))
+    chain = store.ledger.require_intact() if checked else store.ledger.chain()
     if chain.problems:
         shell.warn(f"The event log is damaged after {len(chain.events)} events. {store.ledger.remedy}")
     if params["events"]:
-        return Outcome(False, events=[event.as_dict() for event in chain.events], **_common(store, chain, shell))
-    common = _common(store, chain, shell)
+        return ModuleOutcome(
+            False, events=[event.as_dict() for event in chain.events], **_build_common_results(store, chain, shell)
+        )
+    common = _build_common_results(store, chain, shell)
     folded: FoldedLog = common["folded"]
     folded["pruned"] = {}
-    return Outcome(False, events=[], **common)
+    return ModuleOutcome(False, events=[], **common)
 
 
-def _common(store: ClusterStore | None, chain: Chain, shell: Shell) -> dict[str, t.Any]:
-    folded = fold(chain.events).as_dict()
+def _build_common_results(store: ClusterStore | None, chain: EventChain, shell: ModuleContext) -> dict[str, t.Any]:
+    folded = fold_events(chain.events).as_dict()
     return {
         "cluster_id": store.identity.cluster_id if store else None,
         "known": store is not None,
         "head": chain.head.as_dict() if chain.head else None,
         "problems": [{"code": item.code, "message": item.message} for item in chain.problems],
-        "folded": shortened(folded) if shell.params["brief"] else folded,
-        "unwritable": unwritable(store.root if store else shell.params["store"]),
+        "folded": shorten_event_log(folded) if shell.params["brief"] else folded,
+        "unwritable": check_directory_writable(store.root if store else shell.params["store"]),
     }
 
 
@@ -440,7 +454,7 @@ def main() -> None:
     """Entry point."""
     run_module(
         argument_spec(),
-        body,
+        read_or_update_event_log,
         mutually_exclusive=ONE_NAME,
         required_if=[("state", "appended", ["kind", "subject"])],
     )

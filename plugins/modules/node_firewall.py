@@ -127,7 +127,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.fir
 _SECONDS_TO_CONNECT = 3
 
 
-def source_towards(address: str) -> str:
+def find_source_address(address: str) -> str:
     """Return the address that the kernel chooses for packets to a host. None is sent."""
     try:
         family, kind, protocol, _name, there = socket.getaddrinfo(address, 9, type=socket.SOCK_DGRAM)[0]
@@ -149,18 +149,18 @@ def reaches_only_ssh(address: str, ports: t.Mapping[str, t.Any]) -> bool:
     return ssh_answers and not api_answers
 
 
-def source(shell: module.Shell) -> module.Outcome:
+def report_source_address(shell: module.ModuleContext) -> module.ModuleOutcome:
     address, ports = shell.params["address"], shell.params["ports"]
     is_translated = bool(ports) and reaches_only_ssh(address, ports)
-    return module.Outcome(False, source=source_towards(address), is_translated=is_translated)
+    return module.ModuleOutcome(False, source=find_source_address(address), is_translated=is_translated)
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def apply_firewall_state(shell: module.ModuleContext) -> module.ModuleOutcome:
     work = {
-        "present": node_firewall.isolate,
-        "confirmed": node_firewall.confirm,
-        "absent": node_firewall.lift,
-        "source": source,
+        "present": node_firewall.isolate_node,
+        "confirmed": node_firewall.confirm_isolation,
+        "absent": node_firewall.lift_isolation,
+        "source": report_source_address,
     }
     outcome = work[shell.params["state"]](shell)
     outcome.changed |= node_notes.update_notes(shell.params["notes"], shell.check_mode)
@@ -170,7 +170,7 @@ def body(shell: module.Shell) -> module.Outcome:
 def main() -> None:
     texts = {"type": "list", "elements": "str", "default": []}
     spec: dict[str, t.Any] = {
-        **module.appliance_spec(),
+        **module.build_appliance_spec(),
         "state": {"type": "str", "choices": ["present", "confirmed", "absent", "source"], "required": True},
         "address": {"type": "str"},
         "peers": texts,
@@ -182,7 +182,9 @@ def main() -> None:
         "ports": {"type": "dict"},
         "notes": {"type": "dict", "default": {}},
     }
-    module.run_module(spec, body, required_if=[("state", state, ["address"]) for state in ("present", "source")])
+    module.run_module(
+        spec, apply_firewall_state, required_if=[("state", state, ["address"]) for state in ("present", "source")]
+    )
 
 
 if __name__ == "__main__":

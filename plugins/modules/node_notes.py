@@ -33,16 +33,20 @@ EXAMPLES = r"""
 
 RETURN = r""""""
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.node_notes import update_notes
 
 
-def body(shell: Shell) -> Outcome:
-    return Outcome(update_notes(shell.params["notes"], shell.check_mode))
+def write_node_notes(shell: ModuleContext) -> ModuleOutcome:
+    return ModuleOutcome(update_notes(shell.params["notes"], shell.check_mode))
 
 
 def main() -> None:
-    run_module({"notes": {"type": "dict", "required": True}}, body)
+    run_module({"notes": {"type": "dict", "required": True}}, write_node_notes)
 
 
 if __name__ == "__main__":

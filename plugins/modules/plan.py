@@ -318,15 +318,17 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, refuse_unless_accepted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    accept_spec,
+    ModuleContext,
+    ModuleOutcome,
+    build_accept_spec,
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import request_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import (
+    check_names_and_times,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import result_of_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
 
 _ENDPOINT = {
@@ -336,7 +338,7 @@ _ENDPOINT = {
     "host": {"type": "str"},
 }
 ARGUMENT_SPEC = dict(
-    accept_spec(),
+    build_accept_spec(),
     # What the retention policy deletes is not observed.
     goal={"type": "str", "choices": [name for name in GOALS if name != "prune"], "required": True},
     host={"type": "str"},
@@ -365,14 +367,14 @@ REQUIRED_IF = [
 ]
 
 
-def body(shell: Shell) -> Outcome:
+def run_planner(shell: ModuleContext) -> ModuleOutcome:
     """Return the plan for what the hosts have reported."""
     seen: PlannerInput | None = shell.params["seen"]
-    _refuse_unknown(shell.params, [host["name"] for host in seen["hosts"]] if seen else [])
-    return Outcome(False, **result_of_plan(shell.params, shell.check_mode))
+    _require_valid_request(shell.params, [host["name"] for host in seen["hosts"]] if seen else [])
+    return ModuleOutcome(False, **build_plan_result(shell.params, shell.check_mode))
 
 
-def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:
+def _require_valid_request(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:
     if not known:
         raise Refused(
             "No host was asked for its state since the last change.",
@@ -384,11 +386,11 @@ def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> No
     unknown = [
         Reason("HOST_UNKNOWN", f"{name} is no host of the inventory", remedy) for name in named if name not in known
     ]
-    refuse_unless_accepted(unknown + request_problems(params["goal"], params["seen"]), (), "Nothing was planned.")
+    refuse_unless_accepted(unknown + check_names_and_times(params["goal"], params["seen"]), (), "Nothing was planned.")
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body, required_if=REQUIRED_IF)
+    run_module(ARGUMENT_SPEC, run_planner, required_if=REQUIRED_IF)
 
 
 if __name__ == "__main__":

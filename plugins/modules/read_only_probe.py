@@ -153,14 +153,18 @@ report:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import probe_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import login_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe import Probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import build_api_login_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe import ProbeRunner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import OPT_IN
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import Access
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import ProbeSessions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 
 ARGUMENT_SPEC = dict(
-    login_spec(),
+    build_api_login_spec(),
     phase={"type": "str", "choices": ["prepare", "probe", "clean"], "required": True},
     state_file={"type": "path", "default": "~/.kmsops/read-only-probe.json"},
     system_user={"type": "str"},
@@ -175,33 +179,33 @@ MODULE_RULES = {
 }
 
 
-def body(shell: Shell) -> Outcome:
+def run_probe_phase(shell: ModuleContext) -> ModuleOutcome:
     """Run one phase of the probe, and always log out."""
     params = shell.params
-    access = Access(params)
+    access = ProbeSessions(params)
     try:
-        probe = Probe(access, params)
+        probe = ProbeRunner(access, params)
         done = getattr(probe, params["phase"])(shell.check_mode)
-        glass = probe.break_glass()
+        glass = probe.find_password_logins()
     finally:
         access.log_out()
     if params["phase"] == "clean":
-        report = probe_rules.cleaned(done.before, shell.check_mode)
+        report = probe_rules.format_deleted_objects(done.before, shell.check_mode)
     else:
-        report = probe_rules.report(done.rows, glass)
-    return Outcome(
+        report = probe_rules.format_probe_report(done.rows, glass)
+    return ModuleOutcome(
         done.changed,
         {"objects": done.before},
         {"objects": done.after},
         rows=done.rows,
-        counts=probe_rules.counts(done.rows),
+        counts=probe_rules.count_probe_results(done.rows),
         break_glass=glass,
         report=report,
     )
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body, **MODULE_RULES)
+    run_module(ARGUMENT_SPEC, run_probe_phase, **MODULE_RULES)
 
 
 if __name__ == "__main__":

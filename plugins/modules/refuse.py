@@ -49,8 +49,12 @@ msg:
   type: str
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
 
 ARGUMENT_SPEC = {
     "reasons": {"type": "list", "elements": "dict", "required": True},
@@ -59,14 +63,14 @@ ARGUMENT_SPEC = {
 }
 
 
-def body(shell: Shell) -> Outcome:
+def build_refusal_outcome(shell: ModuleContext) -> ModuleOutcome:
     """Return the text. Only the action of this module fails with it."""
     options = shell.params
-    return Outcome(False, **refusal(options["reasons"], options["accepted"], options["notes"]))
+    return ModuleOutcome(False, **build_refusal_result(options["reasons"], options["accepted"], options["notes"]))
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body)
+    run_module(ARGUMENT_SPEC, build_refusal_outcome)
 
 
 if __name__ == "__main__":

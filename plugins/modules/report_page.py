@@ -71,10 +71,16 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.atomic_write import write_atomic
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import json_documents
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import KINDS, page
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_signatures import report_name
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import KINDS, render_report_page
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_signatures import (
+    read_report_name,
+)
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -87,10 +93,10 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def body(shell: Shell) -> Outcome:
+def write_report_page(shell: ModuleContext) -> ModuleOutcome:
     """Write the page if its content has changed."""
     path = shell.params["path"]
-    document = shell.params["document"] if shell.params["src"] is None else _read(shell.params["src"])
+    document = shell.params["document"] if shell.params["src"] is None else _read_report(shell.params["src"])
     if document.get("kind") not in KINDS:
         raise Refused(
             f"This is no report: its kind is {document.get('kind')!r}.",
@@ -98,7 +104,7 @@ def body(shell: Shell) -> Outcome:
             f"Pass a document of kind {' or '.join(KINDS)}, as the modules drill and report_readiness make it.",
         )
     log = document["log"] if isinstance(document.get("log"), dict) else {}
-    data = page({**document, "log": {**log, **shell.params["log"]}}).encode("utf-8")
+    data = render_report_page({**document, "log": {**log, **shell.params["log"]}}).encode("utf-8")
     after = hashlib.sha256(data).hexdigest()
     try:
         before = hashlib.sha256(disk.read_bytes(path)).hexdigest()
@@ -113,8 +119,8 @@ def body(shell: Shell) -> Outcome:
                 "PAGE_NOT_WRITTEN",
                 "Create its directory, or choose a path that this user may write to and that has space.",
             ) from None
-    checksums = {report_name(data, path): after}
-    return Outcome(
+    checksums = {read_report_name(data, path): after}
+    return ModuleOutcome(
         before != after,
         before={"sha256": before},
         after={"sha256": after},
@@ -124,19 +130,24 @@ def body(shell: Shell) -> Outcome:
     )
 
 
-def _read(path: str) -> dict[str, t.Any]:
+def _read_report(path: str) -> dict[str, t.Any]:
     try:
-        return json_documents.load(disk.read_bytes(path), path)
+        return json_documents.parse_json_object(disk.read_bytes(path), path)
     except FileNotFoundError:
         why = f"there is no file {path}"
-    except json_documents.Invalid as error:
+    except json_documents.InvalidDocumentError as error:
         why = str(error)
     raise Refused(f"The report cannot be read: {why}.", "NOT_A_REPORT", "Correct the option src.")
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=[("document", "src")], required_one_of=[("document", "src")])
+    run_module(
+        argument_spec(),
+        write_report_page,
+        mutually_exclusive=[("document", "src")],
+        required_one_of=[("document", "src")],
+    )
 
 
 if __name__ == "__main__":

@@ -236,20 +236,30 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import disk
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import cron
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import canonical
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    encode_canonical_json,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
     metrics,
     readiness_input,
     readiness_types,
     wording,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import check_path
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import require_metrics_path
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
+    ONE_NAME,
+    build_store_spec,
+    read_cluster_options,
+)
 
 
-def _texts(*names: str, **more: t.Any) -> dict[str, t.Any]:
+def _build_required_text_options(*names: str, **more: t.Any) -> dict[str, t.Any]:
     return {**{name: {"type": "str", "required": True} for name in names}, **more}
 
 
@@ -257,11 +267,11 @@ def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     text = {"type": "str", "default": ""}
     facts = {"type": "dict", "default": {}}
-    host = _texts("name", datacenter=text, state=facts, silence=text)
+    host = _build_required_text_options("name", datacenter=text, state=facts, silence=text)
     host["role"] = {"type": "str", "choices": ["dr", "spare", "former"], "required": True}
-    answer = _texts("code", "subject", "by", "at")
+    answer = _build_required_text_options("code", "subject", "by", "at")
     return {
-        **store_spec("cluster", "parts", "metrics"),
+        **build_store_spec("cluster", "parts", "metrics"),
         "name": text,
         "production": facts,
         "silence": text,
@@ -281,42 +291,44 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def body(shell: Shell) -> Outcome:
+def report_readiness(shell: ModuleContext) -> ModuleOutcome:
     """Collect the evidence and report the readiness of each cluster."""
     params = shell.params
-    check_path(params["metrics"])
+    require_metrics_path(params["metrics"])
     same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
-    seen = readiness_types.Situation(
+    seen = readiness_types.ReadinessInput(
         **{name: params[name] for name in same},
         surroundings=params["surroundings"],
         now=params["controller_time"] or 0.0,
-        standby=[readiness_types.StandBy(**host) for host in params["standby"]],
-        schedule=params["cron_schedule"] if _schedule(params["cron_schedule"]) else "",
+        standby=[readiness_types.StandbyHost(**host) for host in params["standby"]],
+        schedule=params["cron_schedule"] if _parse_schedule(params["cron_schedule"]) else "",
         data_loss_target=params["target_data_loss"],
         recovery_time_target=params["target_recovery_time"],
     )
-    reports = readiness_input.reports(params["store"], **chosen(params), require=params["require"], seen=seen)
+    reports = readiness_input.build_readiness_reports(
+        params["store"], **read_cluster_options(params), require=params["require"], seen=seen
+    )
     if params["metrics"] and not shell.check_mode:
-        disk.write_to_store(params["metrics"], metrics.render(reports).encode(), mode=0o644)
+        disk.write_to_store(params["metrics"], metrics.format_readiness_metrics(reports).encode(), mode=0o644)
     if params["output"] and not shell.check_mode:
-        disk.write_to_store(params["output"], canonical(reports[0]) + b"\n", mode=0o644)
+        disk.write_to_store(params["output"], encode_canonical_json(reports[0]) + b"\n", mode=0o644)
     order = list(readiness_types.VERDICTS.values())
     worst = reports[0]
     limit = params["fail_when"]
-    return Outcome(
+    return ModuleOutcome(
         False,
         report=worst,
         reports=reports,
-        lines=wording.lines(reports),
-        protection=wording.protection(worst),
-        line=wording.line(worst),
+        lines=wording.format_readiness_report(reports),
+        protection=wording.format_protection_checklist(worst),
+        line=wording.format_verdict_line(worst),
         fails=limit != "never" and order.index(worst["verdict"]) >= order.index(limit),
     )
 
 
-def _schedule(text: str) -> cron.Schedule | None:
+def _parse_schedule(text: str) -> cron.CronSchedule | None:
     try:
-        return cron.parse(text) if text else None
+        return cron.parse_cron_schedule(text) if text else None
     except cron.CronError as error:
         raise Refused(
             f"The schedule {text!r} is not understood: {error}.", "BAD_SCHEDULE", "Correct dsm_backup_schedule."
@@ -325,7 +337,7 @@ def _schedule(text: str) -> cron.Schedule | None:
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), report_readiness, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

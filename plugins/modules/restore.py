@@ -265,16 +265,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     restore_secrets,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import copy_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import Keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import DatabaseKeeper
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
 
 ARGUMENT_SPEC = {
-    **module.kubeconfig_spec(7200.0),
-    **module.confirmed_spec(),
-    **module.accept_spec(),
-    **module.appliance_spec(),
-    **isolation_check.isolation_spec(),
-    **cluster_reader.api_spec(),
+    **module.build_kubeconfig_spec(7200.0),
+    **module.build_confirm_role_spec(),
+    **module.build_accept_spec(),
+    **module.build_appliance_spec(),
+    **isolation_check.build_isolation_spec(),
+    **cluster_reader.build_local_api_spec(),
     "candidates": {
         "type": "list",
         "elements": "dict",
@@ -312,85 +312,93 @@ ARGUMENT_SPEC = {
 }
 
 
-def body(shell: module.Shell) -> module.Outcome:
+def restore_backup(shell: module.ModuleContext) -> module.ModuleOutcome:
     """Restore a backup and wait for DSM. Do nothing if one of the candidates is already restored."""
     params = shell.params
-    restore.follow_appliance(params, shell.appliance)
-    me = shell.host_identity()
-    reasons = shell.wrong_host_reasons(me)
+    restore.apply_appliance_settings(params, shell.appliance)
+    me = shell.read_host_identity()
+    reasons = shell.check_confirmed_host(me)
     if not params["candidates"]:
         # Role dr_restore learns from this what is wrong with the secrets before it changes the node.
-        reasons += [restore_rules.NO_CANDIDATE, *restore_secrets.reasons(params, None, me.name)]
+        reasons += [restore_rules.NO_CANDIDATE, *restore_secrets.check_restore_secrets(params, None, me.name)]
         errors.refuse_unless_accepted(
             reasons, params["accept"], f"Nothing was restored onto {me.name}.", "NO_CANDIDATE"
         )
-    candidates = [restore_rules.candidate_of(option) for option in params["candidates"]]
-    fingerprint = local_node.local_fingerprint(params["kubeconfig"])
-    journal = restore.Journal(params["state_dir"])
-    entry = journal.of(fingerprint)
+    candidates = [restore_rules.read_candidate(option) for option in params["candidates"]]
+    fingerprint = local_node.read_cluster_fingerprint(params["kubeconfig"])
+    journal = restore.RestoreJournal(params["state_dir"])
+    entry = journal.find_entry(fingerprint)
     ids = [candidate.id for candidate in candidates]
     if not reasons and entry is not None and entry["state"] == restore_rules.RESTORED and entry["candidate"] in ids:
-        return _outcome(journal, entry["candidate"], entry["candidate"], seconds=0.0, version=entry.get("version"))
+        return _build_outcome(
+            journal, entry["candidate"], entry["candidate"], seconds=0.0, version=entry.get("version")
+        )
     addresses = [params["api_address"], *params["expected_addresses"], *me.addresses, "127.0.0.1"]
-    endpoint = client.Endpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
-    api = client.Api(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
-    host = _host(shell, me, fingerprint, api)
-    reasons += restore_rules.journal_reasons(entry, ids, [step["name"] for step in params["steps"]])
-    reasons += restore_rules.host_reasons(host, peer_results.read(params["testimony"]))
+    endpoint = client.ApiEndpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
+    api = client.ApiClient(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
+    host = _read_restore_target(shell, me, fingerprint, api)
+    reasons += restore_rules.check_restore_journal(entry, ids, [step["name"] for step in params["steps"]])
+    reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["testimony"]))
     reasons += isolation_check.probe_isolation(params["isolation"], me.every_address)
-    reasons += restore.template_reasons(params, candidates)
-    reasons += restore_secrets.reasons(params, entry, me.name)
+    reasons += restore.check_restore_commands(params, candidates)
+    reasons += restore_secrets.check_restore_secrets(params, entry, me.name)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")
     if entry is None:
-        chosen, doubts, passed_over = restore.choose(candidates, host, params)
+        chosen, doubts, passed_over = restore.choose_staged_backup(candidates, host, params)
     else:
         chosen = candidates[ids.index(entry["candidate"])]
         doubts = []
         passed_over = []
     if chosen is None:
-        raise restore.none_chosen(host, passed_over, api)
-    steps = restore.filled_steps(params, chosen)
-    keeping = Keeping(shell)
-    may_have_keys = copy_rules.is_kept_before_restore(host.marker or {}, peer_results.required(params).process)
+        raise restore.build_no_candidate_error(host, passed_over, api)
+    steps = restore.build_restore_steps(params, chosen)
+    keeping = DatabaseKeeper(shell)
+    may_have_keys = copy_rules.needs_copy_before_restore(
+        host.marker or {}, peer_results.require_peer_results(params).process
+    )
     if params["keep_copy"] and may_have_keys and restore.would_start_a_step(steps, entry, shell.operations):
-        accepted += keeping.before_restore(me.name, fingerprint or "")
+        accepted += keeping.copy_before_restore(me.name, fingerprint or "")
     extra: dict[str, t.Any] = {
         "kept": keeping.kept,
         "accepted": [reason.as_dict() for reason in [*accepted, *doubts]],
         "passed_over": passed_over,
     }
     if shell.check_mode:
-        return _outcome(journal, None, chosen.id, state="planned", **extra)
+        return _build_outcome(journal, None, chosen.id, state="planned", **extra)
     shell.require_confirmed_host()
     started = time.monotonic()
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
-    with keeping.reporting():
-        with restore_secrets.provided(params, shell.operations) as secrets:
-            restore.carry_out(steps, journal, shell.operations, params["timeout"], secrets)
+    with keeping.report_copies_on_error():
+        with restore_secrets.provide_secrets(params, shell.operations) as secrets:
+            restore.run_restore_steps(steps, journal, shell.operations, params["timeout"], secrets)
         restore.await_service(api, params["health_timeout"], fingerprint or "")
-    version = cluster_reader.ask_version(api)[0]
+    version = cluster_reader.read_dsm_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
-    return _outcome(journal, None, chosen.id, seconds=round(time.monotonic() - started, 3), version=version, **extra)
+    return _build_outcome(
+        journal, None, chosen.id, seconds=round(time.monotonic() - started, 3), version=version, **extra
+    )
 
 
-def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None, api: client.Api) -> restore_rules.Host:
+def _read_restore_target(
+    shell: module.ModuleContext, me: module.LocalHostIdentity, fingerprint: str | None, api: client.ApiClient
+) -> restore_rules.RestoreTarget:
     nodes: tuple[str, ...] = ()
     if fingerprint is not None:
-        found = cluster_reader.reader_of(shell).nodes()
+        found = cluster_reader.build_cluster_reader(shell).nodes()
         nodes = tuple(me.name if member.answers_to([me.name, *me.addresses]) else member.name for member in found)
     role = shell.params["host_role"]
-    marker = local_node.read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
-    version = cluster_reader.ask_version(api)[0]
+    marker = local_node.read_creation_marker(os.path.join(shell.params["state_dir"], "trial.json"))
+    version = cluster_reader.read_dsm_version(api)[0]
     distrusted = version is None and api.ask_health("plain").failure in health.NOT_VERIFIED
-    return restore_rules.Host(me.name, role, me.serial, version, fingerprint, nodes, marker, distrusted)
+    return restore_rules.RestoreTarget(me.name, role, me.serial, version, fingerprint, nodes, marker, distrusted)
 
 
-def _outcome(
-    journal: restore.Journal, before: str | None, after: str, state: str = "restored", **returns: t.Any
-) -> module.Outcome:
+def _build_outcome(
+    journal: restore.RestoreJournal, before: str | None, after: str, state: str = "restored", **returns: t.Any
+) -> module.ModuleOutcome:
     defaults: dict[str, t.Any] = {"accepted": [], "kept": None, "passed_over": [], "seconds": 0.0, "version": None}
-    return module.Outcome(
+    return module.ModuleOutcome(
         before != after,
         {"restored": before},
         {"restored": after},
@@ -402,7 +410,7 @@ def _outcome(
 
 
 def main() -> None:
-    module.run_module(ARGUMENT_SPEC, body)
+    module.run_module(ARGUMENT_SPEC, restore_backup)
 
 
 if __name__ == "__main__":

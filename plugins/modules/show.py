@@ -71,27 +71,31 @@ parts:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import as_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_text
 
 #: In the order in which they are printed
 PARTS = ("standing", "warning", "outcome", "answer", "plan", "msg", "details")
 ARGUMENT_SPEC = {part: {"type": "raw"} for part in PARTS}
 
 
-def texts(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the results."""
-    parts = {part: as_text(options[part]) for part in PARTS if options.get(part)}
+    parts = {part: format_terminal_text(options[part]) for part in PARTS if options.get(part)}
     return {"msg": "\n".join(parts.values()), "parts": parts}
 
 
-def body(shell: Shell) -> Outcome:
+def build_message_outcome(shell: ModuleContext) -> ModuleOutcome:
     """Return the text. Only the action of this module can print it."""
-    return Outcome(False, **texts(shell.params))
+    return ModuleOutcome(False, **build_message_result(shell.params))
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body)
+    run_module(ARGUMENT_SPEC, build_message_outcome)
 
 
 if __name__ == "__main__":

@@ -93,15 +93,22 @@ import time
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Problem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import File, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import (
+    SourceFile,
+    plan_source_cleanup,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import (
-    State,
-    difference,
-    remove,
-    state,
+    FileState,
+    check_source_file,
+    delete_delivery_files,
+    read_file_state,
 )
 
 
@@ -117,7 +124,7 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def root_of(params: dict[str, t.Any]) -> str:
+def require_valid_root(params: dict[str, t.Any]) -> str:
     """Return the directory below which files may be removed. Raises :class:`Refused` with all invalid options."""
     reasons = Reasons()
     root: str = os.path.realpath(params["root"])
@@ -136,15 +143,17 @@ def root_of(params: dict[str, t.Any]) -> str:
     return root
 
 
-def compared(files: t.Iterable[File]) -> tuple[dict[File, State | None], list[Problem]]:
+def compare_delivered_files(
+    files: t.Iterable[SourceFile],
+) -> tuple[dict[SourceFile, FileState | None], list[DocumentProblem]]:
     """Compare delivered files with their backup. Returns the state of each that still exists, and the differences.
 
     All states are noted before the first file is read, so that a change in the meantime is noticed at the removal.
     """
-    states = {file: state(file.path) for file in files}
+    states = {file: read_file_state(file.path) for file in files}
     differences = []
     for file in list(states):
-        problem = difference(file)
+        problem = check_source_file(file)
         if problem and problem.code == "GONE":
             del states[file]
         elif problem:
@@ -152,21 +161,21 @@ def compared(files: t.Iterable[File]) -> tuple[dict[File, State | None], list[Pr
     return states, differences
 
 
-def body(shell: Shell) -> Outcome:
+def delete_shipped_deliveries(shell: ModuleContext) -> ModuleOutcome:
     """Remove the deliveries whose files are identical to verified backups in the store."""
-    root = root_of(shell.params)
+    root = require_valid_root(shell.params)
     remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
     removed: list[str] = []
     stays: list[dict[str, t.Any]] = []
-    going: list[File] = []
+    going: list[SourceFile] = []
     failures = Reasons()
-    for delivery, files, reasons_to_keep in plan(shell.params, root, time.time()):
+    for delivery, files, reasons_to_keep in plan_source_cleanup(shell.params, root, time.time()):
         objections = reasons_to_keep
         if not objections:
-            states, objections = compared(files)
+            states, objections = compare_delivered_files(files)
         if not objections:
             going += states
-            objections = [] if shell.check_mode else remove(delivery["name"], states, root)
+            objections = [] if shell.check_mode else delete_delivery_files(delivery["name"], states, root)
         if objections:
             stays.append({**delivery, "reasons": [problem._asdict() for problem in objections]})
             failures += [Reason(code, f"{why}.", remedy) for code, why in objections if code == "REMOVE_FAILED"]
@@ -180,12 +189,12 @@ def body(shell: Shell) -> Outcome:
         raise Refused(message, "REMOVE_FAILED", remedy, failures, removed=removed, freed=freed, stays=stays)
     before = {"files": [file.path for file in going]}
     after = {"files": [file.path for file in left]}
-    return Outcome(before != after, before=before, after=after, removed=removed, freed=freed, stays=stays)
+    return ModuleOutcome(before != after, before=before, after=after, removed=removed, freed=freed, stays=stays)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body)
+    run_module(argument_spec(), delete_shipped_deliveries)
 
 
 if __name__ == "__main__":

@@ -82,9 +82,13 @@ import os
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import sha256_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import hash_source_file
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -97,7 +101,7 @@ def argument_spec() -> dict[str, t.Any]:
     return {"files": {"type": "list", "elements": "dict", "required": True, "options": file}}
 
 
-def body(shell: Shell) -> Outcome:
+def hash_delivered_files(shell: ModuleContext) -> ModuleOutcome:
     """Hash each file that still has the given size and modification time."""
     files = shell.params["files"]
     reasons = [
@@ -111,18 +115,18 @@ def body(shell: Shell) -> Outcome:
     unhashed = []
     done = 0
     for file in files:
-        found = sha256_of(file["path"], file["size"], file["mtime"])
+        found = hash_source_file(file["path"], file["size"], file["mtime"])
         if isinstance(found, str):
             hashes[file["path"]] = found
             done += file["size"]
         else:
             unhashed.append({"path": file["path"], **found._asdict()})
-    return Outcome(False, hashes=hashes, unhashed=unhashed, bytes=done)
+    return ModuleOutcome(False, hashes=hashes, unhashed=unhashed, bytes=done)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), body)
+    run_module(argument_spec(), hash_delivered_files)
 
 
 if __name__ == "__main__":

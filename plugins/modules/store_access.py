@@ -80,7 +80,11 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed, Refused, TimedOut
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import atomic_write, text_encoding
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import leftover_secrets
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import confined_server
@@ -98,17 +102,17 @@ def find_user(name: str) -> pwd.struct_passwd:
         raise Refused(f"This node has no user {name}.", "BAD_ARGUMENTS", "Name one that can log in here.") from None
 
 
-def give_directory(path: str, user: pwd.struct_passwd) -> None:
+def create_private_directory(path: str, user: pwd.struct_passwd) -> None:
     """Make a directory private to a user, who also gets the parents that have to be created."""
     parent = os.path.dirname(os.path.abspath(path))
     if not os.path.exists(parent):
-        give_directory(parent, user)
+        create_private_directory(parent, user)
     os.makedirs(path, mode=0o700, exist_ok=True)
     os.chown(path, user.pw_uid, -1)
     os.chmod(path, 0o700)
 
 
-def note_key_file(path: str) -> None:
+def record_key_file(path: str) -> None:
     """Note where the key is, so that the next run finds it if this one is killed."""
     noted = read_lines(leftover_secrets.STORE_KEY_NOTE)
     if os.fsencode(path) not in noted:
@@ -123,7 +127,7 @@ def join_lines(lines: t.Iterable[bytes]) -> bytes:
     return b"".join(line + b"\n" for line in lines)
 
 
-def compute_expiry(shell: Shell) -> str:
+def compute_expiry(shell: ModuleContext) -> str:
     """Return the time in the zone of the node, in which sshd reads it. A connection that is open by then goes on."""
     argv = ["env", "-u", "TZ", "date", "--date=+12 hours", "+%Y%m%d%H%M"]
     return shell.runner.run(argv, timeout=60, reading=True).stdout.strip()
@@ -135,10 +139,10 @@ def read_host_keys(named: str) -> str:
     for path in dict.fromkeys([named, *sorted(others)]):
         with contextlib.suppress(OSError):
             lines += read_lines(path)
-    return text_encoding.decode(b"\n".join(lines))
+    return text_encoding.decode_text(b"\n".join(lines))
 
 
-def can_run_python(shell: Shell, user: str) -> bool:
+def can_run_python(shell: ModuleContext, user: str) -> bool:
     """Return False if the shell of a user is seen not to start Python. sshd runs a forced command with that shell."""
     if os.geteuid() != 0:
         return True
@@ -149,7 +153,7 @@ def can_run_python(shell: Shell, user: str) -> bool:
         return True
 
 
-def choose_command(shell: Shell, server: str) -> str:
+def choose_forced_command(shell: ModuleContext, server: str) -> str:
     """Return the forced command of the key, escaped for ``authorized_keys``."""
     user, store = shell.params["user"], shell.params["readable"]
     directory = store or shell.params["staging"]
@@ -162,10 +166,10 @@ def choose_command(shell: Shell, server: str) -> str:
     return shlex.join([sys.executable, "-I", server, "read" if store else "write", directory]).replace('"', '\\"')
 
 
-def compose_line(shell: Shell, server: str) -> bytes:
+def build_authorized_key_line(shell: ModuleContext, server: str) -> bytes:
     """Return the line that lets the store in."""
     expiry = "" if shell.params["readable"] else f'expiry-time="{compute_expiry(shell)}",'
-    line = f'restrict,{expiry}command="{choose_command(shell, server)}" {shell.params["public_key"].strip()}'
+    line = f'restrict,{expiry}command="{choose_forced_command(shell, server)}" {shell.params["public_key"].strip()}'
     if len(line.splitlines()) > 1:
         raise Refused("The directory or the public key has a line break.", "BAD_ARGUMENTS", "Remove it.")
     return os.fsencode(line)
@@ -177,7 +181,7 @@ def keep_limits(line: bytes, replaced: t.Iterable[bytes]) -> bytes:
     return b",".join([*limits, line])
 
 
-def is_replaced(line: bytes, shell: Shell) -> bool:
+def is_replaced(line: bytes, shell: ModuleContext) -> bool:
     """Return whether a line is an earlier form of this access. A temporary key leaves other uses of that key alone."""
     has_key = set(shell.params["public_key"].encode().split()[:2]) <= set(line.split())
     is_temporary = line.startswith((b"restrict,expiry-time=", b'restrict,command="internal-sftp" '))
@@ -185,24 +189,24 @@ def is_replaced(line: bytes, shell: Shell) -> bool:
     return has_key and not is_comment and (is_temporary or bool(shell.params["readable"]))
 
 
-def revise_lines(lines: list[bytes], shell: Shell, server: str) -> list[bytes]:
+def revise_authorized_keys(lines: list[bytes], shell: ModuleContext, server: str) -> list[bytes]:
     """Return the lines of ``authorized_keys`` with or without that of the store. All others stay."""
     if shell.params["state"] == "absent":
         return [line for line in lines if not is_replaced(line, shell)]
-    wanted = compose_line(shell, server)
+    wanted = build_authorized_key_line(shell, server)
     if shell.params["readable"]:
         wanted = keep_limits(wanted, (line for line in lines if is_replaced(line, shell)))
     kept = [line for line in lines if line == wanted or not is_replaced(line, shell)]
     return kept if wanted in kept else [*kept, wanted]
 
 
-def update_key(shell: Shell) -> bool:
+def update_store_key(shell: ModuleContext) -> bool:
     """Add or remove the line of the store and its server, and return whether that changes anything."""
     user = find_user(shell.params["user"])
     directory = os.path.join(user.pw_dir, ".ssh")
     path, server = os.path.join(directory, "authorized_keys"), os.path.join(directory, SERVER)
     before = read_lines(path)
-    after = revise_lines(before, shell, server)
+    after = revise_authorized_keys(before, shell, server)
     is_server_needed = any(SERVER.encode() in line for line in after)
     source = inspect.getsource(confined_server).encode() if is_server_needed else None
     is_server_right = node_notes.read_file(server) == source
@@ -210,25 +214,25 @@ def update_key(shell: Shell) -> bool:
     if shell.check_mode:
         return is_changed
     if shell.params["state"] == "present":
-        give_directory(directory, user)
+        create_private_directory(directory, user)
         if shell.params["staging"]:
-            give_directory(shell.params["staging"], user)
-            note_key_file(path)
+            create_private_directory(shell.params["staging"], user)
+            record_key_file(path)
     # The server is there for as long as a line names it.
     if source and not is_server_right:
         atomic_write.write_atomic(server, source, owner=user.pw_uid)
     if after != before:
         atomic_write.write_atomic(os.path.realpath(path), join_lines(after), owner=user.pw_uid)
     if not source and not is_server_right:
-        atomic_write.remove(server)
+        atomic_write.delete_file(server)
     return is_changed
 
 
-def body(shell: Shell) -> Outcome:
-    with node_notes.explaining_errors():
-        changed = update_key(shell)
+def update_store_access(shell: ModuleContext) -> ModuleOutcome:
+    with node_notes.explain_write_errors():
+        changed = update_store_key(shell)
     changed |= node_notes.update_notes(shell.params["notes"], shell.check_mode)
-    return Outcome(changed, host_keys=read_host_keys(shell.params["host_key_file"]))
+    return ModuleOutcome(changed, host_keys=read_host_keys(shell.params["host_key_file"]))
 
 
 def main() -> None:
@@ -242,7 +246,12 @@ def main() -> None:
         "notes": {"type": "dict", "default": {}},
     }
     directories = ["staging", "readable"]
-    run_module(spec, body, required_if=[("state", "present", directories, True)], mutually_exclusive=[directories])
+    run_module(
+        spec,
+        update_store_access,
+        required_if=[("state", "present", directories, True)],
+        mutually_exclusive=[directories],
+    )
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Answers the filters for single decisions that playbooks of users may have, with the plans of today.
+"""The filters of earlier releases that playbooks of users may still call, answered by the planner.
 
 ``node_state`` returns what was observed together with its answer, and the other filters plan with that.
 """
@@ -11,24 +11,24 @@ from __future__ import annotations
 
 import typing as t
 
-from ..module_utils._base.module import reported_identity_reasons
-from ..module_utils._base.names import several, spellings
-from ..module_utils._base.output.playbook_commands import command
-from ..module_utils._base.reasons import Reason, Reasons, passed_on, split
+from ..module_utils._base.module import check_reported_identity
+from ..module_utils._base.names import normalise_names, parse_name_list
+from ..module_utils._base.output.playbook_commands import format_command
+from ..module_utils._base.reasons import Reason, Reasons, read_failure_reasons, split_by_acceptance
 from ..module_utils._cluster.log_records import FoldedLog
 from ..module_utils._cluster.parsers import versions
 from ..module_utils._lifecycle.guards import member_responses
-from ..module_utils._lifecycle.reason_wording import sentences
+from ..module_utils._lifecycle.reason_wording import format_reasons
 from ..module_utils._plan import planner
 from ..module_utils._plan.facts import host_states
-from ..module_utils._plan.facts.backup_choice import best, is_worth_a_try, may_try, should_open
-from ..module_utils._plan.facts.backup_requests import choice_of, rotation_problems
+from ..module_utils._plan.facts.backup_choice import choose_best_backup, is_worth_a_try, may_try_backup, should_decrypt
+from ..module_utils._plan.facts.backup_requests import check_rotation_time, parse_backup_choice
 from ..module_utils._plan.messages import plan_wording
-from ..module_utils._plan.messages.legacy_steps import released_name
+from ..module_utils._plan.messages.legacy_steps import name_legacy_step
 from ..module_utils._plan.observe.host_reports import NodeReport, Result
-from ..module_utils._plan.observe.node_identities import Host, reported_release
-from ..module_utils._plan.observe.observed_backups import NO_TIMES, Times, delivery_problems
-from ..module_utils._plan.observe.observed_site import observed
+from ..module_utils._plan.observe.node_identities import InventoryHost, read_reported_release
+from ..module_utils._plan.observe.observed_backups import NO_TIMES, TimeSettings, read_delivery_problems
+from ..module_utils._plan.observe.observed_site import build_observed_site
 from ..module_utils._plan.plan_types import Goal, Plan
 from ..module_utils._plan.site import Node, Site
 from ..module_utils._plan.steps.recovery_steps import RESTORE
@@ -38,7 +38,7 @@ Answer = t.Dict[str, t.Any]
 _PREPARATION = {"visit": "join", "back_up": "golden_backup", "remove": "remove", "reset": "reset"}
 
 
-def node_state(
+def build_node_state(
     own: Result,
     name: str,
     *,
@@ -61,27 +61,27 @@ def node_state(
     :param max_age: seconds before ``now`` after which a node that only opens golden backups is prepared again
     """
     host = host or name
-    infos = {member_responses.host_of(report): report for report in members}
-    infos[host] = _with_release(own, version)
+    infos = {member_responses.read_inventory_host(report): report for report in members}
+    infos[host] = _add_release(own, version)
     seen: Answer = {
         "hosts": [(other, "", "") for other in infos if other != host] + [(host, name, address)],
-        "reports": _reports(infos, ledger, backups, health),
+        "reports": _build_reports(infos, ledger, backups, health),
         "production": list(endpoints),
         "now": now,
         "max_age": float(max_age or NO_TIMES.max_age),
     }
-    return {**host_states.state(Goal("status", host), _site(seen), seen["reports"]), "seen": seen}
+    return {**host_states.build_host_state(Goal("status", host), _build_site(seen), seen["reports"]), "seen": seen}
 
 
-def node_report(state: Result, recovery: Result | None = None) -> list[str]:
-    """Return the lines that describe a node. ``recovery``: a result of :func:`recovery_plan` for it."""
+def format_node_report(state: Result, recovery: Result | None = None) -> list[str]:
+    """Return the lines that describe a node. ``recovery``: a result of :func:`plan_recovery` for it."""
     if not recovery or not recovery.get("reasons"):
         return list(state["lines"])
-    refusal = f"fail_over refuses: {'; '.join(sentences(recovery['reasons']))}"
+    refusal = f"fail_over refuses: {'; '.join(format_reasons(recovery['reasons']))}"
     return [refusal if line.startswith("fail_over ") else line for line in state["lines"]]
 
 
-def recovery_plan(
+def plan_recovery(
     state: Result, ledger: Result | None = None, catalogue: Result | None = None, *places: str, **wish: t.Any
 ) -> Answer:
     """Return the ``steps`` of a recovery, the IDs of the ``candidates`` to restore, and the ``reasons`` to refuse.
@@ -89,62 +89,67 @@ def recovery_plan(
     :param places: ``store``, ``store_path``, ``cluster_id`` and ``second_store``, unless they are given by name. The
         first three only say where ``ledger`` and ``catalogue`` were read.
     """
-    host = _host(state)
+    host = _read_host_name(state)
     seen = state["seen"]
     second_store = wish.get("second_store") or "".join(places[3:4])
     if ledger:
         backups = list((catalogue or {}).get("backups") or ())
-        seen = _with(seen, ledger={"": ledger if "known" in ledger else {}}, backup_info={"": {"backups": backups}})
+        seen = _add_results(
+            seen, ledger={"": ledger if "known" in ledger else {}}, backup_info={"": {"backups": backups}}
+        )
     if own := seen["reports"]["cluster_info"].get(host):
-        seen = _with(seen, cluster_info={host: _with_release(own, str(wish.get("release") or ""))})
-    site = _site(seen, str(wish.get("rotated_at") or ""))
+        seen = _add_results(seen, cluster_info={host: _add_release(own, str(wish.get("release") or ""))})
+    site = _build_site(seen, str(wish.get("rotated_at") or ""))
     site = site._replace(second_store=second_store or site.second_store)
-    wanted = choice_of(str(wish.get("backup") or "latest"), seen["reports"]["backup_info"][""]["backups"], site)
+    wanted = parse_backup_choice(
+        str(wish.get("backup") or "latest"), seen["reports"]["backup_info"][""]["backups"], site
+    )
     goal = Goal(
         "rehearse" if wish.get("drill") else "fail_over",
         host,
-        accept=_accepted(wish.get("accept"), wish.get("attested_by")),
+        accept=_read_accepted_codes(wish.get("accept"), wish.get("attested_by")),
         choice=wanted,
         start_over=bool(wish.get("start_over")),
         keep_cluster=bool(wish.get("drill")),
         max_tries=int(wish.get("tries") or 0),
         inventory_is_outdated=bool(wish.get("outdated")),
     )
-    found = planner.plan(goal, site)
-    steps = [released_name(step) for step in found.steps]
-    return {"steps": steps, "candidates": _candidates(goal, site, found), "reasons": _reasons(found)}
+    found = planner.build_plan(goal, site)
+    steps = [name_legacy_step(step) for step in found.steps]
+    return {"steps": steps, "candidates": _list_candidate_backups(goal, site, found), "reasons": _list_reasons(found)}
 
 
-def _candidates(goal: Goal, site: Site, planned: Plan) -> list[str]:
+def _list_candidate_backups(goal: Goal, site: Site, planned: Plan) -> list[str]:
     """Return the ID of the backup that a plan restores. With ``tries``, also those that follow if it does not open."""
     first = next((step.backup for step in planned.steps if step.kind is RESTORE), None)
     tried = [backup for backup in site.backups if backup.number == first]
     while tried and goal.max_tries:
         node = site.nodes[goal.host]
         choice = goal.choice._replace(tried=frozenset(backup.number for backup in tried))
-        following = best(site, node, choice, goal.max_tries)
-        if not following or not may_try(following, node, len(tried), goal.max_tries):
+        following = choose_best_backup(site, node, choice, goal.max_tries)
+        if not following or not may_try_backup(following, node, len(tried), goal.max_tries):
             break
         tried.append(following)
     return [backup.name for backup in tried]
 
 
-def preparation_steps(
+def list_preparation_steps(
     state: Result, _cluster: Result, folded: FoldedLog, _name: str, rejoin: bool = False, rotated_at: str = ""
 ) -> list[str]:
     """Return the steps that are left until a node is a DR node. ``state`` has the cluster and the name, too."""
     log = {"": {"known": True, "folded": folded}} if folded else {}
-    site = _site(_with(state["seen"], ledger=log), rotated_at)
+    site = _build_site(_add_results(state["seen"], ledger=log), rotated_at)
     since = max((backup.number for backup in site.backups), default=0) if rejoin else 0
     found = [
-        released_name(step) for step in planner.plan(Goal("prepare", _host(state), prepared_after=since), site).steps
+        name_legacy_step(step)
+        for step in planner.build_plan(Goal("prepare", _read_host_name(state), prepared_after=since), site).steps
     ]
     cleans = found[:1] == ["reset"]
     named = [_PREPARATION[name] for name in found[int(cleans) :] if name in _PREPARATION]
     return [*(["clean_up"] if cleans else []), *named, *(["set_aside"] if found else [])]
 
 
-def preparation_reasons(
+def check_preparation(
     state: Result,
     plan: t.Sequence[str] = (),
     witnesses: Result | None = None,
@@ -155,34 +160,36 @@ def preparation_reasons(
 ) -> list[Answer]:
     """Return the reasons against preparing a node.
 
-    :param plan: the result of :func:`preparation_steps`
+    :param plan: the result of :func:`list_preparation_steps`
     :param expected: the ``name``, ``address`` and ``serial`` that ``own``, the result of ``cluster_info``, must have
     :param backups: results of ``backup_config`` (``configured``), ``backup_ship`` (``look``) and ``canary``
     """
     rotated_at = str(wish.get("rotated_at") or "")
-    site = _site(_with(state["seen"], cluster_info=_unknown_answers(state, witnesses)), rotated_at)
+    site = _build_site(_add_results(state["seen"], cluster_info=_select_new_reports(state, witnesses)), rotated_at)
     goal = Goal(
         "prepare",
-        _host(state),
-        accept=_accepted(wish.get("accept"), wish.get("attested_by")),
+        _read_host_name(state),
+        accept=_read_accepted_codes(wish.get("accept"), wish.get("attested_by")),
         prepared_after=max((backup.number for backup in site.backups), default=0) if "join" in plan else 0,
         minimum_size=int(wish.get("minimum_size") or 0),
-        dead_nodes=frozenset(several(wish.get("also_dead"))),
+        dead_nodes=frozenset(parse_name_list(wish.get("also_dead"))),
     )
-    others = rotation_problems(rotated_at) + _backup_reasons(backups or {})
+    others = check_rotation_time(rotated_at) + _check_backup_setup(backups or {})
     if plan and own and own.get("host"):
-        others += reported_identity_reasons(own["host"], **(expected or {}))
-    return _reasons(planner.plan(goal, site), others, goal.accept)
+        others += check_reported_identity(own["host"], **(expected or {}))
+    return _list_reasons(planner.build_plan(goal, site), others, goal.accept)
 
 
-def _backup_reasons(known: Result) -> list[Reason]:
+def _check_backup_setup(known: Result) -> list[Reason]:
     """Return why no golden backup could follow a join, going by the results that a playbook has collected."""
     found = Reasons(Reason.from_dict(fields) for fields in known.get("config_problems") or ())
     sections = (known.get("configured") or {}).get("before") or {}
     if "backup" in sections and not sections["backup"]:
-        found.add("BACKUP_NOT_CONFIGURED", "production has no backup destination", command("configure_backup"))
+        found.add("BACKUP_NOT_CONFIGURED", "production has no backup destination", format_command("configure_backup"))
     elif not sections.get("applied", True):
-        found.add("BACKUP_NOT_APPLIED", "the config.yaml of production was never applied", command("configure_backup"))
+        found.add(
+            "BACKUP_NOT_APPLIED", "the config.yaml of production was never applied", format_command("configure_backup")
+        )
     if "sources" in known and not known["sources"]:
         found.add("SOURCE_MISSING", "it is unknown where production delivers its backups", "set dsm_backup_source")
     if "store" in known and not known["store"]:
@@ -190,11 +197,13 @@ def _backup_reasons(known: Result) -> list[Reason]:
     if known.get("store_asked") and not (known["store_seen"].get("stat") or {}).get("writeable"):
         found.add("STORE_NOT_WRITABLE", "the store is not a writable directory", "check its disk and mount options")
     if (known.get("canary") or {}).get("failed"):
-        found += passed_on(known["canary"], "the canary", "CANARY_NOT_WRITTEN", "check dsm_api_key and dsm_api_ca")
-    return [*found, *delivery_problems(known.get("look") or {})]
+        found += read_failure_reasons(
+            known["canary"], "the canary", "CANARY_NOT_WRITTEN", "check dsm_api_key and dsm_api_ca"
+        )
+    return [*found, *read_delivery_problems(known.get("look") or {})]
 
 
-def expansion_plan(
+def plan_expansion(
     state: Result,
     recovery: Result,
     others: Result | None = None,
@@ -208,18 +217,18 @@ def expansion_plan(
     :param own: result of ``cluster_info`` on the node
     :param joining: result of ``cluster_join`` in check mode
     """
-    host = _host(state)
-    infos = {**_unknown_answers(state, others), **_unknown_answers(state, recovery)}
+    host = _read_host_name(state)
+    infos = {**_select_new_reports(state, others), **_select_new_reports(state, recovery)}
     if own and own.get("membership"):
         infos[host] = own
-    site = _site(_with(state["seen"], cluster_info=infos, cluster_join={host: joining or {}}))
-    found = planner.plan(Goal("expand", host, accept=_accepted(accept), wanted_size=target), site)
-    steps = [] if found.refusals else [released_name(step) for step in found.steps]
+    site = _build_site(_add_results(state["seen"], cluster_info=infos, cluster_join={host: joining or {}}))
+    found = planner.build_plan(Goal("expand", host, accept=_read_accepted_codes(accept), wanted_size=target), site)
+    steps = [] if found.refusals else [name_legacy_step(step) for step in found.steps]
     nodes = [str(node["name"]) for node in (recovery.get("cluster") or {}).get("nodes") or ()]
-    return {"join": "join" in steps, "reset": "reset" in steps, "nodes": nodes, "reasons": _reasons(found)}
+    return {"join": "join" in steps, "reset": "reset" in steps, "nodes": nodes, "reasons": _list_reasons(found)}
 
 
-def replacement_plan(
+def plan_replacement(
     new: Result,
     own: Result,
     broken: str,
@@ -240,25 +249,25 @@ def replacement_plan(
         joining = None
     name = str(new["name"])
     datacenter = str(new.get("datacenter") or "")
-    infos = {member_responses.host_of(report): report for report in production.get("answers") or ()}
-    infos[name] = _with_release(own, str(new.get("version") or ""))
+    infos = {member_responses.read_inventory_host(report): report for report in production.get("answers") or ()}
+    infos[name] = _add_release(own, str(new.get("version") or ""))
     seen = {
         "hosts": [(host, "", "", datacenter if host == name else "") for host in infos],
-        "reports": {**_reports(infos, None, (), ()), "cluster_join": {name: joining or {}}},
+        "reports": {**_build_reports(infos, None, (), ()), "cluster_join": {name: joining or {}}},
     }
     # The arguments of this filter do not tell where the copies of the data are.
-    goal = Goal("replace", name, broken_node=broken, accept=_accepted(accept) | {"COPIES_UNKNOWN"})
-    found = planner.plan(goal, _site(seen))
+    goal = Goal("replace", name, broken_node=broken, accept=_read_accepted_codes(accept) | {"COPIES_UNKNOWN"})
+    found = planner.build_plan(goal, _build_site(seen))
     steps = [step.kind.name for step in found.steps if step.kind.name in ("remove", "join")]
-    against_removal = _reasons_in(removal) if "remove" in steps else []
+    against_removal = _read_reasons(removal) if "remove" in steps else []
     return {
         "steps": steps,
-        "reasons": _reasons(found, against_removal, goal.accept),
+        "reasons": _list_reasons(found, against_removal, goal.accept),
         "datacenter": datacenter if _all_have_labels(production) else "",
     }
 
 
-def _reasons_in(result: Result | None) -> list[Reason]:
+def _read_reasons(result: Result | None) -> list[Reason]:
     """Return the reasons for which a module has refused."""
     return [Reason.from_dict(fields) for fields in (result or {}).get("reasons") or ()]
 
@@ -269,7 +278,7 @@ def _all_have_labels(production: Result) -> bool:
     return all(node.get("datacenter") for node in nodes)
 
 
-def abort_reasons(
+def check_recovery_abort(
     state: Result,
     own: Result | None = None,
     service: t.Iterable[Result] | None = None,
@@ -281,45 +290,47 @@ def abort_reasons(
     :param own: result of ``cluster_info`` on the node
     :param service: the endpoints of the service name, as ``health_info`` returns them
     """
-    host = _host(state)
-    site = _site(state["seen"])
-    clients_use = spellings([service_address, *(str(endpoint.get("address")) for endpoint in service or ())])
-    addresses = spellings(((own or {}).get("host") or {}).get("addresses") or ())
+    host = _read_host_name(state)
+    site = _build_site(state["seen"])
+    clients_use = normalise_names([service_address, *(str(endpoint.get("address")) for endpoint in service or ())])
+    addresses = normalise_names(((own or {}).get("host") or {}).get("addresses") or ())
     if host in site.nodes and clients_use & addresses:
         site = site._replace(service=site.service | {site.nodes[host].name}, service_is_assumed=False)
     elif site.service_is_assumed:
         # The caller has looked where the service name leads.
         site = site._replace(served_elsewhere=True)
-    return _reasons(planner.plan(Goal("abort", host, accept=_accepted((), attested_by)), site))
+    return _list_reasons(planner.build_plan(Goal("abort", host, accept=_read_accepted_codes((), attested_by)), site))
 
 
-def backup_choice(backups: t.Iterable[Result], node: str, wanted: str = "latest", accept: t.Any = ()) -> list[Result]:
+def list_restorable_backups(
+    backups: t.Iterable[Result], node: str, wanted: str = "latest", accept: t.Any = ()
+) -> list[Result]:
     """Return the backups that a node can open, in the order in which to try them."""
     known = list(backups)
     records = [record for backup in reversed(known) for record in backup.get("sealed_for") or ()]
     sealed = next((record for record in records if record["node"] == node), {"platform_id": node, "version": ""})
     host = Node(node, str(sealed["platform_id"]), str(sealed["version"]))
-    site = _site({"hosts": [], "reports": _reports({}, None, known, ())})
-    choice = choice_of(wanted, known, site)
+    site = _build_site({"hosts": [], "reports": _build_reports({}, None, known, ())})
+    choice = parse_backup_choice(wanted, known, site)
     possible = [backup for backup in reversed(site.backups) if choice.allows(backup) and is_worth_a_try(backup, host)]
-    found = [backup.name for backup in possible if should_open(backup, host)]
-    if "NO_BACKUP" in _accepted(accept):
+    found = [backup.name for backup in possible if should_decrypt(backup, host)]
+    if "NO_BACKUP" in _read_accepted_codes(accept):
         found += [backup.name for backup in possible if backup.name not in found]
     return sorted((entry for entry in known if entry["id"] in found), key=lambda entry: found.index(entry["id"]))
 
 
-def hosts_of_cluster(own: Result, hosts: t.Iterable[str], hostvars: t.Mapping[str, Result]) -> list[str]:
+def list_cluster_hosts(own: Result, hosts: t.Iterable[str], hostvars: t.Mapping[str, Result]) -> list[str]:
     """Return the inventory hosts that the cluster of a node lists, by their names or addresses."""
     nodes = (own.get("cluster") or {}).get("nodes") or ()
-    known = spellings(
+    known = normalise_names(
         str(name) for node in nodes for name in (node.get("name"), *(node.get("addresses") or ())) if name
     )
     variables = ("dsm_node_name", "dsm_address", "ansible_host")
     named = {host: [host, *(str(hostvars[host].get(name) or host) for name in variables)] for host in hosts}
-    return [host for host, aliases in named.items() if not known.isdisjoint(spellings(aliases))]
+    return [host for host, aliases in named.items() if not known.isdisjoint(normalise_names(aliases))]
 
 
-def ship_clocks(_readings: t.Any = None, _hosts: t.Any = None) -> Answer:
+def build_empty_clock_report(_readings: t.Any = None, _hosts: t.Any = None) -> Answer:
     """Return no clock differences: role ``backup_ship`` measures them itself."""
     return {"sources": {}, "member": [], "unclear": []}
 
@@ -327,7 +338,9 @@ def ship_clocks(_readings: t.Any = None, _hosts: t.Any = None) -> Answer:
 # -- the observation ---------------------------------------------------------------------------------------------------
 
 
-def _reports(infos: t.Any, ledger: Result | None, backups: t.Iterable[Result], health: t.Iterable[Result]) -> Answer:
+def _build_reports(
+    infos: t.Any, ledger: Result | None, backups: t.Iterable[Result], health: t.Iterable[Result]
+) -> Answer:
     asked = {str(result.get("__node_state_place") or number): result for number, result in enumerate(health)}
     return {
         "cluster_info": {host: dict(result) for host, result in infos.items() if result.get("membership")},
@@ -340,20 +353,25 @@ def _reports(infos: t.Any, ledger: Result | None, backups: t.Iterable[Result], h
     }
 
 
-def _with_release(info: Result, printed: str) -> Result:
+def _add_release(info: Result, printed: str) -> Result:
     """Return a result of ``cluster_info`` with the release that a command has printed, unless it has one."""
     if not printed:
         return info
-    return {**info, "release": reported_release(t.cast(NodeReport, info)) or versions.printed(printed)}
+    return {
+        **info,
+        "release": read_reported_release(t.cast(NodeReport, info)) or versions.find_version_in_output(printed),
+    }
 
 
-def _unknown_answers(state: Result, witnesses: Result | None) -> dict[str, Result]:
+def _select_new_reports(state: Result, witnesses: Result | None) -> dict[str, Result]:
     """Return the results of ``cluster_info`` that filter ``dsm_witnesses`` has, and a state lacks."""
-    answers = {member_responses.host_of(report): report for report in (witnesses or {}).get("answers") or ()}
+    answers = {
+        member_responses.read_inventory_host(report): report for report in (witnesses or {}).get("answers") or ()
+    }
     return {host: report for host, report in answers.items() if host not in state["seen"]["reports"]["cluster_info"]}
 
 
-def _with(seen: Result, **results: t.Mapping[str, Result]) -> Answer:
+def _add_results(seen: Result, **results: t.Mapping[str, Result]) -> Answer:
     """Return an observation with more results, by module and host."""
     added = {module: {**seen["reports"].get(module, {}), **by_host} for module, by_host in results.items()}
     named = {fields[0] for fields in seen["hosts"]}
@@ -361,22 +379,22 @@ def _with(seen: Result, **results: t.Mapping[str, Result]) -> Answer:
     return {**seen, "hosts": [*seen["hosts"], *hosts], "reports": {**seen["reports"], **added}}
 
 
-def _site(seen: Result, rotated_at: str = "") -> Site:
-    times = Times(rotated_at, seen.get("now", ""), seen.get("max_age", NO_TIMES.max_age))
-    hosts = [Host(*fields) for fields in seen["hosts"]]
-    return observed(hosts, seen["reports"], times=times, production=seen.get("production", ()))
+def _build_site(seen: Result, rotated_at: str = "") -> Site:
+    times = TimeSettings(rotated_at, seen.get("now", ""), seen.get("max_age", NO_TIMES.max_age))
+    hosts = [InventoryHost(*fields) for fields in seen["hosts"]]
+    return build_observed_site(hosts, seen["reports"], times=times, production=seen.get("production", ()))
 
 
-def _host(state: Result) -> str:
+def _read_host_name(state: Result) -> str:
     return str(state["seen"]["hosts"][-1][0])
 
 
-def _accepted(codes: t.Any, attested_by: t.Any = "") -> frozenset[str]:
+def _read_accepted_codes(codes: t.Any, attested_by: t.Any = "") -> frozenset[str]:
     given = [codes] if isinstance(codes, str) else codes or ()
     return frozenset(given) | ({"NOT_ATTESTED", "RETIRED_MEMBER"} if attested_by else frozenset())
 
 
-def _reasons(found: Plan, others: t.Iterable[Reason] = (), accept: t.Iterable[str] = ()) -> list[Answer]:
+def _list_reasons(found: Plan, others: t.Iterable[Reason] = (), accept: t.Iterable[str] = ()) -> list[Answer]:
     """Return the refusals of a plan, and other reasons unless they are accepted."""
-    refusals = [plan_wording.reason(refusal) for refusal in found.refusals]
-    return [reason.as_dict() for reason in (*refusals, *split(list(others), accept)[0])]
+    refusals = [plan_wording.build_refusal_reason(refusal) for refusal in found.refusals]
+    return [reason.as_dict() for reason in (*refusals, *split_by_acceptance(list(others), accept)[0])]

@@ -33,7 +33,7 @@ NOTHING: dict[str, list[Any]] = {endpoint: [] for endpoint in [*awx.ENDPOINTS, "
 def test_a_rule_has_a_time_zone_and_an_interval(schedule: dict[str, Any], expected: str) -> None:
     # Hourly jobs follow UTC, because no hour is missing there.
     zone = "UTC" if schedule["every"] == "hour" else "Europe/Madrid"
-    assert awx.rule(schedule, "Europe/Madrid") == f"DTSTART;TZID={zone}:20260101{expected}"
+    assert awx.build_schedule_rule(schedule, "Europe/Madrid") == f"DTSTART;TZID={zone}:20260101{expected}"
 
 
 def test_only_awx_setup_updates_the_playbooks() -> None:
@@ -60,8 +60,8 @@ def test_a_failover_needs_a_name() -> None:
     ],
 )
 def test_the_ca_beside_the_inventory_is_found_in_the_project(path: str, expected: str) -> None:
-    site = awx.Site(["dr1"], "store1", "/home/ada/inventory", "/home/ada/inventory/group_vars/ca.pem")
-    made = awx.objects(KIT, {"inventory_path": path}, site, NOTHING)
+    site = awx.InventoryValues(["dr1"], "store1", "/home/ada/inventory", "/home/ada/inventory/group_vars/ca.pem")
+    made = awx.plan_awx_objects(KIT, {"inventory_path": path}, site, NOTHING)
     assert {one["extra_vars"]["dsm_api_ca"] for one in made["job_templates"]} == {expected}
 
 
@@ -69,7 +69,9 @@ def test_credentials_that_awx_has_are_used_and_left_alone() -> None:
     here = {"name": "DSM vault", "summary_fields": {"organization": {"name": "DSM"}}}
     other = {"name": "DSM API key", "summary_fields": {"organization": {"name": "Others"}}}
     wish = {"credentials": {"hosts": {"username": "ada"}, "git": {"password": "x"}}}
-    made = awx.objects(KIT, wish, awx.Site(["dr1"], "store1"), {**NOTHING, "credentials": [here, other]})
+    made = awx.plan_awx_objects(
+        KIT, wish, awx.InventoryValues(["dr1"], "store1"), {**NOTHING, "credentials": [here, other]}
+    )
     assert {one["name"]: one["exists"] for one in made["credentials"]} == {
         "DSM SSH": False,
         "DSM vault": True,
@@ -96,7 +98,12 @@ def test_the_report_tells_a_denied_approval_from_one_that_nobody_answered() -> N
         node(3, "plan", type="job", status="failed"),
         node(0, "never ran"),
     ]
-    assert awx.steps(found) == ["plan: failed", "given: approved", "first: denied", "second: not answered in time"]
+    assert awx.format_workflow_steps(found) == [
+        "plan: failed",
+        "given: approved",
+        "first: denied",
+        "second: not answered in time",
+    ]
 
 
 def test_every_way_through_the_workflow_passes_both_approvals_before_clients_are_redirected() -> None:
@@ -140,7 +147,10 @@ def test_what_is_compared_is_what_the_task_sends() -> None:
 
 def test_variables_that_were_edited_in_awx_as_yaml_are_set_again() -> None:
     found = {**NOTHING, "job_templates": [{"name": "DSM cluster status", "extra_vars": "---\ndsm_keep: 7\n"}]}
-    jobs = {one["name"]: one for one in awx.objects(KIT, {}, awx.Site(["dr1"], "store1"), found)["job_templates"]}
+    jobs = {
+        one["name"]: one
+        for one in awx.plan_awx_objects(KIT, {}, awx.InventoryValues(["dr1"], "store1"), found)["job_templates"]
+    }
     assert not jobs["DSM cluster status"]["same"]
 
 
@@ -168,8 +178,8 @@ def saved(nodes: list[dict[str, Any]]) -> list[dict[str, Any]]:
 def test_a_workflow_is_complete_only_with_every_node_job_variable_and_link() -> None:
     nodes = objects("dr1", "store1")["workflows"][0]["nodes"]
     found = saved(nodes)
-    assert awx.complete(nodes, found) and awx.complete(nodes, found[::-1])
-    assert not awx.complete(nodes, [*found, {**found[0], "id": 999}])
+    assert awx.is_workflow_complete(nodes, found) and awx.is_workflow_complete(nodes, found[::-1])
+    assert not awx.is_workflow_complete(nodes, [*found, {**found[0], "id": 999}])
     for at, one in enumerate(found):
         others = [*found[:at], *found[at + 1 :]]
         runs = one["summary_fields"]["unified_job_template"]
@@ -181,12 +191,14 @@ def test_a_workflow_is_complete_only_with_every_node_job_variable_and_link() -> 
         else:
             jobs = [{key: "other"} for key in ("name", "description", "timeout", "unified_job_type")]
         changes += [{"summary_fields": {"unified_job_template": {**runs, **job}}} for job in jobs]
-        assert not awx.complete(nodes, others)
-        assert [change for change in changes if awx.complete(nodes, [*others, {**one, **change}])] == []
+        assert not awx.is_workflow_complete(nodes, others)
+        assert [change for change in changes if awx.is_workflow_complete(nodes, [*others, {**one, **change}])] == []
 
 
 def test_each_workflow_offers_the_hosts_of_the_inventory_in_place_of_a_lost_store() -> None:
-    made = awx.objects(KIT, {}, awx.Site(["dr1"], "store1", hosts=["dr1", "store1", "store2"]), NOTHING)
+    made = awx.plan_awx_objects(
+        KIT, {}, awx.InventoryValues(["dr1"], "store1", hosts=["dr1", "store1", "store2"]), NOTHING
+    )
     for workflow in made["workflows"]:
         questions = {one["variable"]: one for one in workflow["survey"]["spec"] if not one["required"]}
         assert awx_api.Awx.answered(questions, {})["dsm_control_host"] == "store1"
@@ -210,12 +222,12 @@ def test_the_credential_for_buckets_becomes_a_valid_variable(fields: dict[str, s
         return jinja2.Template(node).render(fields)
 
     found = injected(KIT["credential_types"]["buckets"]["injectors"]["extra_vars"])["dsm_bucket_credentials"]
-    assert list(value_checks.wrong("dsm_bucket_credentials", found)) == []
+    assert list(value_checks.check_variable_value("dsm_bucket_credentials", found)) == []
     assert {value for keys in found.values() for value in keys.values()} == {"", *fields.values()} - {"a", "b"}
 
 
-def keyed(with_key: list[str], with_ssh_args: tuple[str, ...] = ()) -> awx.Site:
-    return awx.Site(["dr1"], "store1", "", "", ["dr1", "store1", "spare1"], with_key, with_ssh_args)
+def keyed(with_key: list[str], with_ssh_args: tuple[str, ...] = ()) -> awx.InventoryValues:
+    return awx.InventoryValues(["dr1"], "store1", "", "", ["dr1", "store1", "spare1"], with_key, with_ssh_args)
 
 
 @pytest.mark.parametrize(
@@ -232,12 +244,12 @@ def keyed(with_key: list[str], with_ssh_args: tuple[str, ...] = ()) -> awx.Site:
     ],
 )
 def test_jobs_check_host_keys_if_the_team_has_them(
-    site: awx.Site, own: dict[str, Any], checks: bool, refusals: list[str], warning: str
+    site: awx.InventoryValues, own: dict[str, Any], checks: bool, refusals: list[str], warning: str
 ) -> None:
     wish = {"project_url": "git", "image": "image", "variables": own}
     environment = {"CONTROLLER_HOST": "awx", "CONTROLLER_OAUTH_TOKEN": "token"}
-    assert [reason.code for reason in awx.reasons(KIT, wish, site, environment)] == refusals
-    made = awx.objects(KIT, wish, site, NOTHING)
+    assert [reason.code for reason in awx.check_awx_settings(KIT, wish, site, environment)] == refusals
+    made = awx.plan_awx_objects(KIT, wish, site, NOTHING)
     assert len(made["warnings"]) == bool(warning)
     assert warning in "".join(made["warnings"])
     for template in made["job_templates"]:

@@ -61,8 +61,8 @@ class Step(NamedTuple):
 
 def objects(dr_node: str, store: str, **wish: Any) -> dict[str, Any]:
     """Return the objects that ``awx_setup`` creates in an empty AWX."""
-    site = awx.Site([dr_node], store)
-    return awx.objects(KIT, wish, site, {endpoint: [] for endpoint in [*awx.ENDPOINTS, "notified"]})
+    site = awx.InventoryValues([dr_node], store)
+    return awx.plan_awx_objects(KIT, wish, site, {endpoint: [] for endpoint in [*awx.ENDPOINTS, "notified"]})
 
 
 def walk(

@@ -104,7 +104,7 @@ def test_the_table_of_the_action_fits_the_options_of_a_module(name: str) -> None
     options = constructed(name)["argument_spec"]
     assert ("testimony" in options) is handling.gets_observations
     assert "ca_pem" in options or not handling.gets_api_ca
-    assert "store" not in options or handling.kind is not module_table.Kind.UNRELATED
+    assert "store" not in options or handling.kind is not module_table.ModuleKind.UNRELATED
 
 
 def test_a_module_has_an_action_plugin(name: str) -> None:

@@ -113,6 +113,6 @@ def test_clients_are_led_by_the_load_balancer_where_there_is_one() -> None:
 def test_only_the_contrary_appliances_need_settings() -> None:
     assert "dsm_appliance" not in rendered("later")["vars"]
     newer = rendered("newer")["vars"]
-    assert appliance.problems(newer["dsm_appliance"]) == []
-    assert appliance.read(newer["dsm_appliance"]).changes() == newer["dsm_appliance"]
+    assert appliance.check_appliance_keys(newer["dsm_appliance"]) == []
+    assert appliance.parse_appliance(newer["dsm_appliance"]).changes() == newer["dsm_appliance"]
     assert newer["dsm_config_path"] != rendered()["vars"]["dsm_config_path"]

@@ -33,13 +33,16 @@ from model.world import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import node_identities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import NO_RUN, ThisRun
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import observed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import TimeSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import (
+    NO_RUN,
+    RunIdentity,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import build_observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
-    copy_of_record,
-    pairs_of,
+    list_node_pairs,
+    read_recorded_sealing_facts,
 )
 
 Result = dict[str, Any]
@@ -50,7 +53,7 @@ Replies = tuple[Reply, Reply, Reply]
 TIMEOUT, REFUSED, UNTRUSTED, UNAVAILABLE = (("timeout",) * 3, ("refused",) * 3, ("tls",) * 3, (503,) * 3)
 
 # An observation would spend most of its time parsing the same few addresses. The function is pure.
-names.address = lru_cache(maxsize=4096)(names.address)
+names.parse_address = lru_cache(maxsize=4096)(names.parse_address)
 
 
 class Tried(NamedTuple):
@@ -58,13 +61,13 @@ class Tried(NamedTuple):
 
     canaries: Table[Table[Any]] = Table()  # the last result for each address
     copies: bool = False  # the database was asked since the last change of a cluster
-    this_run: ThisRun = NO_RUN
+    this_run: RunIdentity = NO_RUN
 
 
 class Observation(NamedTuple):
     """``reports``: results by module and host."""
 
-    hosts: tuple[node_identities.Host, ...]
+    hosts: tuple[node_identities.InventoryHost, ...]
     reports: dict[str, Result]
     site: Site
 
@@ -79,7 +82,8 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     """Ask all hosts of the inventory, their APIs, the service name and the store."""
     listed = sorted(world.inventory)
     hosts = tuple(
-        node_identities.Host(name, "", ADDRESS[world.inventory[name]], PLACE[world.inventory[name]]) for name in listed
+        node_identities.InventoryHost(name, "", ADDRESS[world.inventory[name]], PLACE[world.inventory[name]])
+        for name in listed
     )
     if world.derives_config:
         hosts = tuple(host._replace(service_address=VIRTUAL_ADDRESS) for host in hosts)
@@ -99,11 +103,13 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
         "cluster_join": {name: {} for name in listed},
         "restore": {name: {} for name in listed},
     }
-    times = Times(world.rotated_at, world.time, target_data_loss=world.target_data_loss)
+    times = TimeSettings(world.rotated_at, world.time, target_data_loss=world.target_data_loss)
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
         reports["cluster_copies"] = {"": cluster_copies(world, production)}
-    return Observation(hosts, reports, observed(hosts, reports, store, world.unset, times, (), tried.this_run))
+    return Observation(
+        hosts, reports, build_observed_site(hosts, reports, store, world.unset, times, (), tried.this_run)
+    )
 
 
 def reaches(world: World, asker: str, name: str) -> bool:
@@ -260,10 +266,12 @@ def _replies(world: World, name: str) -> Replies:
 @lru_cache(maxsize=None)
 def _checked(replies: Replies) -> Result:
     answers = {
-        check: health.Answer(one) if isinstance(one, int) else health.Answer(None, one, connected=one == "tls")
+        check: health.HealthAnswer(one)
+        if isinstance(one, int)
+        else health.HealthAnswer(None, one, connected=one == "tls")
         for check, one in zip(health.QUESTIONS, replies)
     }
-    verdict = health.classify(answers)
+    verdict = health.classify_endpoint(answers)
     reports = {check: one.as_dict() for check, one in answers.items()}
     return {"state": verdict.state, "reason": verdict.reason, "answers": reports}
 
@@ -313,13 +321,13 @@ def backup_info(store: Store) -> Result:
 @lru_cache(maxsize=1024)
 def _entry(backup: Backup, opened: frozenset[tuple[str, str]]) -> Result:
     manifest = json.loads(backup.manifest)
-    copy = copy_of_record(backup.name, {**manifest, "oldest_mtime": backup.taken})
+    copy = read_recorded_sealing_facts(backup.name, {**manifest, "oldest_mtime": backup.taken})
     return {
         **manifest,
         "published": True,
         "verdict": backup.verdict,
         "verified": backup.verdict == "ok",
-        "pairs": [one.as_dict() for one in pairs_of(copy, opened)],
+        "pairs": [one.as_dict() for one in list_node_pairs(copy, opened)],
         "pin": {"why": backup.pinned} if backup.pinned else None,
     }
 

@@ -113,7 +113,7 @@ def _configured(site: str) -> Event:
             }
             for one in hosts
         ]
-        first = world.hosts[config_selection.first(files, [one.name for one in hosts])]
+        first = world.hosts[config_selection.choose_config_host(files, [one.name for one in hosts])]
         cluster = world.clusters[used]._replace(configured_for=site)
         world = world.with_hosts(*(one._replace(destination=site) for one in hosts))
         if has_to_be_applied(changed=first.destination != site, pending=False, inherited=first.inherited):

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from model.world import BALANCER, WALLED, Host, Store, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     DATA_LOSS,
     OLDER_DATA,
@@ -90,7 +90,7 @@ def misled(planned: Plan, world: World) -> Iterator[Finding]:
     """Nobody is sent to start a production that was replaced."""
     for one in planned.refusals:
         replaced = one.about in world.clusters and world.used() not in ("", one.about) and not world.works(one.about)
-        if one.remedy.action is Action.START and replaced:
+        if one.remedy.action is RemedyAction.START and replaced:
             yield Finding("misled", f"people are told to start {one.about}, and clients use {world.used()}")
 
 

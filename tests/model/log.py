@@ -28,17 +28,17 @@ class Log:
 
     def appended(self, time: str, kind: str, subject: str, data: Mapping[str, Any]) -> Log:
         """Return the log with one more event, unless that only repeats what it has."""
-        if events.repeated(self.chain, "", kind, subject, data):
+        if events.find_repeated_event(self.chain, "", kind, subject, data):
             return self
-        event = events.make(self.head, time=time, run_id="", kind=kind, subject=subject, data=data)
+        event = events.build_event(self.head, time=time, run_id="", kind=kind, subject=subject, data=data)
         return Log((*self.chain, event), self)
 
     @cached_property
-    def state(self) -> ledger_state.Folded:
+    def state(self) -> ledger_state.EventLogState:
         """The state after all events. To go on from a copy of the state before is faster than to begin again."""
         if self._before is None:
-            return ledger_state.fold(self.chain)
-        before: ledger_state.Folded = pickle.loads(pickle.dumps(self._before.state))
+            return ledger_state.fold_events(self.chain)
+        before: ledger_state.EventLogState = pickle.loads(pickle.dumps(self._before.state))
         return before.apply(self.chain[-1:])
 
     @cached_property

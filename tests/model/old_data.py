@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from model.harm import Finding
 from model.world import Backup, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 
 OLD_DATA = "old data"
@@ -20,7 +20,7 @@ OLD_DATA = "old data"
 def list_waived_times(goal: Goal, restored: Backup | None, until: float) -> tuple[float, float]:
     """Return the first and the last time of the backups that a command gives up. An ID does so up to ``until``."""
     if goal.choice.before_time:
-        return utc_seconds(goal.choice.before_time), math.inf
+        return parse_utc_time(goal.choice.before_time), math.inf
     is_named = restored is not None and goal.choice.content in (json.loads(restored.manifest)["digest"], restored.name)
     return (0, until) if is_named else (0, 0)
 

@@ -12,11 +12,11 @@ from model.world import PLACE, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
-    Inventory,
-    Surroundings,
+    InventoryFacts,
+    ProductionSurroundings,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import Protection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import ProtectionChecklist
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, ReadinessInput
 
 
 def unprotected(world: World) -> Iterator[Finding]:
@@ -36,9 +36,9 @@ def unprotected(world: World) -> Iterator[Finding]:
     ):
         return
     folded = reports["ledger"]["store"]["folded"]
-    around = Surroundings(site, hosts, reports["cluster_info"], EventLog(folded))
-    facts = around.facts(Inventory(stores={"store": world.store_site}))
-    listed = Protection(Situation(folded=folded, surroundings=facts)).facts("", [], [])
+    around = ProductionSurroundings(site, hosts, reports["cluster_info"], EventLog(folded))
+    facts = around.facts(InventoryFacts(stores={"store": world.store_site}))
+    listed = ProtectionChecklist(ReadinessInput(folded=folded, surroundings=facts)).facts("", [], [])
     left = {one.code for one in listed if one.state != GOOD}
     beside_store = {name for name in world.living(used) - cluster.guests if PLACE[name] == world.store_site}
     if beside_store and "SAME_DATACENTER" not in left:

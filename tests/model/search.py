@@ -22,8 +22,8 @@ from model.steps import ISOLATE_BY_HAND
 from model.story import COMMANDS, Command, Outcome, Told, forget, run, tell
 from model.world import REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import best
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
@@ -149,13 +149,13 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
         command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.risk})
         if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
             command = command._replace(accept=command.accept | {outcome.remedy.detail})
-        by_hand = (one.remedy for one in outcome.refusals if one.remedy.action is Action.KEEP_RESTORED_BY_HAND)
+        by_hand = (one.remedy for one in outcome.refusals if one.remedy.action is RemedyAction.KEEP_RESTORED_BY_HAND)
         kept = {f"HALF_DONE:{one.detail}" for one in by_hand if outcome.world.clusters[one.detail].restored}
         command = command._replace(accept=command.accept | kept)
         world = outcome.world
         for remedy in [outcome.remedy] if outcome.remedy else [one.remedy for one in outcome.refusals if not one.risk]:
-            gives_up = remedy.action in (Action.START_OR_GIVE_UP, Action.CHECK_PODS_OR_GIVE_UP)
-            world = obey(world, Remedy(Action.START_OVER, COMMANDS[name].host) if gives_up else remedy, tries - 1)
+            gives_up = remedy.action in (RemedyAction.START_OR_GIVE_UP, RemedyAction.CHECK_PODS_OR_GIVE_UP)
+            world = obey(world, Remedy(RemedyAction.START_OVER, COMMANDS[name].host) if gives_up else remedy, tries - 1)
         # People accept a reason at once. Anything else takes them so long that DSM has started meanwhile.
         is_quick = bool(outcome.refusals) and all(one.risk for one in outcome.refusals)
         outcome = run(world if is_quick else world.started(), command)
@@ -166,19 +166,19 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
 def obey(world: World, remedy: Remedy, tries: int) -> World:
     """Do what a refusal advises: switch hosts off, install a release, or run another command."""
     hosts = [world.hosts[name] for name in map(world.inventory.get, remedy.hosts.split(",")) if name]
-    if remedy.action is Action.ABORT_AS_TOO_LATE:
+    if remedy.action is RemedyAction.ABORT_AS_TOO_LATE:
         # People who insist on their recovery switch the other one off.
-        remedy = Remedy(Action.SWITCH_OFF, remedy.detail.replace(" ", ""))
-    if remedy.action in (Action.SWITCH_OFF, Action.OTHER_HOST_OR_SWITCH_OFF):
+        remedy = Remedy(RemedyAction.SWITCH_OFF, remedy.detail.replace(" ", ""))
+    if remedy.action in (RemedyAction.SWITCH_OFF, RemedyAction.OTHER_HOST_OR_SWITCH_OFF):
         named = (one for one in world.hosts.values() if one.name in remedy.hosts.split(","))
         return world.with_hosts(*(one._replace(up=False) for one in named))
-    if remedy.action in (Action.LEAD_TO_ANOTHER, Action.LEAD_AWAY, Action.GO_ON_OR_LEAD_AWAY):
+    if remedy.action in (RemedyAction.LEAD_TO_ANOTHER, RemedyAction.LEAD_AWAY, RemedyAction.GO_ON_OR_LEAD_AWAY):
         return world._replace(service=_others(world, remedy.hosts))
     if remedy.detail == ISOLATE_BY_HAND:
         return world.with_hosts(*(one._replace(isolated=True) for one in hosts))
-    if remedy.action is Action.INSTALL:
+    if remedy.action is RemedyAction.INSTALL:
         return world.with_hosts(*(one._replace(release=remedy.detail) for one in hosts))
-    name = "declare" if remedy.action is Action.DECLARE_TO_STORE else remedy.action.name.lower()
+    name = "declare" if remedy.action is RemedyAction.DECLARE_TO_STORE else remedy.action.name.lower()
     name = name.removesuffix("_or_connect").removesuffix("_first")
     command = f"{name} {remedy.hosts}" if f"{name} {remedy.hosts}" in COMMANDS else name
     return insist(world, command, tries).world if command in COMMANDS else world
@@ -197,11 +197,16 @@ def choosing_at_random(salt: int) -> Iterator[None]:
         untried = [one for one in site.backups if one.number not in choice.tried and choice.allows(one)]
         return min(untried, key=lambda one: random.Random(f"{salt} {node.name} {one.number}").random(), default=None)
 
-    users = [module for name, module in sys.modules.items() if "._plan." in name and vars(module).get("best") is best]
+    users = [
+        module
+        for name, module in sys.modules.items()
+        if "._plan." in name and vars(module).get("choose_best_backup") is choose_best_backup
+    ]
+    assert users
     with ExitStack() as patches:
         patches.callback(_forget)
         for module in users:
-            patches.enter_context(mock.patch.object(module, "best", choose))
+            patches.enter_context(mock.patch.object(module, "choose_best_backup", choose))
         _forget()
         yield
 

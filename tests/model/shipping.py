@@ -14,15 +14,17 @@ from typing import Any
 from model.answers import described, reaches
 from model.world import Backup, Store, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
     FileEntry,
     Manifest,
-    Sealed,
+    SealedKeyCopy,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import describe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import shipped_data
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
+    build_backup_result,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
 
 Data = Mapping[str, Any]
 
@@ -83,7 +85,7 @@ def _facts(world: World, store: Store, cluster: str) -> Data:
     seen: Data = described(world, healthy) if healthy else {}
     if not seen and cluster != store.log.folded["accepted_fingerprint"]:
         seen = {"fingerprint": cluster, "version": "", "nodes": []}
-    facts = ship_plan.cluster(store.log.folded, seen)
+    facts = ship_plan.build_cluster_options(store.log.folded, seen)
     members = [{"name": one["name"], "addresses": one["addresses"]} for one in facts["cluster"]["members"]]
     return {**facts, "cluster": {**facts["cluster"], "members": members}}
 
@@ -95,7 +97,7 @@ def _observations(store: Store) -> list[Data]:
 def _published(world: World, name: str, backup: Backup, requested: bool) -> World:
     store = world.stores[name]
     facts, number = _facts(world, store, backup.cluster), 1 + sum(one.kind == "shipped" for one in store.log.chain)
-    cluster, taken = facts["cluster"], utc_text(backup.taken)
+    cluster, taken = facts["cluster"], format_utc_time(backup.taken)
     releases = [one["version"] for one in _observations(store) if one["fingerprint"] == backup.cluster]
     # After an upgrade, a backup that nobody requested may be older than it.
     upgraded = not requested and releases[-1:] not in ([], [""], [cluster["version"]])
@@ -111,12 +113,12 @@ def _published(world: World, name: str, backup: Backup, requested: bool) -> Worl
         members=tuple(cluster["members"]),
         snapshot_started=taken if requested else None,
         snapshot_source="observed" if requested else "unknown",
-        sealed_for=tuple(Sealed(**one) for one in facts["sealed_for"]),
+        sealed_for=tuple(SealedKeyCopy(**one) for one in facts["sealed_for"]),
         provenance="by_source",
         structure="unknown",
         source={"host": "landing", "path": f"/{backup.cluster}/{backup.content}", "clock_skew": 0},
         files=(FileEntry("backup", 1, backup.taken, backup.content),),
     )
-    stored = backup._replace(number=number, name=manifest.id, manifest=json.dumps(describe(manifest)))
+    stored = backup._replace(number=number, name=manifest.id, manifest=json.dumps(build_backup_result(manifest)))
     world = world.with_store(name, store._replace(backups=(*store.backups, stored)))
-    return recorded(world, name, "shipped", manifest.id, shipped_data(manifest))
+    return recorded(world, name, "shipped", manifest.id, build_shipped_data(manifest))

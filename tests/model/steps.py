@@ -33,13 +33,15 @@ from model.world import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.copy_rules import needs_a_copy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import Run
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.task_arguments import task_arguments
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import ThisRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import ObservedRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.task_arguments import (
+    build_task_arguments,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import RunIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import lacking
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import list_missing_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, REHEARSAL
 
 Data = Mapping[str, Any]
@@ -80,10 +82,10 @@ class Tasks:
 
     def __init__(self, world: World, store: str, process: str) -> None:
         found = frozenset(one.cluster for one in world.hosts.values())
-        self.world, self.tried, self._store = world, Tried(this_run=ThisRun(process, found)), store
+        self.world, self.tried, self._store = world, Tried(this_run=RunIdentity(process, found)), store
         self._written = ""  # the canary value that clients have to read
 
-    def attempt(self, what: str, run: Run) -> None:
+    def attempt(self, what: str, run: ObservedRun) -> None:
         """Try what later steps need."""
         if what == "copies":
             self.tried = self.tried._replace(copies=True)
@@ -96,11 +98,11 @@ class Tasks:
         else:
             raise NotImplementedError(f"the model cannot try {what}")
 
-    def carry_out(self, goal: Goal, step: Step, run: Run) -> None:
+    def carry_out(self, goal: Goal, step: Step, run: ObservedRun) -> None:
         """Carry out a step. Raises :class:`Impossible` or :class:`Stopped`."""
-        self._goal, self._step, self._run, self._arguments = goal, step, run, _Values(task_arguments(run, step))
+        self._goal, self._step, self._run, self._arguments = goal, step, run, _Values(build_task_arguments(run, step))
         has_config = {f"config.yaml on {host.name}" for host in self.world.hosts.values() if host.recovery_config}
-        need(not lacking(step, self.world.unset - has_config), "a command or a file is missing")
+        need(not list_missing_settings(step, self.world.unset - has_config), "a command or a file is missing")
         if step.kind.name in CHANGING:
             results = self.tried.canaries.items()
             kept = Table({address: one for address, one in results if not (one["wrote"] and one.get("failed"))})
@@ -120,9 +122,11 @@ class Tasks:
 
     def _do_isolate(self) -> None:
         need(not self._host().cluster, "the host has a cluster")
-        restore = next((step for step in plan(self._goal, self._run.site).steps if step.kind.name == "restore"), None)
+        restore = next(
+            (step for step in build_plan(self._goal, self._run.site).steps if step.kind.name == "restore"), None
+        )
         if restore:
-            self._copy(task_arguments(self._run, restore))
+            self._copy(build_task_arguments(self._run, restore))
         self._change_host(isolated=True, noted_isolated=True)
 
     def _copy(self, restoring: Data) -> Backup:
@@ -183,7 +187,11 @@ class Tasks:
         if self._host().journal["state"] == "failed":
             return
         if not self.world.works(host.cluster):
-            word = Remedy(Action.OTHER, host.name, f"KEY_DID_NOT_OPEN:{host.cluster}") if self._here().spoiled else None
+            word = (
+                Remedy(RemedyAction.OTHER, host.name, f"KEY_DID_NOT_OPEN:{host.cluster}")
+                if self._here().spoiled
+                else None
+            )
             raise Stopped("NOT_SERVING", word)
         self._change_host(journal=journal | {"state": "restored"})
         self._record({"kind": "restored", "data": self._arguments["restored"]})
@@ -253,9 +261,9 @@ class Tasks:
         """The modules that create and restore a cluster look for themselves."""
         host = self._host()
         if not host.isolated:
-            raise Stopped("NOT_ISOLATED", Remedy(Action.OTHER, host.name, ISOLATE_BY_HAND))
+            raise Stopped("NOT_ISOLATED", Remedy(RemedyAction.OTHER, host.name, ISOLATE_BY_HAND))
         if host.name in self.world.service and BALANCER not in self.world.traits:
-            raise Stopped("SERVICE_LEADS_HERE", Remedy(Action.LEAD_TO_ANOTHER, host.name))
+            raise Stopped("SERVICE_LEADS_HERE", Remedy(RemedyAction.LEAD_TO_ANOTHER, host.name))
 
     # -- clients ------------------------------------------------------------------------------------------------------
     def _do_accept(self) -> None:

@@ -20,24 +20,29 @@ from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
 from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import tries
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import Given, Run
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import choice_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import (
+    list_due_probes,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
+    ObservedRun,
+    RunSettings,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import parse_backup_choice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
-    prepared_after,
+    choose_preparation_threshold,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     ACCEPTED_BY_TOKEN,
     BackupChoice,
     Goal,
-    Observe,
+    ObservationScope,
     Plan,
     Refusal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ACCEPT, REDIRECT
 
@@ -71,7 +76,7 @@ COMMANDS: dict[str, Goal] = {
 }
 #: More than any move needs, or all backups that there are to try
 MOST_STEPS = 80
-GIVEN = Given(attested_by="Ada", accepted_by="Ada", has_api_key=True)
+GIVEN = RunSettings(attested_by="Ada", accepted_by="Ada", has_api_key=True)
 #: Whether accepted reasons carry the date on which they were asked. If not, they go on in job templates.
 DATED = True
 
@@ -138,21 +143,23 @@ def run(world: World, command: Command) -> Outcome:
         # A story names the first backup with damaged data, and a goal the last good time.
         site = observe(world, command.store)
         good = [one.taken.latest for one in site.backups if one.number not in goal.choice.too_late]
-        goal = goal._replace(choice=choice_of(f"before:{utc_text(max(good, default=EPOCH) + 1)}", (), site))
+        goal = goal._replace(
+            choice=parse_backup_choice(f"before:{format_utc_time(max(good, default=EPOCH) + 1)}", (), site)
+        )
     if goal.kind == "prepare" and goal.start_over:
         goal = goal._replace(prepared_after=observe(world, command.store).last_number)
     return _Run(world, goal, command).outcome()
 
 
 @lru_cache(maxsize=4096)
-def look(world: World, goal: Goal, store: str, tried: Tried) -> tuple[Site, Plan, Run]:
+def look(world: World, goal: Goal, store: str, tried: Tried) -> tuple[Site, Plan, ObservedRun]:
     """Observe and plan, as module ``plan`` does."""
     hosts, reports, site = observation(world, store, tried)
     if goal.kind == "prune" and site.store:
         # The strictest retention policy lets everything go that is not pinned.
         expired = tuple(one._replace(expired=not one.is_last) for one in site.backups)
         site = site._replace(store=site.store._replace(backups=expired))
-    return site, plan(goal, site), Run(goal, site, hosts, reports, GIVEN._replace(store=store))
+    return site, build_plan(goal, site), ObservedRun(goal, site, hosts, reports, GIVEN._replace(store=store))
 
 
 def forget() -> None:
@@ -200,7 +207,7 @@ class _Run:
                     return Outcome(self._tasks.world, "cut")
                 self._let_happen()
                 # Before a step that can do harm, the observation is fresh. For the others it may be a moment old.
-                if planned.steps[0].kind.observe_before is not Observe.NOTHING:
+                if planned.steps[0].kind.observe_before is not ObservationScope.NOTHING:
                     self._tasks.tried = self._tasks.tried._replace(canaries=tried_before)
                     planned, facts = self._plan()
             world = self._tasks.world
@@ -217,12 +224,12 @@ class _Run:
         self._findings.append(Finding("circle", "the run never ends"))
         return Outcome(self._tasks.world, "failed", why="a circle")
 
-    def _plan(self) -> tuple[Plan, Run]:
+    def _plan(self) -> tuple[Plan, ObservedRun]:
         """Plan, try what later steps need, and plan again."""
         since_last_step: set[str] = set()
         for _round in range(3):
             site, planned, facts = look(self._tasks.world, self._goal, self._command.store, self._tasks.tried)
-            due = [what for what in tries(facts, planned) if what != "service" or what not in since_last_step]
+            due = [what for what in list_due_probes(facts, planned) if what != "service" or what not in since_last_step]
             since_last_step.update(due)
             if not due:
                 break
@@ -233,7 +240,7 @@ class _Run:
         if planned.steps and not planned.refusals:
             # This is judged now, because no plan can keep another run from adding a node before or during a backup.
             self._findings += waits_while_equal(self._goal, planned.steps[0], self._tasks.world)
-        self._goal = self._goal._replace(prepared_after=prepared_after(self._goal, planned, site))
+        self._goal = self._goal._replace(prepared_after=choose_preparation_threshold(self._goal, planned, site))
         return planned, facts
 
     def _is_interrupted(self) -> bool:
@@ -251,7 +258,7 @@ class _Run:
         self._before = self._tasks.world = told.world or self._tasks.world
         self._disturbed = True
 
-    def _step(self, planned: Plan, facts: Run) -> Outcome | None:
+    def _step(self, planned: Plan, facts: ObservedRun) -> Outcome | None:
         """Carry out the first step, and judge what it did. Returns how the run ends if the step fails."""
         step, before, failed = planned.steps[0], self._tasks.world, None
         # What stays in a job template was not accepted by anybody today.
@@ -276,7 +283,7 @@ class _Run:
             wiped = step.cluster
             self._tasks.world = world.with_cluster(wiped, world.clusters[wiped]._replace(given_up=True))
         if not failed:
-            self._goal = after(self._goal, step)
+            self._goal = advance_goal(self._goal, step)
         return failed
 
 

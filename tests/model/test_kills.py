@@ -16,8 +16,8 @@ from model.search import GROWN, OPEN, SAVED
 from model.story import Command, run, tell
 from model.world import BALANCER, PRODUCTION, REDIRECT_FAILS, STANDBY, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import overview
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import advise
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import build_status_advice
 
 LOST = f"{SAVED}; power lost at A"
 AWAY = f"{LOST}; {OPEN}; {GROWN}"
@@ -45,7 +45,9 @@ def told(world: World) -> str:
     outdated = production.members.isdisjoint(PRODUCTION)
     compared = {"hosts": sorted(production.members), "generation": production.generation, "outdated": outdated}
     silent = {"works": False, "urgent": "", "beside": [], "compared": [], "told": []}
-    advice = advise({**compared, **silent}, overview(site, hosts, reports).as_result(), ["d1", "d2"], ["s1"])
+    advice = build_status_advice(
+        {**compared, **silent}, build_site_overview(site, hosts, reports).as_result(), ["d1", "d2"], ["s1"]
+    )
     return " ".join([*advice["told"], advice["urgent"]]).strip()
 
 

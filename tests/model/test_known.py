@@ -34,7 +34,7 @@ from model.world import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import planner, site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, replica_count
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import Sides
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
     member_goals,
     move_goal,
@@ -42,7 +42,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals im
     standby_goals,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import (
     observed_backups,
     observed_service,
@@ -119,7 +119,7 @@ def instead(name: str, function: Any, *modules: Any) -> Old:
 
 def only_joined(goal: Goal, hosts: list[str], cluster: Any, site: Site) -> Step | None:
     """A new member did not get its copies of the data."""
-    return next(filter(None, (member_goals.to_be_member(host, goal, cluster, site) for host in hosts)), None)
+    return next(filter(None, (member_goals.plan_membership(host, goal, cluster, site) for host in hosts)), None)
 
 
 def hard(rule: Rule) -> Old:
@@ -140,11 +140,11 @@ def never_connected(goal: Goal, site: Site) -> Step | None:
 
 
 def abort_the_named_host_only(goal: Goal, site: Site) -> Step | None:
-    return recovery_goals.abort(goal, site._replace(nodes={"d1": site.nodes["d1"]}))
+    return recovery_goals.abort_recovery(goal, site._replace(nodes={"d1": site.nodes["d1"]}))
 
 
 def looked_at_the_next_step_only(goal: Goal, site: Site) -> Plan:
-    planned = planner.plan(goal, site)
+    planned = planner.build_plan(goal, site)
     return planned._replace(refusals=tuple(one for one in planned.refusals if one.step == planned.steps[0]))
 
 
@@ -159,13 +159,13 @@ def production_of_the_log(goal: Goal, site: Site) -> Step | None:
 
 def member_by_the_inventory(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
     if goal.kind == "prepare" and goal.host.startswith("a"):
-        yield Refusal("HOST_IN_BOTH_GROUPS", goal.host, "it is in dsm_nodes", Remedy(Action.WAIT))
+        yield Refusal("HOST_IN_BOTH_GROUPS", goal.host, "it is in dsm_nodes", Remedy(RemedyAction.WAIT))
 
 
 def no_other_member_down(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
     cluster = site.clusters[step.cluster]
     if cluster.members - cluster.up - {step.subject}:
-        yield Refusal("OTHER_NODE_DOWN", step.subject, "another member is down", Remedy(Action.WAIT))
+        yield Refusal("OTHER_NODE_DOWN", step.subject, "another member is down", Remedy(RemedyAction.WAIT))
 
 
 def newest_by_arrival(site: Site) -> list[Backup]:
@@ -181,7 +181,9 @@ def any_release(stored: Any, node: Node, cluster: str) -> Backup | None:
 
 
 def only_golden(site: Site, node: Node, *_choice: Any) -> Backup | None:
-    return next((one for one in backup_choice.newest_first(site) if node.seal_target in one.sealed_for), None)
+    return next(
+        (one for one in backup_choice.list_backups_newest_first(site) if node.seal_target in one.sealed_for), None
+    )
 
 
 def every_copy_is_new(catalogue: Any) -> list[Any]:
@@ -193,7 +195,7 @@ def by_arrival(arrivals: Any) -> dict[int, int]:
 
 
 def any_golden_backup(goal: Goal, site: Site) -> str:
-    found = backup_choice.golden(site.backups, site.nodes[goal.host], site.production().cluster)
+    found = backup_choice.find_golden_backup(site.backups, site.nodes[goal.host], site.production().cluster)
     return "" if found else "there is none"
 
 
@@ -203,8 +205,9 @@ def rotated_for_ever(cluster: str, moment: Any, log: Any, rotated: Any) -> int:
 
 def everything_is_proved(goal: Goal, site: Site) -> Step | None:
     node = site.nodes[goal.host]
-    return standby_goals.rehearse(
-        goal._replace(rehearsal_ended=not node.cluster and backup_choice.best(site, node) is not None), site
+    return standby_goals.rehearse_restore(
+        goal._replace(rehearsal_ended=not node.cluster and backup_choice.choose_best_backup(site, node) is not None),
+        site,
     )
 
 
@@ -244,7 +247,9 @@ def recorded_once_is_there(goal: Goal, site: Site) -> Step | None:
 
 
 def all_standby_hosts_respond(goal: Goal, site: Site) -> list[Refusal]:
-    return [Refusal("NODE_UNREADABLE", one, "no response", Remedy(Action.WAIT)) for one in site.silent & set(STANDBY)]
+    return [
+        Refusal("NODE_UNREADABLE", one, "no response", Remedy(RemedyAction.WAIT)) for one in site.silent & set(STANDBY)
+    ]
 
 
 def never(*_unused: object, **_more: object) -> None:
@@ -261,7 +266,7 @@ def wiped_unless_it_works(goal: Goal, site: Site) -> Step | None:
     )
 
 
-def balancer_is_production(self: observed_service.ServiceName, site: Site, redirected: frozenset[str]) -> Site:
+def balancer_is_production(self: observed_service.ObservedServiceName, site: Site, redirected: frozenset[str]) -> Site:
     """Whatever accepted connections under the service name counted as the nodes of production."""
     return added_to(self, site, redirected)._replace(api_responds=site.production().members)
 
@@ -274,13 +279,13 @@ def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
     return None if goal.did(REPAIR, since=(JOIN, RAISE_COPIES)) else Step(REPAIR, cluster=cluster.name)
 
 
-def lacks_by_the_settings(self: replica_count.Copies, node: str) -> bool:
+def lacks_by_the_settings(self: replica_count.ReplicaLayout, node: str) -> bool:
     """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
     return any(not one.named.get(self.datacenters[node]) for one in self.keyspaces)
 
 
-shipped, member = shipping.shipped, member_goals.to_be_member
-added_to, is_disposable = observed_service.ServiceName.added_to, wipe_rules._is_disposable
+shipped, member = shipping.shipped, member_goals.plan_membership
+added_to, is_disposable = observed_service.ObservedServiceName.added_to, wipe_rules._is_disposable
 
 # -- the cases --------------------------------------------------------------------------------------------------------
 
@@ -324,13 +329,13 @@ KNOWN = (
     Known(
         "one dead spare node stops the growth",
         f"prepare d1; d2 dies; {LOST}; expand s1 with d1",
-        instead("against_the_goal", all_standby_hosts_respond),
+        instead("check_goal", all_standby_hosts_respond),
         "done",
     ),
     Known(
         "the broken node leaves before it is known that the new one can join",
         "production upgraded; a3 dies; replace a3 by s1",
-        instead("plan", looked_at_the_next_step_only, story),
+        instead("build_plan", looked_at_the_next_step_only, story),
     ),
     Known(
         "people are sent to start the old production",
@@ -351,7 +356,7 @@ KNOWN = (
     Known(
         "the newest backup is given up unread",
         "prepare d1; write; backup of a1; ship cut after ship; power lost at A; fail_over d1",
-        [*instead("should_open", only_verified), *instead("is_worth_a_try", only_verified)],
+        [*instead("should_decrypt", only_verified), *instead("is_worth_a_try", only_verified)],
         "done",
     ),
     Known(
@@ -364,13 +369,13 @@ KNOWN = (
         "the latest backup is of the production that was replaced",
         f"{BOTH}; {SAVED}; {LOST}; write; backup of d1; ship; power back at A; backup of a1; ship; power lost at A; "
         "d1 burns; open d2 accepting IS_IT_OFF:c2,NEWER_BACKUP:00000006-20270115T080800Z:00000005",
-        instead("newest_first", newest_by_arrival),
+        instead("list_backups_newest_first", newest_by_arrival),
         "done",
     ),
     Known(
         "retention deletes the backups of the accepted production",
         f"{BOTH}; {SAVED}; {LOST}; write; backup of d1; ship; power back at A; backup of a1; ship; prune",
-        instead("worth_keeping", lambda site: newest_by_arrival(site)[:1]),
+        instead("list_backups_to_keep", lambda site: newest_by_arrival(site)[:1]),
         "done",
     ),
     Known(
@@ -387,7 +392,7 @@ KNOWN = (
     Known(
         "a DR node was upgraded after its preparation, and counts as ready",
         "prepare d1; production upgraded; upgrade d1; prepare d1",
-        instead("golden", any_release),
+        instead("find_golden_backup", any_release),
         "done",
     ),
     Known(
@@ -398,20 +403,20 @@ KNOWN = (
     Known(
         "copies push out the history",
         f"prepare d1; newest backup damaged; {SAVED}; old backup delivered again; ship; power lost at A; fail_over d1",
-        instead("_distinct", every_copy_is_new, observed_backups),
+        instead("_merge_equal_backups", every_copy_is_new, observed_backups),
         "done",
     ),
     Known(
         "a backup that arrives late counts as the newest",
         f"prepare d1; write; backup of a1; a delivery is held up; {SAVED}; the delivery can be read again; "
         "ship; power lost at A; fail_over d1",
-        instead("positions", by_arrival, backup_time),
+        instead("compute_backup_positions", by_arrival, backup_time),
         "done",
     ),
     Known(
         "scheduled backups are given up",
         f"prepare d1; {SAVED}; power lost at A; fail_over d1",
-        instead("best", only_golden),
+        instead("choose_best_backup", only_golden),
         "done",
     ),
     Known(
@@ -429,7 +434,7 @@ KNOWN = (
     Known(
         "after a rotation of the master key, retention leaves only what does not open",
         f"prepare d1; {SAVED}; key rotated; backup of a1; ship; prune",
-        instead("key_rotations_at", lambda *_unused: 0),
+        instead("count_key_rotations", lambda *_unused: 0),
         "done",
     ),
     Known(
@@ -447,7 +452,7 @@ KNOWN = (
     Known(
         "a node that became a member by a replacement is wiped",
         "prepare d2 cut after join_as_guest; a3 dies; replace a3 by d2; prepare d2",
-        instead("to_be_member", never_adopted),
+        instead("plan_membership", never_adopted),
     ),
     Known(
         "a rehearsal that proved nothing is green",
@@ -485,7 +490,7 @@ KNOWN = (
         "a rotation of the lost production hides the new backups",
         f"{BOTH}; key rotated; backup of a1; ship; {LOST}; write; backup of d1; ship; d1 burns; "
         "open d2 accepting IS_IT_OFF:c2",
-        instead("key_rotations_at", rotated_for_ever),
+        instead("count_key_rotations", rotated_for_ever),
         "done",
     ),
     Known(
@@ -507,7 +512,7 @@ KNOWN = (
     Known(
         "a DR node without config.yaml is isolated, and then the run stops",
         "prepare d1; d1 has no config.yaml; power lost at A; fail_over d1",
-        instead("is_set_up", lambda *_unused: ()) + instead("to_have_config", never),
+        instead("is_set_up", lambda *_unused: ()) + instead("plan_config_copy", never),
     ),
     Known(
         "the old production is declared while clients use the new one",
@@ -528,7 +533,7 @@ KNOWN = (
     Known(
         "retention deletes the last backup that a DR node can open",
         f"prepare d1; production upgraded; {SAVED}; prune",
-        instead("worth_keeping", lambda site: backup_choice.newest_first(site)[:1]),
+        instead("list_backups_to_keep", lambda site: backup_choice.list_backups_newest_first(site)[:1]),
         "done",
     ),
     Known(
@@ -546,7 +551,7 @@ KNOWN = (
     Known(
         "production was upgraded, and the DR node is not prepared again",
         "prepare d1; production upgraded; prepare d1",
-        instead("why_unprepared", any_golden_backup),
+        instead("explain_needed_preparation", any_golden_backup),
     ),
     Known(
         "clients are led past a newer recovery",
@@ -561,53 +566,59 @@ KNOWN = (
     Known(
         "nodes have joined, and hold nothing",
         f"{LEFT_AS_IT_IS}; {AWAY}",
-        instead("lacks", never, replica_count.Copies),
+        instead("lacks", never, replica_count.ReplicaLayout),
         "done",
     ),
     Known(
         "the keyspace names the new site, whose nodes have not fetched the data",
         f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1; copies named by hand; {AWAY}",
-        instead("lacks", lacks_by_the_settings, replica_count.Copies),
+        instead("lacks", lacks_by_the_settings, replica_count.ReplicaLayout),
         "done",
     ),
     Known(
         "the copies came from a node that missed writes",
         f"{LEFT_AS_IT_IS}; {AWAY}",
-        instead("to_repair", never),
+        instead("plan_database_repair", never),
         "done",
     ),
     Known(
         "another run adds a node after the repair",
         "this DSM removes no node with a copy; prepare d1; "
         "move to a1,a2,d2 after check_service: move to a1,a2,a3,d2,s1",
-        instead("to_repair", repaired_once),
+        instead("plan_database_repair", repaired_once),
         "done",
     ),
     Known(
-        "the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("to_lower_copies", never), "done"
+        "the keyspace names a site that is gone",
+        f"{LEFT_AS_IT_IS}; {AWAY}",
+        instead("plan_lowering_copies", never),
+        "done",
     ),
     Known(
         "a node leaves although the keyspace needs its copy",
         f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1; copies named by hand; replace a3 by d1",
-        [*without(leave_rules.copies_stay, service_rules.new_site_has_the_data), *instead("to_grow", only_joined)],
+        [
+            *without(leave_rules.copies_stay, service_rules.new_site_has_the_data),
+            *instead("plan_cluster_growth", only_joined),
+        ],
         "done",
     ),
     Known(
         "the database lets no node leave while its copy counts",
         f"this DSM removes no node with a copy; prepare d1; {AWAY}",
-        instead("to_release_copy", never),
+        instead("plan_lowering_before_removal", never),
         "done",
     ),
     Known(
         "both sites stay equal because the store is down",
         f"prepare d1; {AWAY} cut after check_service; store dies; lead to d1,d2,s1",
-        instead("sides", lambda *_unused: Sides(), planner),
+        instead("find_move_sides", lambda *_unused: MoveSides(), planner),
         "done",
     ),
     Known(
         "nodes leave that open no backup",
         f"prepare d1; production upgraded; upgrade d1; upgrade d2; upgrade s1; {AWAY}",
-        instead("_secure", never, move_goal._Move),
+        instead("_secure", never, move_goal._MoveStages),
         "done",
     ),
     Known(
@@ -620,7 +631,7 @@ KNOWN = (
     Known(
         "a load balancer without nodes counts as the burnt production",
         f"{BALANCER}; prepare d1; A burns; {OPEN}",
-        instead("added_to", balancer_is_production, observed_service.ServiceName),
+        instead("added_to", balancer_is_production, observed_service.ObservedServiceName),
         "done",
     ),
     Known(
@@ -644,7 +655,7 @@ KNOWN = (
     Known(
         "an old command starts production over, because the load balancer does not answer",
         f"{BALANCER}; prepare d1; {LOST}; write; {NO_BALANCER}; start_over d1",
-        instead("why_it_needs_a_token", lambda *_unused: ""),
+        instead("explain_wipe_token", lambda *_unused: ""),
         "refused WAS_OPENED:c2",
     ),
     Known(
@@ -656,7 +667,7 @@ KNOWN = (
     Known(
         "a restore that was finished by hand is wiped as an empty one",
         f"{BY_HAND}; power back at A; clients led to a1; fail_over d1",
-        instead("why_it_needs_a_token", lambda *_unused: ""),
+        instead("explain_wipe_token", lambda *_unused: ""),
         "refused WAS_OPENED:c2",
     ),
     Known(
@@ -714,7 +725,7 @@ KNOWN = (
         "a cancellation overlooks the node that was down",
         f"prepare d1; {LOST}; expand s1 with d1; expand d2 with d1; power back at A; clients led to a1; s1 dies; "
         "abort d1 accepting WAS_OPENED:c2,MEMBER_SILENT; s1 returns; abort d1",
-        instead("_hosts_of_taken_back", lambda _site: []),
+        instead("_list_taken_back_hosts", lambda _site: []),
         "refused RECOVERY_ELSEWHERE",
     ),
     Known(
@@ -753,14 +764,14 @@ def test_nodes_get_their_copies_also_after_those_of_the_other_site_were_lowered(
     for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1".split("; "):
         now = tell(now, text).world or now
     lowered = story.COMMANDS[AWAY]._replace(done=(Step(LOWER_COPIES, "d1", datacenter="A", copies=2),))
-    assert move_goal.move(lowered, observation(now, "store", Tried(copies=True)).site) == Step(
+    assert move_goal.move_production(lowered, observation(now, "store", Tried(copies=True)).site) == Step(
         RAISE_COPIES, node="d1", datacenter="B", copies=1
     )
 
 
 def test_the_first_plan_of_a_failover_has_all_steps_that_the_run_takes() -> None:
     now = tell(tell(beginning(), "prepare d1").world, "power lost at A").world
-    planned = planner.plan(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), observe(now))
+    planned = planner.build_plan(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), observe(now))
     assert [step.kind for step in planned.steps] == [step.kind for step in tell(now, OPEN).outcome.steps]
 
 
@@ -989,14 +1000,14 @@ def test_keys_are_checked_on_the_host_that_restored_them(then: str, wants: str) 
     ],
 )
 def test_a_new_machine_does_not_inherit_the_backups_of_the_member_with_its_name(meanwhile: str) -> None:
-    never_exchanged = [mock.patch.object(EventLog, "exchanged_after", lambda _log, _time: [])]
+    never_exchanged = [mock.patch.object(EventLog, "list_exchanged_after", lambda _log, _time: [])]
     known = Known("", f"replace a3 by d1; {meanwhile}; prepare d1", never_exchanged, "done")
     assert wrong(known) == []
     assert "the host opens no backup of the cluster that clients use" in wrong_before(known)
 
 
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
-    never_equal = [mock.patch.object(Sides, "are_equal", False)]
+    never_equal = [mock.patch.object(MoveSides, "are_equal", False)]
     known = Known("", f"prepare d1; {AWAY} cut after back_up; {AWAY}", never_equal, "done")
     assert wrong(known) == []
     assert "a backup is waited for while both sites are equal" in wrong_before(known)
@@ -1033,7 +1044,7 @@ def test_a_node_that_joins_during_or_after_the_redirection_is_not_isolated(site_
 def test_a_member_that_the_redirection_has_missed_does_not_stay_isolated(site_has: str) -> None:
     grown = f"{site_has}prepare d1; power lost at A; fail_over d1; expand d2 with d1; expand s1 with d1"
     line = f"{grown}; s1 dies; {OPEN}; s1 returns; expand s1 with d1"
-    known = Known("", line, instead("_to_be_reachable", lambda *_arguments: None), "done")
+    known = Known("", line, instead("_plan_reconnection", lambda *_arguments: None), "done")
     assert wrong(known) == []
     assert wrong_before(known) == ["s1 is still isolated"]
 

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from model.log import Log
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, SealTarget
 
 PRODUCTION, STANDBY = ("a1", "a2", "a3"), ("d1", "d2", "s1")
@@ -212,7 +212,7 @@ class World(NamedTuple):
 
     @property
     def time(self) -> str:
-        return utc_text(self.now)
+        return format_utc_time(self.now)
 
     @property
     def target_data_loss(self) -> int:

@@ -70,7 +70,7 @@ def test_a_backup_that_was_restored_for_a_look_does_not_get_the_clients(prepared
     assert played.code == 0 and "made since" in served_keys(prepared), played.output
 
 
-@pytest.mark.slow(reason="test_gate.py has the rule; this adds the note on the node")
+@pytest.mark.slow(reason="test_client_gate.py has the rule; this adds the note on the node")
 def test_a_delivery_stays_known_when_its_host_is_lost_after_the_restore(prepared: GuideSite) -> None:
     prepared.wait(20 * DAY)
     prepared.deliver_scheduled("never shipped")

@@ -8,7 +8,7 @@ import pytest
 from guide_site import GuideSite
 from playbook_site import NODES, Played, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 
 CHANGES = ("cluster_join", "backup_run", "cluster_remove", "cluster_reset")
 
@@ -165,7 +165,7 @@ def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_
     played = prepared.play("prepare_dr_node")
     assert played.code == 0 and joined_and_left(played) == ["join dr2", "remove dr2"], played.output
     prepared.wait(60)
-    rotated = {"dsm_master_key_rotated_at": utc_text(prepared.world.now())}
+    rotated = {"dsm_master_key_rotated_at": format_utc_time(prepared.world.now())}
     prepared.wait(60)
     # The module runs in check mode first.
     for _run in range(2):

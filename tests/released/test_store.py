@@ -10,10 +10,10 @@ import pytest
 from module_run import run
 from tarballs import unpack_tarball
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_store_info
 
 #: id, start of the SHA-256 over all files, and how the backup is paired with each node
 BACKUPS = [
@@ -26,13 +26,13 @@ EVENTS = "shipped observed_members joined shipped removed verified verified rest
 def test_a_store_of_release_0_2_0_has_the_same_backups_and_events(tmp_path: Path) -> None:
     unpack_tarball(Path(__file__).parent / "stores" / "0.2.0.tar.gz", tmp_path)
     root = str(tmp_path / "dsm-store")
-    backups = info(root, "", "")["backups"]
+    backups = read_store_info(root, "", "")["backups"]
     assert [
         (one["id"], one["digest"][:16], {pair["node"]: pair["kind"] for pair in one["pairs"]}) for one in backups
     ] == BACKUPS
     assert all((one["state"], one["verdict"], one["reasons"]) == ("published", "ok", []) for one in backups)
     store = ClusterStore.require(root)
-    assert " ".join(event.kind for event in store.ledger.trusted().events) == EVENTS
+    assert " ".join(event.kind for event in store.ledger.require_intact().events) == EVENTS
 
 
 @pytest.mark.parametrize("packed", sorted(Path(__file__).parent.rglob("*.tar.gz")), ids=lambda path: path.name)
@@ -52,7 +52,7 @@ def test_backups_of_a_release_have_the_times_of_their_data(tmp_path: Path) -> No
     """The second was made by the schedule, and shipped later."""
     unpack_tarball(Path(__file__).parent / "stores" / "add5450.tar.gz", tmp_path)
     entries = ClusterStore.require(str(tmp_path / "dsm-store")).entries()
-    times = [[utc_text(moment)[11:19] for moment in entry.taken] for entry in entries]
+    times = [[format_utc_time(moment)[11:19] for moment in entry.taken] for entry in entries]
     assert times == [["11:29:24", "11:29:24"], ["12:10:00", "12:30:13"], ["12:49:01", "12:49:01"]]
 
 
@@ -67,7 +67,7 @@ def store_after_a_failover(tmp_path: Path) -> str:
 
 
 def test_a_store_of_release_4433f63_has_the_same_backups(store_after_a_failover: str) -> None:
-    backups = info(store_after_a_failover, "", "")["backups"]
+    backups = read_store_info(store_after_a_failover, "", "")["backups"]
     assert [
         (one["id"], one["digest"][:16], {pair["node"]: pair["kind"] for pair in one["pairs"]}) for one in backups
     ] == [
@@ -93,4 +93,4 @@ def test_the_event_log_of_release_4433f63_tells_of_the_same_failover(store_after
     assert log.find_golden_backups("dr1") == {PREPARED, AFTER}
     assert log.find_backups_opened_since_join("dr1") == [RESTORED, RESTORED]
     assert [log.is_drill(proof["fingerprint"]) for proof in log.proofs] == [True, False]
-    assert not log.guests and not log.open_recovery and not log.left("dr1")["out"]
+    assert not log.guests and not log.open_recovery and not log.find_last_removal("dr1")["out"]

@@ -42,8 +42,8 @@ def lacking(command: str, capsys: pytest.CaptureFixture[str]) -> list[str]:
     with pytest.raises(SystemExit):
         cluster_cli.main([command, "--help"])
     text = capsys.readouterr().out
-    assert vendor_help.usage(command, text)
-    return [option.word for option in vendor_help.lacking(command, text, ())]
+    assert vendor_help.parse_usage(command, text)
+    return [option.word for option in vendor_help.list_missing_options(command, text, ())]
 
 
 def test_the_usual_help_asks_for_nothing_else(capsys: pytest.CaptureFixture[str]) -> None:

@@ -15,26 +15,26 @@ from typing import Any, Sequence
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    digest,
-    utc_seconds,
-    utc_text,
+    format_utc_time,
+    hash_json,
+    parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store_identity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import manifest as manifests
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import shipped_data
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 FINGERPRINT = hashlib.sha256(b"the production cluster").hexdigest()
 CLUSTER = FINGERPRINT[:16]
 MEMBERS = tuple({"name": f"dc{n}-n1", "addresses": [f"192.0.2.{n}"], "host_id": f"host-{n}"} for n in (1, 2, 3))
-SEALED = manifests.Sealed("dr1", "SN-1", "5.4.2031", "2026-11-21T00:00:00Z", False)
+SEALED = manifests.SealedKeyCopy("dr1", "SN-1", "5.4.2031", "2026-11-21T00:00:00Z", False)
 SNAPSHOT = "2026-11-21T01:00:00Z"
 
 
-def golden() -> manifests.Sealed:
+def golden() -> manifests.SealedKeyCopy:
     """Like SEALED, but the node was a member when the snapshot was taken."""
-    return manifests.Sealed("dr1", "SN-1", "5.4.2031", "2026-11-21T00:00:00Z", True)
+    return manifests.SealedKeyCopy("dr1", "SN-1", "5.4.2031", "2026-11-21T00:00:00Z", True)
 
 
 def bytes_of(name: str) -> bytes:
@@ -46,7 +46,7 @@ def resealed(path: Path, **changes: Any) -> None:
     """Change a manifest, and give it a valid checksum."""
     value = {**json.loads(path.read_text()), **changes}
     value.pop("checksum")
-    value["checksum"] = digest(value)
+    value["checksum"] = hash_json(value)
     path.write_text(json.dumps(value))
 
 
@@ -54,7 +54,7 @@ def forge(filler: Filler, name: str, content: bytes = b"other bytes") -> None:
     """Replace the data of a backup, and adapt the checksums in its manifest."""
     (filler.backups / name / "data" / "backup.bin").write_bytes(content)
     entry = manifests.FileEntry("backup.bin", len(content), 1, hashlib.sha256(content).hexdigest())
-    told = {"files": [entry.__dict__], "digest": manifests.tree_digest([entry]), "bytes": len(content)}
+    told = {"files": [entry.__dict__], "digest": manifests.compute_tree_digest([entry]), "bytes": len(content)}
     resealed(filler.backups / name / "manifest.json", **told)
 
 
@@ -104,9 +104,9 @@ class Filler:
         """Add an event, which :meth:`close` writes. It follows the events that modules have appended to the file."""
         written = self.path / "ledger.jsonl"
         if not self.lines and written.exists():
-            self.head = ledger_state.read(written.read_bytes()).head
-        self.head = ledger_state.make(
-            self.head, time=utc_text(when), run_id="fill", kind=kind, subject=subject, data=data
+            self.head = ledger_state.parse_event_log(written.read_bytes()).head
+        self.head = ledger_state.build_event(
+            self.head, time=format_utc_time(when), run_id="fill", kind=kind, subject=subject, data=data
         )
         self.lines.append(self.head.line())
 
@@ -115,7 +115,7 @@ class Filler:
         verdict: str = "ok",
         *,
         files: Sequence[tuple[str, bytes]] = (),
-        sealed: tuple[manifests.Sealed, ...] = (SEALED,),
+        sealed: tuple[manifests.SealedKeyCopy, ...] = (SEALED,),
         **facts: Any,
     ) -> str:
         """Publish a backup with the events ``shipped`` and ``verified``. An empty ``verdict`` omits the second event.
@@ -123,7 +123,7 @@ class Filler:
         sequence = len(self.ids) + 1
         when = facts.pop("when", self.start + sequence * 3600.0)
         recorded_files = facts.pop("recorded_files", ())
-        name = f"{sequence:08d}-{store_identity.stamp(int(when))}"
+        name = f"{sequence:08d}-{store_identity.format_id_time(int(when))}"
         files = files or (("backup.bin", bytes_of(name)),)
         data = self.backups / name / "data"
         entries = []
@@ -137,7 +137,7 @@ class Filler:
             "generation": 1,
             "id": name,
             "sequence": sequence,
-            "published_at": utc_text(when),
+            "published_at": format_utc_time(when),
             "run_id": "fill",
             "version": "5.4.2031",
             "members": MEMBERS,
@@ -154,9 +154,9 @@ class Filler:
             **facts,
         }  # fmt: skip
         manifest = manifests.Manifest(**fields)
-        (self.backups / name / "manifest.json").write_bytes(manifests.dump(manifest))
+        (self.backups / name / "manifest.json").write_bytes(manifests.dump_manifest(manifest))
         self.ids.append(name)
-        self.event("shipped", name, shipped_data(manifest), when)
+        self.event("shipped", name, build_shipped_data(manifest), when)
         if verdict:
             self.event("verified", name, {"verdict": verdict, "digest": manifest.digest}, when)
         return name
@@ -168,7 +168,7 @@ class Filler:
         self.head = None
         for one in events:
             data = {name: value for name, value in one["data"].items() if name != fact}
-            self.event(one["kind"], one["subject"], data, utc_seconds(one["time"]))
+            self.event(one["kind"], one["subject"], data, parse_utc_time(one["time"]))
 
     def close(self) -> Filler:
         """Write the ledger."""

@@ -11,8 +11,10 @@ import changelog
 import code_table
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance_guesses, variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import Derived, SameAs
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance.appliance_report import as_yaml
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import DerivedDefault, SameAs
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance.appliance_report import (
+    format_inline_yaml,
+)
 
 ROOT = Path(__file__).resolve().parents[2]
 #: In a page, what follows this line is generated.
@@ -59,7 +61,7 @@ def _documented(default: Any) -> str:
     """Return a default as the page shows it."""
     if default is None:
         return ""
-    if isinstance(default, Derived):
+    if isinstance(default, DerivedDefault):
         return default.text
     if isinstance(default, SameAs):
         return f"`{default.path}`"
@@ -71,7 +73,7 @@ def _documented(default: Any) -> str:
 def _guess_tables() -> list[str]:
     lines = ["", "| key | default | meaning |", "|---|---|---|"]
     for key in appliance_guesses.KEYS.values():
-        default = as_yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
+        default = format_inline_yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
         lines.append(f"| `{key.name}` | `{default}` | {key.setting} |")
     lines += ["", "## Other guesses", "", "| name | the guess | setting |", "|---|---|---|"]
     others = [guess for guess in appliance_guesses.GUESSES if not guess.kind]

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    utc_seconds,
-    utc_text,
+    format_utc_time,
+    parse_utc_time,
 )
 
 EXAMPLES = Path(__file__).resolve().parents[1] / "unit" / "report"
@@ -85,7 +85,7 @@ def crowded_drill(steps: int = 30, nodes: int = 12) -> dict[str, Any]:
         dict(
             step,
             name=f"wait until {names[number % nodes]} is healthy",
-            began=utc_text(utc_seconds(document["began"]) + 100 * number),
+            began=format_utc_time(parse_utc_time(document["began"]) + 100 * number),
             seconds=100.0,
             spent_on=kinds[number % 4],
         )

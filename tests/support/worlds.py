@@ -29,7 +29,7 @@ from report_documents import example
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import ConnectionAttempt
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import ca_fingerprint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, join, node_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import (
@@ -37,9 +37,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.fir
     isolation_check,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import disk_survey, leftover_secrets
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import Inventory
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import InventoryFacts
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import store_bundle_file
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 PRODUCTION = hashlib.sha256(b"production").hexdigest()
@@ -108,19 +108,19 @@ class World:
         monkeypatch.setattr(node_notes, "DIRECTORY", str(self.state))
         monkeypatch.setattr(leftover_secrets, "STORE_KEY_NOTE", str(self.state / "store-key-files"))
         monkeypatch.setattr(join, "CREATION_MARKER", local_node.CREATION_MARKER)
-        monkeypatch.setattr(local_node.read_marker, "__defaults__", (local_node.CREATION_MARKER,))
-        monkeypatch.setattr(local_node.write_marker, "__defaults__", (local_node.CREATION_MARKER,))
-        monkeypatch.setattr(local_node.read_restore, "__defaults__", (local_node.RESTORE_JOURNAL,))
+        monkeypatch.setattr(local_node.read_creation_marker, "__defaults__", (local_node.CREATION_MARKER,))
+        monkeypatch.setattr(local_node.write_creation_marker, "__defaults__", (local_node.CREATION_MARKER,))
+        monkeypatch.setattr(local_node.read_last_restore, "__defaults__", (local_node.RESTORE_JOURNAL,))
         monkeypatch.setattr(create, "RUNS", local_node.RUNS)
         monkeypatch.setattr(_module.socket, "gethostname", lambda: self.here)
         for user in (isolation_check, join):
             monkeypatch.setattr(user, "try_connection", self._connection)
-        monkeypatch.setattr(isolation_check, "resolve", lambda name: [])
+        monkeypatch.setattr(isolation_check, "resolve_host_name", lambda name: [])
 
-    def _connection(self, address: str, port: int, timeout: float = 3.0) -> Probe:
+    def _connection(self, address: str, port: int, timeout: float = 3.0) -> ConnectionAttempt:
         """Let only loopback answer, and production if the host joins it."""
         reached = address == "127.0.0.1" or (self.module == "cluster_join" and address in MEMBERS.values())
-        return Probe(address, port, "open" if reached else "silent")
+        return ConnectionAttempt(address, port, "open" if reached else "silent")
 
     def certificates(self) -> str:
         """Makes a CA in this world and returns its PEM."""
@@ -194,7 +194,7 @@ class Restore(World):
         self.serial = "SN-1"
         self.database = "UN"
         self.kubeconfig = kubeconfig(self.root / "admin.conf", pem)
-        self.fingerprint = ca_fingerprint.fingerprint(pem)
+        self.fingerprint = ca_fingerprint.compute_ca_fingerprint(pem)
         self.marker: dict[str, Any] | None = {
             "schema": 1, "run_id": "run-1", "host": "dr1", "fingerprint": self.fingerprint, "process": "this",
         }  # fmt: skip
@@ -359,7 +359,7 @@ class ClusterInfo(World):
         self.labels: dict[str, dict[str, str]] = {}
         (self.root / "etc").mkdir()
         pem = self.certificates()
-        self.fingerprint = ca_fingerprint.fingerprint(pem)
+        self.fingerprint = ca_fingerprint.compute_ca_fingerprint(pem)
         self.answers = commands(self.here, self.nodes)
         for name, text in (("nodes", self.listed_nodes), ("pods", lambda _argv: pods_json(self.nodes))):
             self.answers[("kubectl", "get", name)] = text
@@ -429,7 +429,7 @@ class NodeFirewall(World):
     def make(self) -> None:
         record = Path(firewall_guard.RECORD)
         record.parent.mkdir(parents=True)
-        record.write_text(json.dumps({"tables": [firewall_guard.Table("nft", "", 0)._asdict()], "confirm_by": 0}))
+        record.write_text(json.dumps({"tables": [firewall_guard.RuleTable("nft", "", 0)._asdict()], "confirm_by": 0}))
         self.answers = {("nft",): ""}
         self.params = {"state": "absent"}
 
@@ -704,7 +704,7 @@ class BackupReplicate(World):
         run_module("backup_verify", {"store": str(second), "ids": [damaged]})
         bundle = self.root / "config.yaml.cms"
         bundle.write_bytes(b"-----BEGIN CMS-----\nMIIB\n-----END CMS-----\n")
-        put(ClusterStore.require(str(first)), "config", str(bundle), FINGERPRINT, "", True)
+        store_bundle_file(ClusterStore.require(str(first)), "config", str(bundle), FINGERPRINT, "", True)
         self.params = {"store": str(second), "other": {"path": str(first), "name": "disk1"}, "run_id": "run-1"}
 
 
@@ -841,7 +841,7 @@ class Plan(World):
             "goal": "prepare",
             "host": "dr1",
             "seen": {
-                "hosts": [Host(name)._asdict() for name in (*MEMBERS, *DR)],
+                "hosts": [InventoryHost(name)._asdict() for name in (*MEMBERS, *DR)],
                 "reports": {**told, "cluster_info": infos},
                 "store": "store",
                 "second_store": "dsm_second_store",
@@ -849,7 +849,7 @@ class Plan(World):
                 "times": ["", "", 0, 0],
                 "today": "2026-01-01",
                 "people": {"attested": "", "accepted": "", "fenced": {}, "at_home": False, "home_commands": False},
-                "inventory": Inventory()._asdict(),
+                "inventory": InventoryFacts()._asdict(),
                 "runners": {},
                 "redirection_has_parts": False,
                 "redirects_by_tasks": False,

@@ -25,11 +25,14 @@ from many_backups import FINGERPRINT, Filler
 from memory_store import MemoryStore
 from standin import api, sealing
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_input
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import Situation, StandBy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
+    ReadinessInput,
+    StandbyHost,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Sealed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 
 EXPECTED = {"golden": {True}, "proved": {True}, "impossible": {False}, "presumed": {True, False}}
@@ -98,7 +101,11 @@ class History:
         machine.release, machine.member = self.production.release, True
         self._seal(machine)
         self._record(
-            "joined", machine.name, joined_at=utc_text(self.now), version=machine.release, platform_id=machine.serial
+            "joined",
+            machine.name,
+            joined_at=format_utc_time(self.now),
+            version=machine.release,
+            platform_id=machine.serial,
         )
 
     def leave(self) -> None:
@@ -128,7 +135,7 @@ class History:
         for machine in self._members():
             self._seal(machine)
         self.now += 60
-        self.rotated_at = utc_text(self.now)
+        self.rotated_at = format_utc_time(self.now)
 
     def exchange(self) -> None:
         number = self.chance.randrange(len(self.standby))
@@ -139,19 +146,20 @@ class History:
     def back_up(self) -> None:
         """Take a scheduled or a requested backup. Only requested ones record whether a node was a member."""
         self.now += 60
-        folded = ledger_state.fold(ledger_state.read(b"".join(self.filler.lines)).events).as_dict()
+        folded = ledger_state.fold_events(ledger_state.parse_event_log(b"".join(self.filler.lines)).events).as_dict()
         seen = {"fingerprint": FINGERPRINT, "version": self.production.release}
         seen["nodes"] = [{"name": one.name} for one in self._members()]
         asked = self.chance.random() < 0.5
-        sealed = [Sealed(**one) for one in ship_plan.cluster(folded, seen)["sealed_for"]]
+        sealed = [SealedKeyCopy(**one) for one in ship_plan.build_cluster_options(folded, seen)["sealed_for"]]
         sealed = [
-            one if asked else Sealed(one.node, one.platform_id, one.version, one.joined_at, False) for one in sealed
+            one if asked else SealedKeyCopy(one.node, one.platform_id, one.version, one.joined_at, False)
+            for one in sealed
         ]
         name = self.filler.publish(
             sealed=tuple(sealed),
             # The release that made the first scheduled backup after an upgrade is unknown.
             version=self.production.release if asked or folded["version"] == self.production.release else "",
-            snapshot_started=utc_text(self.now) if asked else None,
+            snapshot_started=format_utc_time(self.now) if asked else None,
             snapshot_source="observed" if asked else "unknown",
             when=self.now,
         )
@@ -170,14 +178,16 @@ class History:
         self.filler.close()
         self.filler.lines = written
         nodes = [
-            StandBy(one.name, "dr", state={
+            StandbyHost(one.name, "dr", state={
                 "kind": "standby", "version": one.release, "platform_id": one.serial, "did_not_open": [],
                 "actions": {"fail_over": "go"},
             })
             for one in self.standby
         ]  # fmt: skip
-        seen = Situation(production={"version": self.production.release}, standby=nodes, rotated_at=self.rotated_at)
-        (report,) = readiness_input.reports(str(root), "", "", [], seen)
+        seen = ReadinessInput(
+            production={"version": self.production.release}, standby=nodes, rotated_at=self.rotated_at
+        )
+        (report,) = readiness_input.build_readiness_reports(str(root), "", "", [], seen)
         for backup in report["backups"]:
             for node, kind in backup["pairs"].items():
                 yield backup["id"], node, kind

@@ -17,16 +17,16 @@ import typing as t
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal, Risk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
     REHEARSAL,
-    Accepted,
     Backup,
     Cluster,
     Node,
+    ProductionGeneration,
     SealTarget,
     Site,
     Store,
@@ -104,7 +104,7 @@ def backup(
     return Backup(number, of, sealed_for=sealed, may_open_on=sealed, **known, **fields)
 
 
-RECORDED = (Accepted(2, "prod", names("p1 p2 p3")),)
+RECORDED = (ProductionGeneration(2, "prod", names("p1 p2 p3")),)
 
 
 def site(
@@ -114,7 +114,7 @@ def site(
     silent: str = "",
     empty: str = "",
     backups: t.Sequence[Backup] = (),
-    recorded: t.Sequence[Accepted] = RECORDED,
+    recorded: t.Sequence[ProductionGeneration] = RECORDED,
     **fields: t.Any,
 ) -> Site:
     """Return a site with a host for each member. ``empty``: hosts without a cluster, even if one lists them."""
@@ -146,12 +146,12 @@ class Refused(t.NamedTuple):
     code: str
     about: str
     risk: Risk | None
-    action: Action
+    action: RemedyAction
     hosts: str = ""
 
 
 HARD = None
-IN_WORDS = Action.OTHER
+IN_WORDS = RemedyAction.OTHER
 
 
 def words(refusals: t.Iterable[Refusal]) -> str:

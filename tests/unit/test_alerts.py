@@ -149,8 +149,8 @@ def test_every_alert_has_a_case() -> None:
 
 @pytest.mark.parametrize("file", ["alerts.yml", "dashboard.json"])
 def test_every_metric_that_is_named_is_one_that_is_written(file: str) -> None:
-    of_the_watcher = watch_rules.metrics(
-        watch_rules.Memory(), watch_rules.Observation("full", "", {}), 0, health.STATES
+    of_the_watcher = watch_rules.format_watch_metrics(
+        watch_rules.WatchMemory(), watch_rules.WatchObservation("full", "", {}), 0, health.STATES
     )
     written = {
         *re.findall(r"# TYPE (\w+)", of_the_watcher),

@@ -11,7 +11,11 @@ from pathlib import Path
 import code_table
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import FORMER_CODES, Reason, split
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import (
+    FORMER_CODES,
+    Reason,
+    split_by_acceptance,
+)
 
 
 @pytest.fixture(scope="module")
@@ -61,10 +65,10 @@ def test_what_can_be_accepted_and_what_a_guide_names_has_a_remedy(table: dict[st
 def test_a_former_code_accepts_the_harmless_reason_and_not_the_other_way_round(code: str, former: str) -> None:
     harmless = Reason(code, "harmless", hard=False)
     dangerous = Reason(former, "dangerous", hard=False)
-    assert split([harmless, dangerous], [code]) == ([dangerous], [harmless])
-    assert split([harmless, dangerous], [former]) == ([], [harmless, dangerous])
+    assert split_by_acceptance([harmless, dangerous], [code]) == ([dangerous], [harmless])
+    assert split_by_acceptance([harmless, dangerous], [former]) == ([], [harmless, dangerous])
     hard = Reason(code, "hard")
-    assert split([hard], [code, former]) == ([hard], [])
+    assert split_by_acceptance([hard], [code, former]) == ([hard], [])
 
 
 @pytest.mark.parametrize(

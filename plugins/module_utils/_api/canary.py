@@ -13,7 +13,7 @@ from typing import Any, Iterable, Mapping
 from .._base.errors import DsmError
 from .._base.reasons import Reason, Reasons
 from . import canary_rules
-from .client import Api
+from .client import ApiClient
 
 _SIGN = {"hash_alg": "SHA256"}
 _MAC = {"alg": "SHA256"}
@@ -26,16 +26,16 @@ _NO_KEY = "Use the app that wrote the canary: others may not see its keys. If th
 
 
 class CanaryKeys:
-    """The keys of one canary on one endpoint. Call :meth:`look` first."""
+    """The keys of one canary on one endpoint. Call :meth:`evaluate_condition` first."""
 
-    def __init__(self, api: Api, name: str) -> None:
+    def __init__(self, api: ApiClient, name: str) -> None:
         self._api = api
         self.name = name
         self.ids: dict[str, str | None] = {}
-        self.marker: canary_rules.Marker | None = None
+        self.marker: canary_rules.CanaryMarker | None = None
         self.created_at: str | None = None
 
-    def look(self, proving: bool = False) -> None:
+    def find_keys(self, proving: bool = False) -> None:
         """Reads the marker, and finds the keys by name or, for ``proving``, by the ids that the marker has."""
         named = {kind: self._info(self._name(kind)) for kind in canary_rules.KEYS}
         self.marker = self._newest([named["cipher"] or {}]) or self._newest(self._marked())
@@ -68,17 +68,17 @@ class CanaryKeys:
         """Creates the next known answers, and saves them in the cluster with one request."""
         sequence = self.marker.sequence + 1 if self.marker else 1
         written_at = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-        plain = canary_rules.plain_text(self.name, sequence, written_at)
+        plain = canary_rules.build_canary_plaintext(self.name, sequence, written_at)
         sealed = self._use("encrypt", "cipher", tag_len=128, plain=plain, **_GCM)
         mac = self._use("mac", "mac", data=plain, **_MAC)["mac"]
         signature = self._use("sign", "signature", data=plain, **_SIGN)["signature"]
         keys = " ".join(str(self.ids[kind]) for kind in canary_rules.KEYS)
-        marker = canary_rules.Marker(
+        marker = canary_rules.CanaryMarker(
             sequence, written_at, sealed["cipher"], sealed["iv"], sealed["tag"], mac, signature, self.name, keys
         )
         # The request replaces all metadata, so read the other entries just before it.
         there = (self._info({"kid": self.ids["cipher"]}) or {}).get("custom_metadata")
-        body = {"custom_metadata": marker.replacing(there)}
+        body = {"custom_metadata": marker.merge_into_metadata(there)}
         self._api.call("PATCH", f"/crypto/v1/keys/{self.ids['cipher']}", body)
         self.marker = marker
 
@@ -103,7 +103,7 @@ class CanaryKeys:
             proofs = self._proofs(self.marker)
             reasons.extend(
                 Reason("CANARY_NOT_PROVED", f"the {proof} check failed", _OTHER_BACKUP)
-                for proof in canary_rules.failed_proofs(proofs)
+                for proof in canary_rules.list_failed_proofs(proofs)
             )
             if minimum_sequence is not None and self.marker.sequence < minimum_sequence:
                 reasons.add(
@@ -147,8 +147,8 @@ class CanaryKeys:
             writing=found.writing if found else None,
         )
 
-    def _proofs(self, marker: canary_rules.Marker) -> dict[str, bool]:
-        plain = canary_rules.plain_text(self.name, marker.sequence, marker.written_at)
+    def _proofs(self, marker: canary_rules.CanaryMarker) -> dict[str, bool]:
+        plain = canary_rules.build_canary_plaintext(self.name, marker.sequence, marker.written_at)
         sealed = {"cipher": marker.cipher, "iv": marker.iv, "tag": marker.tag, **_GCM}
         return {
             "decrypt": self._use("decrypt", "cipher", **sealed).get("plain") == plain,
@@ -171,9 +171,9 @@ class CanaryKeys:
         found = self._api.call("GET", f"/crypto/v1/keys?{query}") or []
         return [key for key in found if (key.get("custom_metadata") or {}).get(field) == self.name]
 
-    def _newest(self, keys: Iterable[Mapping[str, Any]]) -> canary_rules.Marker | None:
+    def _newest(self, keys: Iterable[Mapping[str, Any]]) -> canary_rules.CanaryMarker | None:
         try:
-            markers = [canary_rules.marker_of(key.get("custom_metadata")) for key in keys]
+            markers = [canary_rules.read_canary_marker(key.get("custom_metadata")) for key in keys]
         except canary_rules.CanaryError as error:
             raise DsmError(
                 f"The marker of the canary {self.name} cannot be used: {error}",

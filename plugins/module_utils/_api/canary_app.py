@@ -20,7 +20,7 @@ HOW = (
 )
 
 
-def app_id(api_key: str) -> str:
+def parse_app_id(api_key: str) -> str:
     """Return the ID of the app from its API key, or an empty string for a key in another format."""
     try:
         name, colon, _secret = base64.b64decode(api_key, validate=True).decode("ascii").partition(":")
@@ -29,7 +29,7 @@ def app_id(api_key: str) -> str:
     return name if colon and name.replace("-", "").isalnum() else ""
 
 
-def lacking(app: t.Any) -> list[str]:
+def list_missing_permissions(app: t.Any) -> list[str]:
     """Return the permissions that an app lacks in its default group; none if the API does not show permissions."""
     groups = app.get("groups") if isinstance(app, t.Mapping) else None
     given = groups.get(app.get("default_group")) if isinstance(groups, t.Mapping) else None

@@ -38,7 +38,7 @@ class CanaryError(ValueError):
     """The marker in the cluster is incomplete, or was not written by this collection."""
 
 
-class Marker(NamedTuple):
+class CanaryMarker(NamedTuple):
     """The known answers in base64, as the API returns them, with their sequence number (from 1) and time (UTC)."""
 
     sequence: int
@@ -58,7 +58,7 @@ class Marker(NamedTuple):
         texts = {PREFIX + key: str(value) for key, value in self._asdict().items() if value}
         return {PREFIX + "schema": SCHEMA, **texts}
 
-    def replacing(self, metadata: Mapping[str, str] | None) -> dict[str, str]:
+    def merge_into_metadata(self, metadata: Mapping[str, str] | None) -> dict[str, str]:
         """Return ``custom_metadata`` with this marker instead of an older one. Other entries are kept."""
         others = {key: value for key, value in (metadata or {}).items() if not key.startswith(PREFIX)}
         return {**others, **self.as_metadata()}
@@ -74,12 +74,12 @@ class Marker(NamedTuple):
         return hashlib.sha256(" ".join(map(str, self)).encode()).hexdigest()[:16]
 
 
-def plain_text(name: str, sequence: int, written_at: str) -> str:
+def build_canary_plaintext(name: str, sequence: int, written_at: str) -> str:
     """Return the text that is encrypted, authenticated and signed, in base64 for the API."""
     return base64.b64encode(f"kmsops canary {name} {sequence} {written_at}".encode()).decode()
 
 
-def marker_of(metadata: Mapping[str, Any] | None) -> Marker | None:
+def read_canary_marker(metadata: Mapping[str, Any] | None) -> CanaryMarker | None:
     """Return the marker in ``custom_metadata``, or ``None`` if there is none. Raises :class:`CanaryError`."""
     ours = {key[len(PREFIX) :]: value for key, value in (metadata or {}).items() if key.startswith(PREFIX)}
     if not ours:
@@ -91,13 +91,13 @@ def marker_of(metadata: Mapping[str, Any] | None) -> Marker | None:
         raise CanaryError(f"it lacks {', '.join(missing)}")
     try:
         sequence = int(str(ours["sequence"]))
-        parse_time(str(ours["written_at"]))
+        parse_iso_time(str(ours["written_at"]))
     except ValueError as error:
         raise CanaryError(f"its sequence or time cannot be read: {error}") from error
-    return Marker(sequence, *(str(ours.get(field, "")) for field in Marker._fields[1:]))
+    return CanaryMarker(sequence, *(str(ours.get(field, "")) for field in CanaryMarker._fields[1:]))
 
 
-def parse_time(text: str) -> datetime:
+def parse_iso_time(text: str) -> datetime:
     """Parse a time such as ``2026-11-22T01:02:03Z``. Raises ``ValueError`` if it has no time zone."""
     moment = datetime.fromisoformat(text.replace("Z", "+00:00").replace("z", "+00:00"))
     if moment.tzinfo is None:
@@ -105,11 +105,11 @@ def parse_time(text: str) -> datetime:
     return moment.astimezone(timezone.utc)
 
 
-def recovery_point_seconds(written_at: str, reference: str) -> float:
+def compute_recovery_point(written_at: str, reference: str) -> float:
     """Return the age of the restored canary at ``reference`` (the disaster) in seconds; negative if it is newer."""
-    return round((parse_time(reference) - parse_time(written_at)).total_seconds(), 3)
+    return round((parse_iso_time(reference) - parse_iso_time(written_at)).total_seconds(), 3)
 
 
-def failed_proofs(proofs: Mapping[str, bool]) -> list[str]:
+def list_failed_proofs(proofs: Mapping[str, bool]) -> list[str]:
     """Return the names of the failed proofs."""
     return [name for name, held in proofs.items() if not held]

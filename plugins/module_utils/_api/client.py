@@ -23,18 +23,18 @@ from datetime import datetime, timezone
 from typing import Any, Mapping, NamedTuple, Sequence
 
 from .._base import names
-from .._base.errors import DsmError, reasons_of
+from .._base.errors import DsmError, list_error_reasons
 from .._base.parsers import certificate, pem
 from .._base.reasons import Reason
 from . import health
 
 
-def api_spec() -> dict[str, Any]:
+def build_api_spec() -> dict[str, Any]:
     """Return the options of the doc fragment ``api``."""
     return {"ca_path": {"type": "path"}, "ca_pem": {"type": "str"}, "timeout": {"type": "float", "default": 10.0}}
 
 
-def login_spec() -> dict[str, Any]:
+def build_api_login_spec() -> dict[str, Any]:
     """Return the options of the doc fragments ``api`` and ``api.login``, and those for the login of a user."""
     endpoint = {
         "address": {"type": "str", "required": True},
@@ -42,7 +42,7 @@ def login_spec() -> dict[str, Any]:
         "host": {"type": "str"},
     }
     return {
-        **api_spec(),
+        **build_api_spec(),
         "endpoint": {"type": "dict", "required": True, "options": endpoint},
         "api_key": {"type": "str", "no_log": True},
         "user": {"type": "str"},
@@ -84,7 +84,7 @@ class ApiError(DsmError):
         self.connected = connected
 
 
-class Intercepted(ApiError):
+class InterceptedError(ApiError):
     """A firewall or a proxy has answered in place of DSM. That says nothing about the credential, or about a key."""
 
     def __init__(self, asked: str, status: int, sign: str) -> None:
@@ -97,7 +97,7 @@ class Intercepted(ApiError):
         )
 
 
-class Response(NamedTuple):
+class ApiResponse(NamedTuple):
     """A complete response. ``between`` names the cache or proxy that sent it, if its headers show one.
 
     ``intercepted``: what shows that the request was turned away before it reached DSM, or "".
@@ -122,7 +122,7 @@ class Response(NamedTuple):
         return found if isinstance(found, dict) else {}
 
 
-class Endpoint(NamedTuple):
+class ApiEndpoint(NamedTuple):
     """The ``address`` and ``port`` to connect to, and the name that the certificate must have (``host``)."""
 
     address: str
@@ -137,7 +137,7 @@ class Endpoint(NamedTuple):
 
 
 class _Connection(http.client.HTTPSConnection):
-    def __init__(self, endpoint: Endpoint, context: ssl.SSLContext, timeout: float) -> None:
+    def __init__(self, endpoint: ApiEndpoint, context: ssl.SSLContext, timeout: float) -> None:
         super().__init__(endpoint.host or endpoint.address, endpoint.port, timeout=timeout, context=context)
         self._endpoint = endpoint
         self._tls = context
@@ -153,18 +153,22 @@ class _Connection(http.client.HTTPSConnection):
             raise
 
 
-class Api:
+class ApiClient:
     """Client for one endpoint. :meth:`log_in` opens a session. ``timeout`` is for one response, in seconds."""
 
     def __init__(
-        self, endpoint: Endpoint, ca_path: str | None = None, timeout: float = 10.0, ca_pem: str | None = None
+        self, endpoint: ApiEndpoint, ca_path: str | None = None, timeout: float = 10.0, ca_pem: str | None = None
     ) -> None:
-        self.endpoint = Endpoint(names.host(endpoint.address), endpoint.port, names.host(endpoint.host or "") or None)
+        self.endpoint = ApiEndpoint(
+            names.normalise_host(endpoint.address), endpoint.port, names.normalise_host(endpoint.host or "") or None
+        )
         self._timeout = timeout
         self._bearer: str | None = None
-        self._context = _context(ca_path, ca_pem)
+        self._context = _build_tls_context(ca_path, ca_pem)
 
-    def request(self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None) -> Response:
+    def request(
+        self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None
+    ) -> ApiResponse:
         """Sends one request and returns the response with any status. Raises :class:`ApiError` if there is none."""
         connection = _Connection(self.endpoint, self._context, self._timeout)
         asked = f"{method} {path.partition('?')[0]}"
@@ -181,7 +185,7 @@ class Api:
             text = answer.read(_LARGEST_BODY)
             if answer.length:
                 raise http.client.IncompleteRead(text, answer.length)
-            return Response(answer.status, text, _between(answer), _sign_of_interception(answer, text))
+            return ApiResponse(answer.status, text, _find_cache_or_proxy(answer), _find_interception_sign(answer, text))
         except ssl.SSLCertVerificationError as error:
             raise ApiError(f"{asked} was not sent.", "tls", reasons=self._distrust(error)) from error
         except (OSError, http.client.HTTPException) as error:
@@ -203,9 +207,11 @@ class Api:
         with contextlib.suppress(OSError, ValueError), socket.create_connection(
             (self.endpoint.address, self.endpoint.port), self._timeout
         ) as raw, context.wrap_socket(raw, server_hostname=wanted) as secured:
-            found = certificate.read(secured.getpeercert(binary_form=True) or b"")
+            found = certificate.parse_certificate(secured.getpeercert(binary_form=True) or b"")
         now = datetime.now(timezone.utc)
-        return certificate.distrust(found, self.endpoint.label, wanted, error.verify_code, error.verify_message, now)
+        return certificate.check_untrusted_certificate(
+            found, self.endpoint.label, wanted, error.verify_code, error.verify_message, now
+        )
 
     def call(self, method: str, path: str, body: Any = None, allow: tuple[int, ...] = ()) -> Any:
         """Sends one request. Returns the JSON of a 2xx response; ``None`` if it is empty or its status is in ``allow``.
@@ -215,7 +221,7 @@ class Api:
         response = self.request(method, path, body)
         asked = f"{method} {path.partition('?')[0]} on {self.endpoint.label}"
         if response.intercepted:
-            raise Intercepted(asked, response.status, response.intercepted)
+            raise InterceptedError(asked, response.status, response.intercepted)
         if response.status in allow:
             return None
         if response.status == 403 and b"requires approval" in response.body:
@@ -243,7 +249,7 @@ class Api:
             raise ApiError(message, "status", 401, "Copy the key from DSM again, as one line.")
         response = self.request("POST", "/sys/v1/session/auth", headers={"Authorization": "Basic " + basic})
         if sign := response.intercepted or self._refuses_everybody(response.status):
-            raise Intercepted(f"The login on {self.endpoint.label}", response.status, sign)
+            raise InterceptedError(f"The login on {self.endpoint.label}", response.status, sign)
         if not response.succeeded:
             raise ApiError(
                 f"Logging in on {self.endpoint.label} failed with status {response.status}",
@@ -301,17 +307,17 @@ class Api:
 
     def state(
         self, api_key: str | None = None, balanced: bool = False
-    ) -> tuple[health.Verdict, dict[str, health.Answer], str | None]:
+    ) -> tuple[health.EndpointVerdict, dict[str, health.HealthAnswer], str | None]:
         """Return the state, the results of the health checks, and that of a read request if the quorum seems lost."""
-        answers = health.through_balancer(self.health_answers()) if balanced else self.health_answers()
-        if not health.wants_second_reading(answers):
-            return health.classify(answers), answers, None
+        answers = health.drop_proxy_marks(self.run_health_checks()) if balanced else self.run_health_checks()
+        if not health.suggests_read_only_mode(answers):
+            return health.classify_endpoint(answers), answers, None
         patient = copy.copy(self)
         patient._timeout = max(self._timeout, READ_SECONDS)
         reading = patient._read(api_key)
         if reading in ("answered", "failed"):
-            answers["quorum"] = health.together([answers["quorum"], patient.ask_often("quorum")])
-        return health.classify(answers, reading == "answered"), answers, reading
+            answers["quorum"] = health.merge_health_answers([answers["quorum"], patient.repeat_health_check("quorum")])
+        return health.classify_endpoint(answers, reading == "answered"), answers, reading
 
     def _read(self, api_key: str | None) -> str:
         """Logs in, or asks for the version. Returns ``answered``, ``late``, ``refused``, ``blocked``, ``failed``."""
@@ -321,7 +327,7 @@ class Api:
                 self.log_out()
             else:
                 self.version()
-        except Intercepted:
+        except InterceptedError:
             return "blocked"
         except ApiError as error:
             if error.kind == "timeout":
@@ -329,7 +335,7 @@ class Api:
             return "refused" if error.status in (401, 403) else "failed"
         return "answered"
 
-    def health_answers(self) -> dict[str, health.Answer]:
+    def run_health_checks(self) -> dict[str, health.HealthAnswer]:
         """Return the answers to the three health checks *plain*, *quorum* and *all*, which are sent at once.
 
         If one succeeds, another node may have responded to it. So *plain* is then repeated several times.
@@ -337,24 +343,24 @@ class Api:
         with ThreadPoolExecutor(max_workers=len(health.QUESTIONS)) as pool:
             answers = dict(zip(health.QUESTIONS, pool.map(self.ask_health, health.QUESTIONS)))
         if any(answer.healthy for answer in answers.values()):
-            answers["plain"] = health.together([answers["plain"], self.ask_often("plain")])
+            answers["plain"] = health.merge_health_answers([answers["plain"], self.repeat_health_check("plain")])
         return answers
 
-    def ask_often(self, name: str) -> health.Answer:
+    def repeat_health_check(self, name: str) -> health.HealthAnswer:
         """Repeats a health check with new connections, which a load balancer may forward to different nodes."""
         with ThreadPoolExecutor(max_workers=3) as pool:
-            return health.together(list(pool.map(self.ask_health, [name] * 3)))
+            return health.merge_health_answers(list(pool.map(self.ask_health, [name] * 3)))
 
-    def ask_health(self, name: str) -> health.Answer:
+    def ask_health(self, name: str) -> health.HealthAnswer:
         """Return the answer to one of the three health checks."""
         started = time.monotonic()
         try:
             found = self.request("GET", "/sys/v1/health" + health.QUESTIONS[name])
         except ApiError as error:
-            return health.Answer(
-                None, error.kind, time.monotonic() - started, tuple(reasons_of(error)), error.connected
+            return health.HealthAnswer(
+                None, error.kind, time.monotonic() - started, tuple(list_error_reasons(error)), error.connected
             )
-        return health.Answer(found.status, None, time.monotonic() - started, between=found.between)
+        return health.HealthAnswer(found.status, None, time.monotonic() - started, between=found.between)
 
     def version(self) -> dict[str, Any]:
         """Return ``version``, ``server_mode`` and the rest of ``GET /sys/v1/version``. Raises :class:`ApiError`."""
@@ -364,13 +370,13 @@ class Api:
         return found
 
 
-def _context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContext:
+def _build_tls_context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContext:
     """Return a TLS context that trusts these CAs, else those of the system, with the same rules in every Python."""
     try:
-        trusted = pem.certificates(ca_pem) if ca_pem else ""
+        trusted = pem.normalise_certificates(ca_pem) if ca_pem else ""
         if ca_path:
             with open(ca_path, "rb") as file:
-                trusted += pem.certificates(file.read())
+                trusted += pem.normalise_certificates(file.read())
         context = ssl.create_default_context(cadata=trusted or None)
     except (OSError, ValueError) as error:
         raise DsmError(
@@ -404,7 +410,7 @@ _LOGIN_REMEDIES = {
 }
 
 
-def _between(answer: http.client.HTTPResponse) -> str | None:
+def _find_cache_or_proxy(answer: http.client.HTTPResponse) -> str | None:
     """Return the cache or proxy that sent a response. A cached response says nothing about the current state."""
     age, hit, via = (answer.getheader(name) for name in ("Age", "X-Cache", "Via"))
     if age is not None:
@@ -418,7 +424,7 @@ def _between(answer: http.client.HTTPResponse) -> str | None:
 _OWN_RESPONSE = ("CF-Mitigated", "X-Amzn-Waf-Action", "X-Amzn-ErrorType", "X-Squid-Error")
 
 
-def _sign_of_interception(answer: http.client.HTTPResponse, body: bytes) -> str:
+def _find_interception_sign(answer: http.client.HTTPResponse, body: bytes) -> str:
     """Return what shows that a response is not one of the API, which answers with JSON or plain text; else "".
 
     A 5xx status does not count, because it means that the service is down.

@@ -31,7 +31,7 @@ _SILENT = "silent"
 _ODD = "odd"
 
 
-class Answer(NamedTuple):
+class HealthAnswer(NamedTuple):
     """The result of a health check: the HTTP status, or ``None`` with the kind of ``failure`` and its reasons.
 
     ``connected``: the TCP connection was established. ``between``: the cache or proxy that responded instead of the
@@ -74,14 +74,14 @@ class Answer(NamedTuple):
         }
 
 
-class Verdict(NamedTuple):
+class EndpointVerdict(NamedTuple):
     """The state of one endpoint and why."""
 
     state: str
     reason: str
 
 
-def together(answers: Sequence[Answer]) -> Answer:
+def merge_health_answers(answers: Sequence[HealthAnswer]) -> HealthAnswer:
     """Return one answer for several results of the same health check, each from a new connection.
 
     The load balancer of a cluster forwards requests for a node to all nodes in turn. So one success proves that some
@@ -92,7 +92,7 @@ def together(answers: Sequence[Answer]) -> Answer:
     return (healthy or answers)[0]._replace(unsteady=unsteady)
 
 
-def through_balancer(answers: Mapping[str, Answer]) -> dict[str, Answer]:
+def drop_proxy_marks(answers: Mapping[str, HealthAnswer]) -> dict[str, HealthAnswer]:
     """Return the answers without the mark of a proxy, which is normal for the service name. A cache is not."""
     return {
         name: answer._replace(between=None) if str(answer.between).startswith(PROXY) else answer
@@ -100,47 +100,47 @@ def through_balancer(answers: Mapping[str, Answer]) -> dict[str, Answer]:
     }
 
 
-def wants_second_reading(answers: Mapping[str, Answer]) -> bool:
+def suggests_read_only_mode(answers: Mapping[str, HealthAnswer]) -> bool:
     """Whether the results look like read-only mode, which a read request must confirm."""
-    return _meaning(answers["plain"]) == _YES and _meaning(answers["quorum"]) in (_NO, _SILENT)
+    return _classify_answer(answers["plain"]) == _YES and _classify_answer(answers["quorum"]) in (_NO, _SILENT)
 
 
-def classify(answers: Mapping[str, Answer], second_reading: bool | None = None) -> Verdict:
+def classify_endpoint(answers: Mapping[str, HealthAnswer], second_reading: bool | None = None) -> EndpointVerdict:
     """Return the state of one endpoint from the results of ``plain``, ``quorum`` and ``all``.
 
     ``second_reading``: whether a later read request (login, else version) worked while the quorum check failed again;
     ``None`` if it was not tried. Only ``True`` proves read-only mode.
     """
-    doubt = _doubt_about_responder(answers)
+    doubt = _check_responder(answers)
     if doubt:
-        return Verdict("unknown", doubt)
-    plain = _meaning(answers["plain"])
-    quorum = _meaning(answers["quorum"])
-    everyone = _meaning(answers["all"])
+        return EndpointVerdict("unknown", doubt)
+    plain = _classify_answer(answers["plain"])
+    quorum = _classify_answer(answers["quorum"])
+    everyone = _classify_answer(answers["all"])
     if plain == _SILENT:
         if quorum == _SILENT and everyone == _SILENT:
-            return Verdict("unreachable", f"no connection ({answers['plain'].failure})")
-        return Verdict("unknown", "only some of the three health checks got a response")
+            return EndpointVerdict("unreachable", f"no connection ({answers['plain'].failure})")
+        return EndpointVerdict("unknown", "only some of the three health checks got a response")
     if plain == _NO:
         if _YES in (quorum, everyone):
-            return Verdict("unknown", "the responses contradict each other")
-        return Verdict("down", f"the service responds with {answers['plain'].status}")
+            return EndpointVerdict("unknown", "the responses contradict each other")
+        return EndpointVerdict("down", f"the service responds with {answers['plain'].status}")
     if quorum == _YES:
         if any(answer.unsteady for answer in answers.values()):
-            return Verdict("degraded", "some requests fail: one of the nodes behind this address does not work")
+            return EndpointVerdict("degraded", "some requests fail: one of the nodes behind this address does not work")
         if everyone == _YES:
-            return Verdict("full", "all replicas respond")
-        return Verdict("degraded", "the global quorum is available, but at least one replica does not respond")
+            return EndpointVerdict("full", "all replicas respond")
+        return EndpointVerdict("degraded", "the global quorum is available, but at least one replica does not respond")
     if everyone == _YES:
-        return Verdict("unknown", "the responses contradict each other")
+        return EndpointVerdict("unknown", "the responses contradict each other")
     if second_reading:
-        return Verdict("read_only", "the global quorum is lost; read requests still work")
+        return EndpointVerdict("read_only", "the global quorum is lost; read requests still work")
     if second_reading is None:
-        return Verdict("unknown", "the global quorum is lost, and no read request was tried")
-    return Verdict("unknown", "one check found no global quorum, but a second one did not confirm it")
+        return EndpointVerdict("unknown", "the global quorum is lost, and no read request was tried")
+    return EndpointVerdict("unknown", "one check found no global quorum, but a second one did not confirm it")
 
 
-def _doubt_about_responder(answers: Mapping[str, Answer]) -> str:
+def _check_responder(answers: Mapping[str, HealthAnswer]) -> str:
     """Return why something other than the service may have responded, or "" if there is no such sign."""
     distrusted = [answer.why for answer in answers.values() if answer.failure in NOT_VERIFIED]
     if distrusted:
@@ -149,13 +149,17 @@ def _doubt_about_responder(answers: Mapping[str, Answer]) -> str:
     between = [answer.between for answer in answers.values() if answer.between]
     if between:
         return f"{between[0]} responded, which says nothing about the service"
-    odd = [f"{name} {answer.status or answer.failure}" for name, answer in answers.items() if _meaning(answer) == _ODD]
+    odd = [
+        f"{name} {answer.status or answer.failure}"
+        for name, answer in answers.items()
+        if _classify_answer(answer) == _ODD
+    ]
     if odd:
         return f"neither 204 nor 5xx ({', '.join(odd)}): something other than the service may be responding"
     return ""
 
 
-def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
+def summarise_endpoints(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     """Return one state for all ``endpoints``. Two clusters that serve requests at the same time are a split brain."""
     known = list(endpoints)
     states = [endpoint["state"] for endpoint in known]
@@ -185,7 +189,7 @@ def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     }
 
 
-def _meaning(answer: Answer) -> str:
+def _classify_answer(answer: HealthAnswer) -> str:
     if answer.between:
         return _ODD
     if answer.status == 204:

@@ -17,13 +17,13 @@ from .._base.errors import DsmError, Refused
 from .._base.reasons import Reason
 from . import probe_objects, probe_rules
 from .client import ApiError
-from .probe_objects import ProbeObjects, Record
-from .probe_operations import ACCOUNTS, KINDS, OBJECTS, ROWS, USER, Request, Row
-from .probe_rules import LOST, NOT_PROBED, READY, THERE, Attempt, Verdict
-from .probe_sessions import CREDENTIALS, Access
+from .probe_objects import ProbeObjects, ProbeStateFile
+from .probe_operations import ACCOUNTS, KINDS, OBJECTS, ROWS, USER, ProbeRequest, ProbeRow
+from .probe_rules import LOST, NOT_PROBED, READY, THERE, ProbeAttempt, ProbeVerdict
+from .probe_sessions import CREDENTIALS, ProbeSessions
 
 
-class Result(NamedTuple):
+class ProbePhaseResult(NamedTuple):
     """The result of one phase."""
 
     changed: bool
@@ -33,13 +33,13 @@ class Result(NamedTuple):
     after: list[str]
 
 
-class Probe:
+class ProbeRunner:
     """One phase of a probe, for the options of module ``read_only_probe``. Call :meth:`Access.log_out` afterwards."""
 
-    def __init__(self, access: Access, params: Mapping[str, Any]) -> None:
+    def __init__(self, access: ProbeSessions, params: Mapping[str, Any]) -> None:
         self._access = access
         self._params = params
-        self._record = Record(params["state_file"])
+        self._record = ProbeStateFile(params["state_file"])
         self._objects = ProbeObjects(access, self._record.run, self._record.objects)
         #: The global quorum after the last attempt. For a read, that is also the check before it.
         self._quorum = ""
@@ -51,17 +51,17 @@ class Probe:
         self._left: list[str] = []
 
     # -- prepare ---------------------------------------------------------------------------------------------------
-    def prepare(self, check: bool) -> Result:
+    def prepare(self, check: bool) -> ProbePhaseResult:
         """Creates the probe objects, and tries each row once."""
         self._access.require(THERE, "Nothing was prepared.")
         self._access.log_in()
         before = self._names()
         asked = sorted([*self._access.sessions, *self._params["opt_in"], self._params["invite_email"] or ""])
         complete = {row.id for row in ROWS} <= set(self._record.ready)
-        if complete and self._record.data.get("asked") == asked and not self._objects.confirm():
-            return Result(False, self._prepared_rows(), before, before)
+        if complete and self._record.data.get("asked") == asked and not self._objects.forget_missing():
+            return ProbePhaseResult(False, self._prepared_rows(), before, before)
         if check:
-            return Result(True, self._plan(), before, [*before, "(new)"])
+            return ProbePhaseResult(True, self._plan(), before, [*before, "(new)"])
         if self._record.run:
             self._sweep(everything=True)
         self._objects = ProbeObjects(self._access, None, {})
@@ -73,17 +73,17 @@ class Probe:
         self._sweep()
         self._access.require(THERE, "The preparation is not complete: run it again.")
         self._record.write(objects=self._objects.made, ready=ready)
-        return Result(True, self._prepared_rows(), before, self._names())
+        return ProbePhaseResult(True, self._prepared_rows(), before, self._names())
 
     def _plan(self) -> list[dict[str, Any]]:
         """Return the rows for check mode."""
-        return [self._row(row, Verdict(NOT_PROBED, self._why_not(row) or "would be tried")) for row in ROWS]
+        return [self._row(row, ProbeVerdict(NOT_PROBED, self._why_not(row) or "would be tried")) for row in ROWS]
 
     def _prepared_rows(self) -> list[dict[str, Any]]:
         reasons = [(row, self._record.ready.get(row.id, "it was not tried")) for row in ROWS]
-        return [self._row(row, Verdict(NOT_PROBED if reason else READY, reason)) for row, reason in reasons]
+        return [self._row(row, ProbeVerdict(NOT_PROBED if reason else READY, reason)) for row, reason in reasons]
 
-    def _calibrate(self, row: Row) -> str:
+    def _calibrate(self, row: ProbeRow) -> str:
         """Tries a row while writes work. Returns why it cannot be probed later, or an empty text."""
         if row.id in ("M1", *self._access.logins):
             return ""
@@ -95,32 +95,34 @@ class Probe:
             self._take_back(row, answer)
             if row.spends:
                 self._objects.make(row.spends)
-        return probe_rules.calibrate(attempt)
+        return probe_rules.check_calibration_attempt(attempt)
 
     # -- probe -----------------------------------------------------------------------------------------------------
-    def probe(self, check: bool) -> Result:
+    def probe(self, check: bool) -> ProbePhaseResult:
         """Tries each row in read-only mode."""
         self._access.require(LOST, "Nothing was probed.")
         self._access.log_in(probing=True)
         before = self._names()
         if check:
-            return Result(False, self._plan(), before, before)
+            return ProbePhaseResult(False, self._plan(), before, before)
         found = {row.id: self._probe_allowed(row) for row in ROWS if row.allowed}
-        self._objects.confirm()
+        self._objects.forget_missing()
         for row in sorted((row for row in ROWS if not row.allowed), key=lambda row: row.harm):
             found[row.id] = self._probe_forbidden(row)
         after = [*before, *self._left]
-        return Result(after != before, [found[row.id] for row in ROWS], before, after)
+        return ProbePhaseResult(after != before, [found[row.id] for row in ROWS], before, after)
 
-    def _probe_allowed(self, row: Row) -> dict[str, Any]:
+    def _probe_allowed(self, row: ProbeRow) -> dict[str, Any]:
         if row.id == "M1":
-            return self._row(row, Verdict(probe_rules.AS_DOCUMENTED))
+            return self._row(row, ProbeVerdict(probe_rules.AS_DOCUMENTED))
         if row.id in self._access.logins:
             attempt = self._access.logins[row.id]
-            return self._row(row, probe_rules.judge(True, attempt, True, (LOST,), self._access.serves()), attempt)
+            return self._row(
+                row, probe_rules.judge_probe_attempt(True, attempt, True, (LOST,), self._access.is_serving()), attempt
+            )
         reason = self._why_not(row) or self._missing(row)
         if reason:
-            return self._row(row, Verdict(NOT_PROBED, reason))
+            return self._row(row, ProbeVerdict(NOT_PROBED, reason))
         quorums = [self._quorum or self._access.quorum()]
         started = time.monotonic()
         attempt, _answer = self._try(row)
@@ -128,10 +130,10 @@ class Probe:
             attempt, _answer = self._try(row)
         return self._judge(row, attempt, quorums, started)
 
-    def _probe_forbidden(self, row: Row) -> dict[str, Any]:
+    def _probe_forbidden(self, row: ProbeRow) -> dict[str, Any]:
         reason = self._why_not(row) or self._stopped or self._too_risky(row) or self._missing(row)
         if reason:
-            return self._row(row, Verdict(NOT_PROBED, reason))
+            return self._row(row, ProbeVerdict(NOT_PROBED, reason))
         quorums = [self._access.quorum()]
         if quorums[0] == LOST:
             started = time.monotonic()
@@ -140,7 +142,7 @@ class Probe:
             if attempt.succeeded and not row.idle and not self._succeeded(row, answer):
                 result["reason"] += "; it could not be undone, and clean will look for it"
         else:
-            result = self._row(row, probe_rules.judge(False, Attempt(), False, quorums, True))
+            result = self._row(row, probe_rules.judge_probe_attempt(False, ProbeAttempt(), False, quorums, True))
         if THERE in quorums:
             self._stopped = "the global quorum is back"
             self._sweep()
@@ -148,7 +150,7 @@ class Probe:
             self._stopped = result["reason"]
         return result
 
-    def _too_risky(self, row: Row) -> str:
+    def _too_risky(self, row: ProbeRow) -> str:
         """Return why a forbidden write could do more harm than the probe can undo, or an empty text."""
         if row.lonely and self._lax:
             return "another write had succeeded"
@@ -158,7 +160,7 @@ class Probe:
             return "it must have worked in prepare, with the same options"
         return ""
 
-    def _succeeded(self, row: Row, answer: dict[str, Any]) -> bool:
+    def _succeeded(self, row: ProbeRow, answer: dict[str, Any]) -> bool:
         """Undoes a write that should have failed, and returns whether that worked. Stops writes without ``go_on``."""
         self._lax = True
         undone = self._take_back(row, answer)
@@ -170,21 +172,21 @@ class Probe:
             )
         return undone
 
-    def _judge(self, row: Row, attempt: Attempt, quorums: list[str], started: float) -> dict[str, Any]:
+    def _judge(self, row: ProbeRow, attempt: ProbeAttempt, quorums: list[str], started: float) -> dict[str, Any]:
         seconds = time.monotonic() - started
         who = self._who(row)
-        reads = attempt.succeeded or (self._access.reads(who) and self._access.serves())
+        reads = attempt.succeeded or (self._access.can_read(who) and self._access.is_serving())
         self._quorum = self._access.quorum()
         quorums.append(self._quorum)
         worked = self._record.ready.get(row.id) == ""
-        verdict = probe_rules.judge(row.allowed, attempt, worked, quorums, reads, row.idle)
+        verdict = probe_rules.judge_probe_attempt(row.allowed, attempt, worked, quorums, reads, row.idle)
         result = self._row(row, verdict, attempt, seconds)
         if attempt.status == 401:
             self._access.renew(who)
         return result
 
     # -- clean -----------------------------------------------------------------------------------------------------
-    def clean(self, check: bool) -> Result:
+    def clean(self, check: bool) -> ProbePhaseResult:
         """Deletes every probe object that the sessions can see, of this run and of others."""
         self._access.require(THERE, "Nothing was deleted.")
         self._access.log_in()
@@ -192,18 +194,20 @@ class Probe:
         if unseen:
             lacking = [Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the options of prepare.") for who in unseen]
             raise Refused("Nothing was deleted: some probe objects need another credential.", reasons=lacking)
-        found = probe_objects.leftovers(self._access, self._record.run, self._record.data.get("invited"))
-        settings = probe_objects.settings(self._access)
+        found = probe_objects.list_probe_objects(self._access, self._record.run, self._record.data.get("invited"))
+        settings = probe_objects.find_probe_settings(self._access)
         names = [f"{leftover.kind} {leftover.name}" for leftover in found] + [
             f"settings of the account ({who})" for who in settings
         ]
         changed = bool(names or self._record.data)
         if not check:
-            reasons = probe_objects.reset(self._access, settings) + probe_objects.delete(self._access, found)
+            reasons = probe_objects.delete_probe_settings(self._access, settings) + probe_objects.delete_probe_objects(
+                self._access, found
+            )
             if reasons:
                 raise DsmError("Some probe objects are still there.", "LEFT_BEHIND", reasons=reasons)
             self._record.forget()
-        return Result(changed, [], names or (["state_file"] if changed else []), [])
+        return ProbePhaseResult(changed, [], names or (["state_file"] if changed else []), [])
 
     def _sweep(self, everything: bool = False) -> None:
         """Deletes what attempts of this run left. Prepared objects are kept unless ``everything`` is set.
@@ -212,17 +216,17 @@ class Probe:
         """
         kept = set() if everything else {made["id"] for made in self._objects.made.values()}
         with contextlib.suppress(ApiError):
-            found = probe_objects.leftovers(self._access, self._objects.run, self._record.data.get("invited"))
+            found = probe_objects.list_probe_objects(self._access, self._objects.run, self._record.data.get("invited"))
             ours = [leftover for leftover in found if self._objects.run in leftover.name or leftover.kind == "member"]
-            probe_objects.reset(self._access, probe_objects.settings(self._access))
-            probe_objects.delete(self._access, [leftover for leftover in ours if leftover.id not in kept])
+            probe_objects.delete_probe_settings(self._access, probe_objects.find_probe_settings(self._access))
+            probe_objects.delete_probe_objects(self._access, [leftover for leftover in ours if leftover.id not in kept])
 
     # -- attempts --------------------------------------------------------------------------------------------------
-    def _who(self, row: Row) -> str:
+    def _who(self, row: ProbeRow) -> str:
         """Return the role that tries a row, or an empty text if none of its roles has a session."""
         return next((who for who in row.who if who in self._access.sessions), "")
 
-    def _why_not(self, row: Row) -> str:
+    def _why_not(self, row: ProbeRow) -> str:
         """Return why a row is not tried, or an empty text."""
         if row.never:
             return row.never
@@ -235,21 +239,21 @@ class Probe:
             return "the login was refused" if refused else f"needs {CREDENTIALS[row.who[0]]}"
         return ""
 
-    def _missing(self, row: Row) -> str:
+    def _missing(self, row: ProbeRow) -> str:
         """Return which fact the request of a row lacks, and why, or an empty text."""
         try:
-            probe_rules.fill(row.request, self._objects.facts())
-        except probe_rules.Missing as missing:
+            probe_rules.fill_in_facts(row.request, self._objects.facts())
+        except probe_rules.MissingFactError as missing:
             needed = str(missing.args[0])
             why = self._objects.refused.get(needed) or self._record.ready.get(row.id)
             return why or f"it needs {needed.replace('_', ' ')}, which is created while writes work (prepare)"
         return self._stranger(row) if row.makes == "member" else ""
 
-    def _stranger(self, row: Row) -> str:
+    def _stranger(self, row: ProbeRow) -> str:
         """Return why a user must not be invited: undoing the invitation of a member would end the membership."""
         email = str(self._params["invite_email"]).lower()
         try:
-            users = list(self._access.every(self._who(row), "/sys/v1/users"))
+            users = list(self._access.list_objects(self._who(row), "/sys/v1/users"))
         except ApiError as error:
             return error.message
         if any(str(user.get("user_email", "")).lower() == email for user in users):
@@ -257,7 +261,7 @@ class Probe:
         self._record.write(invited=email)
         return ""
 
-    def _try(self, row: Row) -> tuple[Attempt, dict[str, Any]]:
+    def _try(self, row: ProbeRow) -> tuple[ProbeAttempt, dict[str, Any]]:
         """Send the request of a row once, and return the attempt and the JSON object of the response."""
         facts = self._objects.facts()
         if row.request is None:
@@ -265,40 +269,44 @@ class Probe:
         try:
             response = self._access.send(self._who(row), row.request, facts)
         except ApiError as error:
-            return Attempt(error.status, error.kind), {}
+            return ProbeAttempt(error.status, error.kind), {}
         if response.intercepted and response.status >= 400:
-            return Attempt(None, "a firewall or a proxy refused it"), {}
-        attempt, answer = probe_rules.read(row, facts, response.status, response.body)
+            return ProbeAttempt(None, "a firewall or a proxy refused it"), {}
+        attempt, answer = probe_rules.parse_probe_response(row, facts, response.status, response.body)
         if attempt.proved and isinstance(row.proof, dict):
             self._access.facts.update({field: str(answer[field]) for field in row.proof if row.proof[field] is None})
         return attempt, answer
 
-    def _take_back(self, row: Row, answer: dict[str, Any]) -> bool:
+    def _take_back(self, row: ProbeRow, answer: dict[str, Any]) -> bool:
         """Undoes a write with one attempt. Returns whether that worked; if not, ``clean`` looks for the object."""
         who = self._who(row)
         request = row.undo
         facts = self._objects.facts()
         if row.makes == "configuration":
             try:
-                return not probe_objects.reset(self._access, probe_objects.settings(self._access))
+                return not probe_objects.delete_probe_settings(
+                    self._access, probe_objects.find_probe_settings(self._access)
+                )
             except ApiError:
                 return False
         if row.makes:
             kind = KINDS[row.makes]
-            request = Request("DELETE", kind.by_id)
+            request = ProbeRequest("DELETE", kind.by_id)
             facts = {"id": str(answer.get(kind.id) or "")}
         if request is None:
             return not row.spends
         try:
             undone = self._access.send(who, request, facts).succeeded
-        except (ApiError, probe_rules.Missing):
+        except (ApiError, probe_rules.MissingFactError):
             return False
         if undone and row.makes == "member":
             self._record.write(invited=None)
         return undone
 
     # -- results ---------------------------------------------------------------------------------------------------
-    def _row(self, row: Row, verdict: Verdict, attempt: Attempt | None = None, seconds: float = 0.0) -> dict[str, Any]:
+    def _row(
+        self, row: ProbeRow, verdict: ProbeVerdict, attempt: ProbeAttempt | None = None, seconds: float = 0.0
+    ) -> dict[str, Any]:
         who = self._who(row) or (row.who[0] if row.who else "")
         return {
             "id": row.id,
@@ -314,12 +322,12 @@ class Probe:
     def _names(self) -> list[str]:
         return sorted(made["name"] for made in self._record.objects.values())
 
-    def break_glass(self) -> dict[str, Any]:
+    def find_password_logins(self) -> dict[str, Any]:
         """Return the users who can log in to the account without SAML, if the session is allowed to see them."""
         with contextlib.suppress(ApiError):
             if USER in self._access.sessions:
-                account = self._access.send(USER, Request("GET", ACCOUNTS[USER]), self._access.facts).fields()
-                users = list(self._access.every(USER, "/sys/v1/users"))
+                account = self._access.send(USER, ProbeRequest("GET", ACCOUNTS[USER]), self._access.facts).fields()
+                users = list(self._access.list_objects(USER, "/sys/v1/users"))
                 if account:
-                    return {"known": True, "users": probe_rules.break_glass(users, account)}
+                    return {"known": True, "users": probe_rules.list_password_only_users(users, account)}
         return {"known": False, "users": []}

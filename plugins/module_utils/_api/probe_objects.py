@@ -18,13 +18,13 @@ from .._base.filesystem import atomic_write
 from .._base.reasons import Reason
 from . import probe_rules
 from .client import ApiError
-from .probe_operations import ACCOUNTS, APP, KINDS, OBJECTS, PREFIX, USER, Request
-from .probe_sessions import Access
+from .probe_operations import ACCOUNTS, APP, KINDS, OBJECTS, PREFIX, USER, ProbeRequest
+from .probe_sessions import ProbeSessions
 
 SCHEMA = 1
 
 
-class Leftover(NamedTuple):
+class LeftoverObject(NamedTuple):
     """A probe object that is still in the account."""
 
     who: str
@@ -33,7 +33,7 @@ class Leftover(NamedTuple):
     name: str
 
 
-class Record:
+class ProbeStateFile:
     """The file with the state of a probe between its phases. It has names, ids and results, but no secrets."""
 
     def __init__(self, path: str) -> None:
@@ -71,14 +71,14 @@ class Record:
 
     def forget(self) -> None:
         """Deletes the file."""
-        atomic_write.remove(self.path)
+        atomic_write.delete_file(self.path)
         self.data = {}
 
 
 class ProbeObjects:
     """The probe objects of one run; a new one without ``run``. ``made`` has their ids and names by purpose."""
 
-    def __init__(self, access: Access, run: str | None, made: dict[str, dict[str, str]]) -> None:
+    def __init__(self, access: ProbeSessions, run: str | None, made: dict[str, dict[str, str]]) -> None:
         self._access = access
         self.run = run or secrets.token_hex(4)
         self.made = made
@@ -87,7 +87,7 @@ class ProbeObjects:
 
     def facts(self) -> dict[str, str]:
         """Return all facts for a request, with a new name, a new description and new random bytes."""
-        found = {**self._access.facts, **probe_rules.fresh(self.run, secrets.token_hex(4))}
+        found = {**self._access.facts, **probe_rules.build_unique_names(self.run, secrets.token_hex(4))}
         for purpose, made in self.made.items():
             found.update({purpose: made["id"], f"{purpose}_name": made["name"]})
         return {**found, "random": base64.b64encode(secrets.token_bytes(32)).decode()}
@@ -99,13 +99,13 @@ class ProbeObjects:
             return
         kind = KINDS[wanted.kind]
         facts = self.facts()
-        request = Request("PUT" if "value" in wanted.body else "POST", kind.all, wanted.body)
+        request = ProbeRequest("PUT" if "value" in wanted.body else "POST", kind.all, wanted.body)
         try:
             response = self._access.send(wanted.who, request, facts)
         except ApiError as error:
             self.refused[purpose] = error.message
             return
-        except probe_rules.Missing as missing:
+        except probe_rules.MissingFactError as missing:
             self.refused[purpose] = self.refused.get(str(missing.args[0]), f"it needs {missing.args[0]}")
             return
         answer = response.fields()
@@ -113,7 +113,7 @@ class ProbeObjects:
         if answer.get(kind.id):
             self.made[purpose] = {"id": str(answer[kind.id]), "name": facts["new"], "kind": wanted.kind}
 
-    def confirm(self) -> list[str]:
+    def forget_missing(self) -> list[str]:
         """Reads every object, and forgets those that are missing or not probe objects. Returns their purposes."""
         gone = [purpose for purpose, made in self.made.items() if not self._is_there(OBJECTS[purpose].who, made)]
         for purpose in gone:
@@ -124,28 +124,28 @@ class ProbeObjects:
     def _is_there(self, who: str, made: Mapping[str, str]) -> bool:
         if who not in self._access.sessions:
             return False
-        request = Request("GET", KINDS[made["kind"]].by_id)
+        request = ProbeRequest("GET", KINDS[made["kind"]].by_id)
         if made["kind"] == "key":
-            request = Request("POST", "/crypto/v1/keys/info", {"kid": "{id}"})
+            request = ProbeRequest("POST", "/crypto/v1/keys/info", {"kid": "{id}"})
         try:
             found = self._access.send(who, request, {"id": made["id"]}).fields()
         except ApiError:
             return False
-        return found.get("name") == made["name"] and probe_rules.is_ours(found, self.run)
+        return found.get("name") == made["name"] and probe_rules.is_probe_object(found, self.run)
 
 
-def leftovers(access: Access, run: str | None, invited: str | None) -> list[Leftover]:
+def list_probe_objects(access: ProbeSessions, run: str | None, invited: str | None) -> list[LeftoverObject]:
     """Return the probe objects of all runs that the sessions can see, in the order in which they can be deleted."""
-    found: dict[str, Leftover] = {}
+    found: dict[str, LeftoverObject] = {}
     for kind, known in KINDS.items():
         for who in (USER, APP) if kind == "key" else (USER,):
             if who not in access.sessions or (kind == "member" and not invited):
                 continue
             paths = [known.all] + ([f"{known.all}?role=admin"] if kind == "app" else [])
-            for entry in (entry for path in paths for entry in access.every(who, path)):
-                if _is_invited(entry, invited) if kind == "member" else probe_rules.is_ours(entry, run):
+            for entry in (entry for path in paths for entry in access.list_objects(who, path)):
+                if _is_invited(entry, invited) if kind == "member" else probe_rules.is_probe_object(entry, run):
                     name = str(entry.get("name") or entry.get("user_email") or entry.get("description"))
-                    found.setdefault(str(entry[known.id]), Leftover(who, kind, str(entry[known.id]), name))
+                    found.setdefault(str(entry[known.id]), LeftoverObject(who, kind, str(entry[known.id]), name))
     return list(found.values())
 
 
@@ -155,17 +155,17 @@ def _is_invited(user: Mapping[str, Any], invited: str | None) -> bool:
     return same and "PENDINGINVITE" in (user.get("account_role") or [])
 
 
-def settings(access: Access) -> dict[str, dict[str, list[str]]]:
+def find_probe_settings(access: ProbeSessions) -> dict[str, dict[str, list[str]]]:
     """Finds probe entries in the settings of accounts. Returns the request body that removes them, by role."""
     found = {}
     for who, path in ACCOUNTS.items():
         if who in access.sessions:
-            account = access.sessions[who].call("GET", probe_rules.fill(path, access.facts))
-            found[who] = probe_rules.configurations(account if isinstance(account, dict) else {})
+            account = access.sessions[who].call("GET", probe_rules.fill_in_facts(path, access.facts))
+            found[who] = probe_rules.build_settings_cleanup(account if isinstance(account, dict) else {})
     return {who: body for who, body in found.items() if body}
 
 
-def delete(access: Access, found: list[Leftover]) -> list[Reason]:
+def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> list[Reason]:
     """Deletes probe objects. Returns why some could not be deleted."""
     reasons = []
     for leftover in found:
@@ -177,8 +177,8 @@ def delete(access: Access, found: list[Leftover]) -> list[Reason]:
     return reasons
 
 
-def reset(access: Access, found: Mapping[str, Mapping[str, list[str]]]) -> list[Reason]:
-    """Removes the entries that :func:`settings` found. Returns why some could not be removed."""
+def delete_probe_settings(access: ProbeSessions, found: Mapping[str, Mapping[str, list[str]]]) -> list[Reason]:
+    """Removes the entries that :func:`find_probe_settings` found. Returns why some could not be removed."""
     reasons = []
     for who, body in found.items():
         account = access.facts["account" if who == USER else "system_account"]

@@ -26,7 +26,7 @@ SYSTEM_ACCOUNT = "System Administration"
 ACCOUNTS = {USER: "/sys/v1/accounts/{account}", SYSTEM: "/sys/v1/accounts/{system_account}"}
 
 
-class Kind(NamedTuple):
+class ObjectKind(NamedTuple):
     """A kind of object: the field with its id, the path to create and list objects, and the path of one object."""
 
     id: str
@@ -36,16 +36,16 @@ class Kind(NamedTuple):
 
 #: In the order of deletion: a group must be empty before it can be deleted.
 KINDS = {
-    "request": Kind("request_id", "/sys/v1/approval_requests", "/sys/v1/approval_requests/{id}"),
-    "key": Kind("kid", "/crypto/v1/keys", "/crypto/v1/keys/{id}"),
-    "plugin": Kind("plugin_id", "/sys/v1/plugins", "/sys/v1/plugins/{id}"),
-    "app": Kind("app_id", "/sys/v1/apps", "/sys/v1/apps/{id}"),
-    "group": Kind("group_id", "/sys/v1/groups", "/sys/v1/groups/{id}"),
-    "member": Kind("user_id", "/sys/v1/users", "/sys/v1/users/{id}/accounts"),
+    "request": ObjectKind("request_id", "/sys/v1/approval_requests", "/sys/v1/approval_requests/{id}"),
+    "key": ObjectKind("kid", "/crypto/v1/keys", "/crypto/v1/keys/{id}"),
+    "plugin": ObjectKind("plugin_id", "/sys/v1/plugins", "/sys/v1/plugins/{id}"),
+    "app": ObjectKind("app_id", "/sys/v1/apps", "/sys/v1/apps/{id}"),
+    "group": ObjectKind("group_id", "/sys/v1/groups", "/sys/v1/groups/{id}"),
+    "member": ObjectKind("user_id", "/sys/v1/users", "/sys/v1/users/{id}/accounts"),
 }
 
 
-class Request(NamedTuple):
+class ProbeRequest(NamedTuple):
     """A request with placeholders."""
 
     method: str
@@ -53,7 +53,7 @@ class Request(NamedTuple):
     body: Mapping[str, Any] | None = None
 
 
-class Object(NamedTuple):
+class PreparedObject(NamedTuple):
     """An object that ``prepare`` creates, and the role that creates it."""
 
     who: str
@@ -61,7 +61,7 @@ class Object(NamedTuple):
     body: Mapping[str, Any]
 
 
-class Row(NamedTuple):
+class ProbeRow(NamedTuple):
     """One operation of the article.
 
     ``who``: roles that may try it; the first one with a session does. ``proof``: fields of a correct response with
@@ -75,10 +75,10 @@ class Row(NamedTuple):
     id: str
     operation: str
     who: tuple[str, ...] = ()
-    request: Request | None = None
+    request: ProbeRequest | None = None
     proof: Any = None
     makes: str = ""
-    undo: Request | None = None
+    undo: ProbeRequest | None = None
     spends: str = ""
     harm: int = 0
     opt_in: bool = False
@@ -118,23 +118,25 @@ _PLUGIN = {
 _APP = {**_NEW, "enabled": False, "default_group": "{group}", "add_groups": {"{group}": ["VERIFY"]}}
 _ADMIN_APP = {**_NEW, "enabled": False, "role": "admin"}
 
-OBJECTS: dict[str, Object] = {
-    "group": Object(USER, "group", _MARKED),
-    "empty_group": Object(USER, "group", _MARKED),
-    "probe_app": Object(USER, "app", _APP),
-    "admin_app": Object(USER, "app", _ADMIN_APP),
-    "plugin": Object(USER, "plugin", _PLUGIN),
-    "read_key": Object(USER, "key", {**_ENCRYPTING, "group_id": "{group}"}),
-    "cipher_key": Object(APP, "key", {**_AES, "key_ops": ["ENCRYPT", "DECRYPT", "WRAPKEY", "UNWRAPKEY", _MANAGED]}),
-    "subject_key": Object(APP, "key", {**_AES, "key_ops": ["ENCRYPT", "EXPORT", _MANAGED]}),
-    "sign_key": Object(APP, "key", {**_EC, "key_ops": ["SIGN", "VERIFY", _MANAGED]}),
-    "own_key": Object(APP, "key", {**_EC, "key_ops": ["AGREEKEY", _MANAGED]}),
-    "other_key": Object(APP, "key", {**_EC, "key_ops": ["AGREEKEY", _MANAGED]}),
-    "secret": Object(APP, "key", {**_MADE, "obj_type": "SECRET", "value": "{random}"}),
-    "rotated_key": Object(APP, "key", _ENCRYPTING),
-    "revoked_key": Object(APP, "key", _ENCRYPTING),
-    "enabled_key": Object(APP, "key", _ENCRYPTING),
-    "disabled_key": Object(APP, "key", {**_ENCRYPTING, "enabled": False}),
+OBJECTS: dict[str, PreparedObject] = {
+    "group": PreparedObject(USER, "group", _MARKED),
+    "empty_group": PreparedObject(USER, "group", _MARKED),
+    "probe_app": PreparedObject(USER, "app", _APP),
+    "admin_app": PreparedObject(USER, "app", _ADMIN_APP),
+    "plugin": PreparedObject(USER, "plugin", _PLUGIN),
+    "read_key": PreparedObject(USER, "key", {**_ENCRYPTING, "group_id": "{group}"}),
+    "cipher_key": PreparedObject(
+        APP, "key", {**_AES, "key_ops": ["ENCRYPT", "DECRYPT", "WRAPKEY", "UNWRAPKEY", _MANAGED]}
+    ),
+    "subject_key": PreparedObject(APP, "key", {**_AES, "key_ops": ["ENCRYPT", "EXPORT", _MANAGED]}),
+    "sign_key": PreparedObject(APP, "key", {**_EC, "key_ops": ["SIGN", "VERIFY", _MANAGED]}),
+    "own_key": PreparedObject(APP, "key", {**_EC, "key_ops": ["AGREEKEY", _MANAGED]}),
+    "other_key": PreparedObject(APP, "key", {**_EC, "key_ops": ["AGREEKEY", _MANAGED]}),
+    "secret": PreparedObject(APP, "key", {**_MADE, "obj_type": "SECRET", "value": "{random}"}),
+    "rotated_key": PreparedObject(APP, "key", _ENCRYPTING),
+    "revoked_key": PreparedObject(APP, "key", _ENCRYPTING),
+    "enabled_key": PreparedObject(APP, "key", _ENCRYPTING),
+    "disabled_key": PreparedObject(APP, "key", {**_ENCRYPTING, "enabled": False}),
 }
 
 _PLAIN = base64.b64encode(b"kmsops probe").decode()
@@ -180,168 +182,182 @@ _DESCRIBED = {"description": "{mark}"}
 _NO_ADDRESS = "the published API has no request for it"
 
 
-def _edit(purpose: str, body: Mapping[str, Any]) -> Request:
+def _build_edit_request(purpose: str, body: Mapping[str, Any]) -> ProbeRequest:
     """Return the request that changes a probe object."""
-    return Request("PATCH", KINDS[OBJECTS[purpose].kind].by_id.replace("{id}", "{" + purpose + "}"), body)
+    return ProbeRequest("PATCH", KINDS[OBJECTS[purpose].kind].by_id.replace("{id}", "{" + purpose + "}"), body)
 
 
-def _view(row: str, operation: str, who: tuple[str, ...], path: str, proof: Any) -> Row:
-    return Row(row, operation, who, Request("GET", path), proof)
+def _build_view_row(row: str, operation: str, who: tuple[str, ...], path: str, proof: Any) -> ProbeRow:
+    return ProbeRow(row, operation, who, ProbeRequest("GET", path), proof)
 
 
-def _use(row: str, operation: str, path: str, body: Mapping[str, Any], proof: Any) -> Row:
+def _build_key_use_row(row: str, operation: str, path: str, body: Mapping[str, Any], proof: Any) -> ProbeRow:
     """Return the row for an operation of an app with a key."""
-    return Row(row, operation, (APP,), Request("POST", f"/crypto/v1/{path}", body), proof)
+    return ProbeRow(row, operation, (APP,), ProbeRequest("POST", f"/crypto/v1/{path}", body), proof)
 
 
-def _create(
+def _build_create_row(
     row: str, operation: str, kind: str, body: Mapping[str, Any], path: str = "", harm: int = 2, lonely: bool = False
-) -> Row:
+) -> ProbeRow:
     """Return the row that creates an object: a key as the app, anything else as the user. Its id is the proof."""
     who = APP if kind == "key" else USER
-    request = Request("POST", path or KINDS[kind].all, body)
-    return Row(row, operation, (who,), request, {KINDS[kind].id: None}, makes=kind, harm=harm, lonely=lonely)
+    request = ProbeRequest("POST", path or KINDS[kind].all, body)
+    return ProbeRow(row, operation, (who,), request, {KINDS[kind].id: None}, makes=kind, harm=harm, lonely=lonely)
 
 
-def _update(row: str, operation: str, purpose: str) -> Row:
+def _build_update_row(row: str, operation: str, purpose: str) -> ProbeRow:
     """Return the row that gives a probe object a new description, which may stay."""
-    return Row(row, operation, (OBJECTS[purpose].who,), _edit(purpose, _DESCRIBED), _DESCRIBED, harm=1)
+    return ProbeRow(
+        row, operation, (OBJECTS[purpose].who,), _build_edit_request(purpose, _DESCRIBED), _DESCRIBED, harm=1
+    )
 
 
-def _switch(row: str, operation: str, purpose: str, enabled: bool) -> Row:
+def _build_switch_row(row: str, operation: str, purpose: str, enabled: bool) -> ProbeRow:
     """Return the row that enables or disables a probe key."""
     body = {"enabled": enabled}
-    undo = _edit(purpose, {"enabled": not enabled})
-    return Row(row, operation, (APP,), _edit(purpose, body), body, undo=undo, harm=4)
+    undo = _build_edit_request(purpose, {"enabled": not enabled})
+    return ProbeRow(row, operation, (APP,), _build_edit_request(purpose, body), body, undo=undo, harm=4)
 
 
-def _no_policy(row: str, operation: str, field: str) -> Row:
+def _build_empty_policy_row(row: str, operation: str, field: str) -> ProbeRow:
     """Return the row that sets an empty quorum policy for a group without one. Removing a real one needs approval."""
-    request = _edit("empty_group", {field: {}})
-    return Row(row, operation, (USER,), request, {"group_id": "{empty_group}"}, harm=1, idle=True)
+    request = _build_edit_request("empty_group", {field: {}})
+    return ProbeRow(row, operation, (USER,), request, {"group_id": "{empty_group}"}, harm=1, idle=True)
 
 
-def _add_log(row: str, operation: str, who: str, **more: Any) -> Row:
+def _build_log_server_row(row: str, operation: str, who: str, **more: Any) -> ProbeRow:
     """Return the row that adds a disabled log server to an account."""
-    request = Request("PATCH", ACCOUNTS[who], {"add_logging_configs": [_SYSLOG]})
-    return Row(row, operation, (who,), request, {"logging_configs": None}, makes="configuration", **more)
+    request = ProbeRequest("PATCH", ACCOUNTS[who], {"add_logging_configs": [_SYSLOG]})
+    return ProbeRow(row, operation, (who,), request, {"logging_configs": None}, makes="configuration", **more)
 
 
-ROWS: tuple[Row, ...] = (
-    Row("M1", "Health check returns an error without global quorum"),
-    Row("A1.1", "App authentication", (APP,)),
-    Row("A1.2", "User authentication", (USER,)),
-    Row("A1.3", "User login to an account", (USER,)),
-    _view("A1.4", "User interface available for login", (USER, APP, SYSTEM), "/", "<html"),
-    _view("A2.1", "View groups", (USER, APP), "/sys/v1/groups?limit=1", []),
-    _view("A2.2", "View apps", (USER,), "/sys/v1/apps?limit=1", []),
-    _view("A2.3", "View administrative apps", (USER,), "/sys/v1/apps?role=admin&limit=1", []),
-    _use("A2.4", "View security objects", "keys/info", {"kid": "{cipher_key}"}, {"kid": "{cipher_key}"}),
-    _view("A2.5", "View plugins", (USER, APP), "/sys/v1/plugins?limit=1", []),
-    _view("A2.6", "List security objects", (APP, USER), "/crypto/v1/keys?limit=1", []),
-    _view(
+ROWS: tuple[ProbeRow, ...] = (
+    ProbeRow("M1", "Health check returns an error without global quorum"),
+    ProbeRow("A1.1", "App authentication", (APP,)),
+    ProbeRow("A1.2", "User authentication", (USER,)),
+    ProbeRow("A1.3", "User login to an account", (USER,)),
+    _build_view_row("A1.4", "User interface available for login", (USER, APP, SYSTEM), "/", "<html"),
+    _build_view_row("A2.1", "View groups", (USER, APP), "/sys/v1/groups?limit=1", []),
+    _build_view_row("A2.2", "View apps", (USER,), "/sys/v1/apps?limit=1", []),
+    _build_view_row("A2.3", "View administrative apps", (USER,), "/sys/v1/apps?role=admin&limit=1", []),
+    _build_key_use_row("A2.4", "View security objects", "keys/info", {"kid": "{cipher_key}"}, {"kid": "{cipher_key}"}),
+    _build_view_row("A2.5", "View plugins", (USER, APP), "/sys/v1/plugins?limit=1", []),
+    _build_view_row("A2.6", "List security objects", (APP, USER), "/crypto/v1/keys?limit=1", []),
+    _build_view_row(
         "A3.1",
         "View policies and key custodians of a group",
         (USER,),
         "/sys/v1/groups/{group}",
         {"group_id": "{group}"},
     ),
-    _view("A3.2", "View policies of an account", (USER,), ACCOUNTS[USER], {"acct_id": "{account}"}),
-    _view("A4", "View audit logs", (USER, APP), "/sys/v1/logs?size=1", {"hits": None}),
-    _use("A5.1", "Encryption", "encrypt", {**_GCM, "tag_len": 128, "plain": _PLAIN}, dict.fromkeys(_SEALED)),
-    _use("A5.2", "Decryption", "decrypt", {**_GCM, **_SEALED}, {"plain": _PLAIN}),
-    _use("A5.3", "Sign", "sign", _SIGN, {"signature": None}),
-    _use("A5.4", "Verify", "verify", {**_SIGN, "signature": "{signature}"}, {"result": True}),
-    _use("A5.5", "Key wrapping", "wrapkey", {**_KWP, "subject": {"kid": "{subject_key}"}}, {"wrapped_key": None}),
-    Row(
+    _build_view_row("A3.2", "View policies of an account", (USER,), ACCOUNTS[USER], {"acct_id": "{account}"}),
+    _build_view_row("A4", "View audit logs", (USER, APP), "/sys/v1/logs?size=1", {"hits": None}),
+    _build_key_use_row(
+        "A5.1", "Encryption", "encrypt", {**_GCM, "tag_len": 128, "plain": _PLAIN}, dict.fromkeys(_SEALED)
+    ),
+    _build_key_use_row("A5.2", "Decryption", "decrypt", {**_GCM, **_SEALED}, {"plain": _PLAIN}),
+    _build_key_use_row("A5.3", "Sign", "sign", _SIGN, {"signature": None}),
+    _build_key_use_row("A5.4", "Verify", "verify", {**_SIGN, "signature": "{signature}"}, {"result": True}),
+    _build_key_use_row(
+        "A5.5", "Key wrapping", "wrapkey", {**_KWP, "subject": {"kid": "{subject_key}"}}, {"wrapped_key": None}
+    ),
+    ProbeRow(
         "A6",
         "Plugin that only reads",
         (USER,),
-        Request("POST", "/sys/v1/plugins/{plugin}", {"key": "{read_key_name}"}),
+        ProbeRequest("POST", "/sys/v1/plugins/{plugin}", {"key": "{read_key_name}"}),
         {"kid": "{read_key}"},
     ),
-    _view("A7", "System administrator: view accounts", (SYSTEM,), "/sys/v1/accounts?limit=1", []),
-    _view("A8", "System administrator: view users", (SYSTEM,), "/sys/v1/users?limit=1", []),
-    _view("A9", "System administrator: view audit logs", (SYSTEM,), "/sys/v1/logs?size=1", {"hits": None}),
-    _view(
+    _build_view_row("A7", "System administrator: view accounts", (SYSTEM,), "/sys/v1/accounts?limit=1", []),
+    _build_view_row("A8", "System administrator: view users", (SYSTEM,), "/sys/v1/users?limit=1", []),
+    _build_view_row("A9", "System administrator: view audit logs", (SYSTEM,), "/sys/v1/logs?size=1", {"hits": None}),
+    _build_view_row(
         "A10",
         "System administrator: view policies and settings",
         (SYSTEM,),
         ACCOUNTS[SYSTEM],
         {"acct_id": "{system_account}"},
     ),
-    _create("F1.1", "Create a group", "group", _MARKED),
-    _update("F1.2", "Update a group", "group"),
-    _create("F1.3", "Create an app", "app", _APP),
-    _update("F1.4", "Update an app", "probe_app"),
-    _create("F1.5", "Create an administrative app", "app", _ADMIN_APP, harm=3, lonely=True),
-    _update("F1.6", "Update an administrative app", "admin_app"),
-    _create("F1.7", "Create a security object", "key", {**_ENCRYPTING, "enabled": False}),
-    _update("F1.8", "Update a security object", "cipher_key"),
-    _create("F1.9", "Create a plugin", "plugin", {**_PLUGIN, "enabled": False}),
-    _update("F1.10", "Update a plugin", "plugin"),
-    Row(
+    _build_create_row("F1.1", "Create a group", "group", _MARKED),
+    _build_update_row("F1.2", "Update a group", "group"),
+    _build_create_row("F1.3", "Create an app", "app", _APP),
+    _build_update_row("F1.4", "Update an app", "probe_app"),
+    _build_create_row("F1.5", "Create an administrative app", "app", _ADMIN_APP, harm=3, lonely=True),
+    _build_update_row("F1.6", "Update an administrative app", "admin_app"),
+    _build_create_row("F1.7", "Create a security object", "key", {**_ENCRYPTING, "enabled": False}),
+    _build_update_row("F1.8", "Update a security object", "cipher_key"),
+    _build_create_row("F1.9", "Create a plugin", "plugin", {**_PLUGIN, "enabled": False}),
+    _build_update_row("F1.10", "Update a plugin", "plugin"),
+    ProbeRow(
         "F2.1",
         "Rotate a security object",
         (APP,),
-        Request("POST", "/crypto/v1/keys/rekey", {"name": "{rotated_key_name}", **_DESCRIBED, **_METADATA}),
+        ProbeRequest("POST", "/crypto/v1/keys/rekey", {"name": "{rotated_key_name}", **_DESCRIBED, **_METADATA}),
         {"kid": None},
         spends="rotated_key",
         harm=4,
     ),
-    Row(
+    ProbeRow(
         "F2.2",
         "Deactivate a security object",
         (APP,),
-        Request("POST", "/crypto/v1/keys/{revoked_key}/revoke", {"code": "Unspecified"}),
+        ProbeRequest("POST", "/crypto/v1/keys/{revoked_key}/revoke", {"code": "Unspecified"}),
         spends="revoked_key",
         harm=4,
     ),
-    _switch("F2.3", "Disable a security object", "enabled_key", False),
-    _switch("F2.4", "Enable a security object", "disabled_key", True),
-    _create("F3", "Invite a user to an account", "member", _INVITATION, "/sys/v1/users/invite", harm=6),
-    Row(
+    _build_switch_row("F2.3", "Disable a security object", "enabled_key", False),
+    _build_switch_row("F2.4", "Enable a security object", "disabled_key", True),
+    _build_create_row("F3", "Invite a user to an account", "member", _INVITATION, "/sys/v1/users/invite", harm=6),
+    ProbeRow(
         "F4.1",
         "Add or edit a cryptographic policy",
         (USER,),
-        _edit("empty_group", _CRYPTO_POLICY),
+        _build_edit_request("empty_group", _CRYPTO_POLICY),
         {"cryptographic_policy": None},
-        undo=_edit("empty_group", {"cryptographic_policy": "remove"}),
+        undo=_build_edit_request("empty_group", {"cryptographic_policy": "remove"}),
         harm=5,
     ),
-    _no_policy("F4.2", "Add or edit a quorum policy", "approval_policy"),
-    _no_policy("F4.3", "Add or edit key custodians", "custodian_policy"),
-    _create("F5.1", "Create an approval request", "request", _APPROVAL),
-    Row("F5.2", "Create a key component request", never="it needs a group with a quorum policy and key custodians"),
-    _create("F6.1", "Key unwrapping", "key", _UNWRAP, "/crypto/v1/unwrapkey"),
-    _create("F6.2", "Key derivation", "key", _DERIVE, "/crypto/v1/derive"),
-    _create("F6.3", "Key agreement", "key", _AGREE, "/crypto/v1/agree"),
-    _add_log("F7.1", "Add log management to an account", USER, harm=7),
-    Row(
+    _build_empty_policy_row("F4.2", "Add or edit a quorum policy", "approval_policy"),
+    _build_empty_policy_row("F4.3", "Add or edit key custodians", "custodian_policy"),
+    _build_create_row("F5.1", "Create an approval request", "request", _APPROVAL),
+    ProbeRow(
+        "F5.2", "Create a key component request", never="it needs a group with a quorum policy and key custodians"
+    ),
+    _build_create_row("F6.1", "Key unwrapping", "key", _UNWRAP, "/crypto/v1/unwrapkey"),
+    _build_create_row("F6.2", "Key derivation", "key", _DERIVE, "/crypto/v1/derive"),
+    _build_create_row("F6.3", "Key agreement", "key", _AGREE, "/crypto/v1/agree"),
+    _build_log_server_row("F7.1", "Add log management to an account", USER, harm=7),
+    ProbeRow(
         "F7.2",
         "Add single sign-on or authentication to an account",
         (USER,),
-        Request("PATCH", ACCOUNTS[USER], {"add_ldap": [_LDAP]}),
+        ProbeRequest("PATCH", ACCOUNTS[USER], {"add_ldap": [_LDAP]}),
         {"auth_config": None},
         makes="configuration",
         harm=8,
         opt_in=True,
     ),
-    Row("F7.3", "Edit authentication of an account", never="a mistake would switch SAML off for all users; see F7.2"),
-    Row("F8", "System administrator: view the cluster status", never=_NO_ADDRESS),
-    Row("F9", "System administrator: update the software", never=_NO_ADDRESS + ", and it must never be tried"),
-    Row("F10", "System administrator: invite another one", never="it would create another one; see F3"),
-    _add_log("F11", "System administrator: edit log management", SYSTEM, harm=9, opt_in=True),
-    Row(
+    ProbeRow(
+        "F7.3", "Edit authentication of an account", never="a mistake would switch SAML off for all users; see F7.2"
+    ),
+    ProbeRow("F8", "System administrator: view the cluster status", never=_NO_ADDRESS),
+    ProbeRow("F9", "System administrator: update the software", never=_NO_ADDRESS + ", and it must never be tried"),
+    ProbeRow("F10", "System administrator: invite another one", never="it would create another one; see F3"),
+    _build_log_server_row("F11", "System administrator: edit log management", SYSTEM, harm=9, opt_in=True),
+    ProbeRow(
         "F11.1",
         "System administrator: edit settings",
         (SYSTEM,),
-        Request("PATCH", ACCOUNTS[SYSTEM], {"name": SYSTEM_ACCOUNT}),
+        ProbeRequest("PATCH", ACCOUNTS[SYSTEM], {"name": SYSTEM_ACCOUNT}),
         {"acct_id": "{system_account}"},
         harm=1,
         idle=True,
     ),
-    Row("F11.2", "System administrator: edit policies", never="it could replace a policy that is in force; see F11.1"),
-    Row("F12", "Single sign-on with SAML", never="it needs a new response that is signed by the identity provider"),
+    ProbeRow(
+        "F11.2", "System administrator: edit policies", never="it could replace a policy that is in force; see F11.1"
+    ),
+    ProbeRow(
+        "F12", "Single sign-on with SAML", never="it needs a new response that is signed by the identity provider"
+    ),
 )
 OPT_IN = tuple(row.id for row in ROWS if row.opt_in)

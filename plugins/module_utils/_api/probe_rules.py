@@ -16,7 +16,7 @@ from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
 from .._base.output import tables
 from . import health
-from .probe_operations import NOWHERE, PREFIX, Row
+from .probe_operations import NOWHERE, PREFIX, ProbeRow
 
 AS_DOCUMENTED = "as_documented"
 STRICTER = "stricter"
@@ -35,7 +35,7 @@ _MARK = re.compile(r"^kmsops probe ([0-9a-f]{8})\b")
 _WORD = re.compile(r"\{([a-z_]+)\}")
 
 
-class Attempt(NamedTuple):
+class ProbeAttempt(NamedTuple):
     """The response to the request of a row: its HTTP ``status``, or the kind of ``failure`` if there is none.
 
     ``proved``: the response has the content of a success. ``readable``: it has the format that DSM uses for this
@@ -62,14 +62,14 @@ class Attempt(NamedTuple):
 _FAILURES = {"timeout": "no response in time", "reset": "the connection broke", "tls": "no TLS connection"}
 
 
-class Verdict(NamedTuple):
+class ProbeVerdict(NamedTuple):
     """One of :data:`RESULTS`, and why."""
 
     result: str
     reason: str = ""
 
 
-def quorum(answer: health.Answer) -> str:
+def classify_global_quorum(answer: health.HealthAnswer) -> str:
     """Return the state of the global quorum from the response to ``consistency=quorum``."""
     if answer.status == 204:
         return THERE
@@ -78,9 +78,9 @@ def quorum(answer: health.Answer) -> str:
     return LOST if answer.failure == "timeout" else UNKNOWN
 
 
-def judge(
-    allowed: bool, attempt: Attempt, calibrated: bool, quorums: Sequence[str], reads: bool, idle: bool = False
-) -> Verdict:
+def judge_probe_attempt(
+    allowed: bool, attempt: ProbeAttempt, calibrated: bool, quorums: Sequence[str], reads: bool, idle: bool = False
+) -> ProbeVerdict:
     """Return the verdict on an attempt in read-only mode.
 
     :param allowed: whether the article says that the operation works
@@ -90,42 +90,48 @@ def judge(
     :param idle: whether the request changes nothing
     """
     if THERE in quorums:
-        return Verdict(NOT_PROBED, "the global quorum is back")
+        return ProbeVerdict(NOT_PROBED, "the global quorum is back")
     if UNKNOWN in quorums:
-        return Verdict(NOT_PROBED, "the health check does not show whether the global quorum is lost")
+        return ProbeVerdict(NOT_PROBED, "the health check does not show whether the global quorum is lost")
     if attempt.guarded:
-        return Verdict(NOT_PROBED, "a quorum policy requires approval")
+        return ProbeVerdict(NOT_PROBED, "a quorum policy requires approval")
     if attempt.succeeded and idle:
-        return Verdict(NOT_PROBED, f"{attempt.words}, but the request changes nothing, so it may not have been written")
+        return ProbeVerdict(
+            NOT_PROBED, f"{attempt.words}, but the request changes nothing, so it may not have been written"
+        )
     if attempt.succeeded:
         return _judge_success(allowed, attempt)
     if attempt.status == 401:
-        return Verdict(NOT_PROBED, "the session had ended (401)")
+        return ProbeVerdict(NOT_PROBED, "the session had ended (401)")
     if attempt.status is not None and attempt.status < 400:
-        return Verdict(NOT_PROBED, f"{attempt.words}, which is not a response of DSM")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, which is not a response of DSM")
     if attempt.status is None and attempt.failure != "timeout":
-        return Verdict(NOT_PROBED, attempt.words)
+        return ProbeVerdict(NOT_PROBED, attempt.words)
     if attempt.status is not None and attempt.status < 500 and not calibrated:
-        return Verdict(NOT_PROBED, f"{attempt.words}, and it never worked before: maybe a permission is missing")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, and it never worked before: maybe a permission is missing")
     if not reads:
-        return Verdict(NOT_PROBED, f"{attempt.words}, and then reads failed, too")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, and then reads failed, too")
     if allowed:
-        return Verdict(STRICTER, attempt.words)
+        return ProbeVerdict(STRICTER, attempt.words)
     unknown = "" if attempt.status is not None else "; the outcome is unknown, and clean will look for it"
-    return Verdict(AS_DOCUMENTED, attempt.words + unknown)
+    return ProbeVerdict(AS_DOCUMENTED, attempt.words + unknown)
 
 
-def _judge_success(allowed: bool, attempt: Attempt) -> Verdict:
+def _judge_success(allowed: bool, attempt: ProbeAttempt) -> ProbeVerdict:
     if not attempt.readable:
-        return Verdict(NOT_PROBED, f"{attempt.words}, but not as DSM does: there may be a proxy in between")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, but not as DSM does: there may be a proxy in between")
     if allowed:
-        return Verdict(AS_DOCUMENTED) if attempt.proved else Verdict(STRICTER, f"{attempt.words} with a wrong result")
+        return (
+            ProbeVerdict(AS_DOCUMENTED)
+            if attempt.proved
+            else ProbeVerdict(STRICTER, f"{attempt.words} with a wrong result")
+        )
     if attempt.proved:
-        return Verdict(LAXER, f"{attempt.words}, and the global quorum was still lost")
-    return Verdict(NOT_PROBED, f"{attempt.words}, but does not show the change")
+        return ProbeVerdict(LAXER, f"{attempt.words}, and the global quorum was still lost")
+    return ProbeVerdict(NOT_PROBED, f"{attempt.words}, but does not show the change")
 
 
-def calibrate(attempt: Attempt) -> str:
+def check_calibration_attempt(attempt: ProbeAttempt) -> str:
     """Evaluates an attempt while writes work. Returns why the row cannot be probed later, or an empty text."""
     if attempt.proved:
         return ""
@@ -137,44 +143,46 @@ def calibrate(attempt: Attempt) -> str:
 
 
 # -- requests and answers ----------------------------------------------------------------------------------------------
-class Missing(KeyError):
+class MissingFactError(KeyError):
     """A fact that a request needs is not known."""
 
 
-def fill(value: Any, facts: Mapping[str, str]) -> Any:
-    """Return ``value`` with facts in place of its ``{words}``. Raises :class:`Missing`."""
+def fill_in_facts(value: Any, facts: Mapping[str, str]) -> Any:
+    """Return ``value`` with facts in place of its ``{words}``. Raises :class:`MissingFactError`."""
     if isinstance(value, str):
 
         def fact(match: re.Match[str]) -> str:
             if not facts.get(match.group(1)):
-                raise Missing(match.group(1))
+                raise MissingFactError(match.group(1))
             return facts[match.group(1)]
 
         return _WORD.sub(fact, value)
     if isinstance(value, Mapping):
-        return {fill(key, facts): fill(item, facts) for key, item in value.items()}
+        return {fill_in_facts(key, facts): fill_in_facts(item, facts) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [fill(item, facts) for item in value]
+        return [fill_in_facts(item, facts) for item in value]
     return value
 
 
-def fresh(run: str, nonce: str) -> dict[str, str]:
+def build_unique_names(run: str, nonce: str) -> dict[str, str]:
     """Return the id of the run, with a new name and a new description for one attempt."""
     return {"run": run, "new": f"{PREFIX}-{run}-{nonce}", "mark": f"kmsops probe {run} {nonce}"}
 
 
-def read(row: Row, facts: Mapping[str, str], status: int, body: bytes) -> tuple[Attempt, dict[str, Any]]:
+def parse_probe_response(
+    row: ProbeRow, facts: Mapping[str, str], status: int, body: bytes
+) -> tuple[ProbeAttempt, dict[str, Any]]:
     """Parses the response to the request of a row. Also returns its JSON object, or an empty one."""
     if not 200 <= status <= 299:
-        return Attempt(status, guarded=status == 403 and b"requires approval" in body), {}
+        return ProbeAttempt(status, guarded=status == 403 and b"requires approval" in body), {}
     if isinstance(row.proof, str):
         shown = row.proof.encode() in body.lower()
-        return Attempt(status, proved=shown, readable=shown), {}
+        return ProbeAttempt(status, proved=shown, readable=shown), {}
     try:
         answer = json.loads(body) if body else None
     except ValueError:
-        return Attempt(status, readable=False), {}
-    proof = fill(row.proof, facts)
+        return ProbeAttempt(status, readable=False), {}
+    proof = fill_in_facts(row.proof, facts)
     found = answer if isinstance(answer, dict) else {}
     if isinstance(proof, dict):
         readable = isinstance(answer, dict)
@@ -184,11 +192,11 @@ def read(row: Row, facts: Mapping[str, str], status: int, body: bytes) -> tuple[
         )
     else:
         readable = proved = isinstance(answer, list) if proof == [] else answer is None
-    return Attempt(status, proved=proved, readable=readable), found
+    return ProbeAttempt(status, proved=proved, readable=readable), found
 
 
 # -- probe objects -----------------------------------------------------------------------------------------------------
-def is_ours(item: Mapping[str, Any], run: str | None) -> bool:
+def is_probe_object(item: Mapping[str, Any], run: str | None) -> bool:
     """Whether a marker or ``run`` confirms the name of a probe object. Objects without a name only need a marker."""
     marked = _MARK.match(str(item.get("description") or ""))
     if "name" not in item:
@@ -200,12 +208,12 @@ def is_ours(item: Mapping[str, Any], run: str | None) -> bool:
     return named.group(1) in marks
 
 
-def configurations(account: Mapping[str, Any]) -> dict[str, list[str]]:
+def build_settings_cleanup(account: Mapping[str, Any]) -> dict[str, list[str]]:
     """Return the request body that removes probe entries from the settings of an account; empty if there are none."""
     logs = account.get("logging_configs") or {}
     ldap = (account.get("auth_config") or {}).get("ldap") or {}
     found = {
-        "del_logging_configs": [entry_id for entry_id, made in logs.items() if _host(made) == NOWHERE],
+        "del_logging_configs": [entry_id for entry_id, made in logs.items() if _read_syslog_host(made) == NOWHERE],
         "del_ldap": [
             entry_id for entry_id, made in ldap.items() if (made or {}).get("ldap_url") == f"ldap://{NOWHERE}"
         ],
@@ -213,13 +221,13 @@ def configurations(account: Mapping[str, Any]) -> dict[str, list[str]]:
     return {field: ids for field, ids in found.items() if ids}
 
 
-def _host(configuration: Any) -> Any:
+def _read_syslog_host(configuration: Any) -> Any:
     syslog = configuration.get("syslog") if isinstance(configuration, dict) else None
     return syslog.get("host") if isinstance(syslog, dict) else None
 
 
 # -- logging in without SAML -------------------------------------------------------------------------------------------
-def break_glass(users: Iterable[Mapping[str, Any]], account: Mapping[str, Any]) -> list[str]:
+def list_password_only_users(users: Iterable[Mapping[str, Any]], account: Mapping[str, Any]) -> list[str]:
     """Return the users who can log in to the account with a password alone."""
     settings = account.get("auth_config") or {}
     has_other_methods = any(settings.get(method) for method in ("saml", "oauth", "ldap", "vcd"))
@@ -242,13 +250,13 @@ def _needs_password_only(user: Mapping[str, Any], administrators_only: bool) -> 
 
 
 # -- results -----------------------------------------------------------------------------------------------------------
-def counts(rows: Sequence[Mapping[str, Any]]) -> dict[str, int]:
+def count_probe_results(rows: Sequence[Mapping[str, Any]]) -> dict[str, int]:
     """Return the number of rows with each result."""
     results = [row["result"] for row in rows]
     return {result: results.count(result) for result in RESULTS}
 
 
-def report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[str]:
+def format_probe_report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[str]:
     """Formats the rows as a table, differences from the article first, and the logins without SAML (``glass``)."""
     cells: list[tuple[str, str, str, str]] = []
     ordered = sorted(rows, key=lambda row: RESULTS.index(row["result"]))
@@ -260,12 +268,14 @@ def report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[
         first, *rest = textwrap.wrap(text, wide)
         cells.append((shown, row["id"], row["who"] or "-", first))
         cells.extend(("", "", "", line) for line in rest)
-    summary = ", ".join(f"{number} {result.replace('_', ' ')}" for result, number in counts(rows).items() if number)
-    table = tables.lines(("RESULT", "ROW", "WHO", "OPERATION"), cells)
-    return [*table, "", f"{len(rows)} rows: {summary}.", *textwrap.wrap(_glass_words(glass), WIDTH)]
+    summary = ", ".join(
+        f"{number} {result.replace('_', ' ')}" for result, number in count_probe_results(rows).items() if number
+    )
+    table = tables.format_table(("RESULT", "ROW", "WHO", "OPERATION"), cells)
+    return [*table, "", f"{len(rows)} rows: {summary}.", *textwrap.wrap(_describe_password_logins(glass), WIDTH)]
 
 
-def _glass_words(glass: Mapping[str, Any]) -> str:
+def _describe_password_logins(glass: Mapping[str, Any]) -> str:
     if not glass["known"]:
         return "It is unknown whether a user can log in without SAML: set user and password of an administrator."
     if not glass["users"]:
@@ -274,7 +284,7 @@ def _glass_words(glass: Mapping[str, Any]) -> str:
     return f"Can log in with a password alone: {', '.join(glass['users'][:3])}{more}."
 
 
-def cleaned(names: Sequence[str], check: bool) -> list[str]:
+def format_deleted_objects(names: Sequence[str], check: bool) -> list[str]:
     """Return the lines that list the objects which ``clean`` deletes."""
     if not names:
         return ["There are no probe objects."]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Manages the sessions of a probe, one for each credential at the same address, and checks the global quorum."""
+"""Manages the API sessions of the read-only probe, one for each credential, and checks the global quorum."""
 
 from __future__ import annotations
 
@@ -9,25 +9,25 @@ import contextlib
 import socket
 from typing import Any, Iterator, Mapping
 
-from .._base.errors import DsmError, Refused, reasons_of
+from .._base.errors import DsmError, Refused, list_error_reasons
 from .._base.reasons import Reason
 from . import health, probe_rules
-from .client import Api, ApiError, Endpoint, Response
-from .probe_operations import APP, SYSTEM, SYSTEM_ACCOUNT, USER, Request
-from .probe_rules import LOST, THERE, Attempt
+from .client import ApiClient, ApiEndpoint, ApiError, ApiResponse
+from .probe_operations import APP, SYSTEM, SYSTEM_ACCOUNT, USER, ProbeRequest
+from .probe_rules import LOST, THERE, ProbeAttempt
 
 _PAGE = 500
 CREDENTIALS = {APP: "api_key", USER: "user and password", SYSTEM: "system_user and system_password"}
 
 
-def pinned(endpoint: Endpoint) -> Endpoint:
+def pin_endpoint_address(endpoint: ApiEndpoint) -> ApiEndpoint:
     """Return the endpoint with one address, because a name may lead to another data centre with each connection."""
     try:
         found = socket.getaddrinfo(endpoint.address.strip(), endpoint.port, type=socket.SOCK_STREAM)
     except OSError:
         return endpoint
     for _family, _type, _protocol, _name, place in found:
-        resolved = Endpoint(str(place[0]), endpoint.port, endpoint.host or endpoint.address)
+        resolved = ApiEndpoint(str(place[0]), endpoint.port, endpoint.host or endpoint.address)
         if len(found) == 1:
             return resolved
         try:
@@ -38,12 +38,12 @@ def pinned(endpoint: Endpoint) -> Endpoint:
     return endpoint
 
 
-class Access:
+class ProbeSessions:
     """The open sessions of a probe, for the options of module ``read_only_probe``."""
 
     def __init__(self, params: Mapping[str, Any]) -> None:
         self._params = params
-        self._endpoint = pinned(Endpoint(**params["endpoint"]))
+        self._endpoint = pin_endpoint_address(ApiEndpoint(**params["endpoint"]))
         self._open = self._connect()
         self.label = self._open.endpoint.label
         credentials = {
@@ -57,27 +57,27 @@ class Access:
             for who, credential in credentials.items()
             if credential.get("api_key") or credential.get("user")
         }
-        self.sessions: dict[str, Api] = {}
+        self.sessions: dict[str, ApiClient] = {}
         #: Values for placeholders: the address to invite, ids of the selected accounts, fields of earlier responses.
         self.facts: dict[str, str] = {"invite_email": params["invite_email"] or ""}
         #: Results of the logins, which are rows of the probe, too: row id -> attempt.
-        self.logins: dict[str, Attempt] = {}
+        self.logins: dict[str, ProbeAttempt] = {}
 
-    def _connect(self) -> Api:
-        return Api(self._endpoint, self._params["ca_path"], self._params["timeout"], self._params["ca_pem"])
+    def _connect(self) -> ApiClient:
+        return ApiClient(self._endpoint, self._params["ca_path"], self._params["timeout"], self._params["ca_pem"])
 
     def quorum(self) -> str:
         """Return the state of the global quorum: there, lost or unknown."""
-        return probe_rules.quorum(self._open.ask_health("quorum"))
+        return probe_rules.classify_global_quorum(self._open.ask_health("quorum"))
 
-    def serves(self) -> bool:
+    def is_serving(self) -> bool:
         """Whether the plain health check succeeds."""
         return self._open.ask_health("plain").status == 204
 
     def require(self, quorum: str, message: str) -> None:
         """Raises :class:`Refused` unless the service responds, and the global quorum is in this state."""
         answer = self._open.ask_health("quorum")
-        found = probe_rules.quorum(answer)
+        found = probe_rules.classify_global_quorum(answer)
         if found == LOST:
             answer = self._open.ask_health("plain")
         if answer.status != 204:
@@ -91,7 +91,7 @@ class Access:
         problem = f"{self.label} has lost its global quorum, so nothing can be written"
         raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Run this again when the quorum is back.")])
 
-    def _health_reasons(self, found: health.Answer) -> list[Reason]:
+    def _health_reasons(self, found: health.HealthAnswer) -> list[Reason]:
         """Return why a health check shows neither that writes work nor that only reads work."""
         if found.status is None:
             return list(found.reasons)
@@ -114,7 +114,7 @@ class Access:
             except DsmError as error:
                 reasons.extend(
                     Reason(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.remedy)
-                    for reason in reasons_of(error)
+                    for reason in list_error_reasons(error)
                 )
         if reasons:
             self.log_out()
@@ -127,11 +127,11 @@ class Access:
         for last in (False, True):
             try:
                 api.log_in(**self.credentials[who])
-                self.logins[row] = Attempt(200, proved=True)
+                self.logins[row] = ProbeAttempt(200, proved=True)
                 row = "A1.3" if who == USER else row
                 if who != APP:
                     self._select(who, api)
-                    self.logins[row] = Attempt(200, proved=True)
+                    self.logins[row] = ProbeAttempt(200, proved=True)
                 self.sessions[who] = api
                 return
             except ApiError as error:
@@ -139,12 +139,12 @@ class Access:
                 if not probing or answered or error.kind not in ("status", "timeout"):
                     raise
                 if last:
-                    self.logins[row] = Attempt(error.status, "" if error.status else error.kind)
+                    self.logins[row] = ProbeAttempt(error.status, "" if error.status else error.kind)
             finally:
                 if who not in self.sessions:
                     api.log_out()
 
-    def _select(self, who: str, api: Api) -> None:
+    def _select(self, who: str, api: ApiClient) -> None:
         if who == SYSTEM:
             accounts = {
                 entry["name"]: str(entry["acct_id"]) for entry in api.call("GET", "/sys/v1/accounts?limit=1000") or []
@@ -180,12 +180,15 @@ class Access:
         with contextlib.suppress(DsmError):
             self._log_in(who, True)
 
-    def send(self, who: str, request: Request, facts: Mapping[str, str]) -> Response:
-        """Sends a request once. Raises :class:`ApiError` without an HTTP response, ``Missing`` for an unknown fact."""
-        path = probe_rules.fill(request.path, facts)
-        return self.sessions[who].request(request.method, path, probe_rules.fill(request.body, facts))
+    def send(self, who: str, request: ProbeRequest, facts: Mapping[str, str]) -> ApiResponse:
+        """Sends a request once.
 
-    def reads(self, who: str) -> bool:
+        Raises :class:`ApiError` without an HTTP response, and :class:`MissingFactError` for an unknown fact.
+        """
+        path = probe_rules.fill_in_facts(request.path, facts)
+        return self.sessions[who].request(request.method, path, probe_rules.fill_in_facts(request.body, facts))
+
+    def can_read(self, who: str) -> bool:
         """Whether a read request works."""
         path = "/sys/v1/accounts?limit=1" if who == SYSTEM else "/sys/v1/groups?limit=1"
         try:
@@ -193,7 +196,7 @@ class Access:
         except ApiError:
             return False
 
-    def every(self, who: str, path: str) -> Iterator[dict[str, Any]]:
+    def list_objects(self, who: str, path: str) -> Iterator[dict[str, Any]]:
         """Yields all objects of a list, page by page."""
         seen = 0
         last = None

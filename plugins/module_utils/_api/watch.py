@@ -21,9 +21,9 @@ from dataclasses import asdict, replace
 
 from .._base.errors import DsmError
 from .._base.filesystem.atomic_write import write_atomic
-from .._base.process.site_commands import SiteCommand, redact
+from .._base.process.site_commands import SiteCommand, redact_secrets
 from . import health, watch_rules
-from .client import Api, Endpoint
+from .client import ApiClient, ApiEndpoint
 
 Config = t.Mapping[str, t.Any]
 #: Maximum number of undelivered events that are kept. The oldest ones are dropped.
@@ -31,26 +31,30 @@ MOST_UNDELIVERED = 20
 COMMAND_SECONDS = 60.0
 
 
-def observe(config: Config) -> watch_rules.Observation:
+def observe_cluster(config: Config) -> watch_rules.WatchObservation:
     """Return the state of the cluster. Its nodes, a replaced production and the reference hosts are asked at once."""
     with ThreadPoolExecutor(max_workers=32) as pool:
-        elsewhere = pool.map(lambda reference: _reaches(reference, config["timeout"]), config["references"])
-        states = list(pool.map(lambda endpoint: _state(endpoint, config), [*config["endpoints"], *config["replaced"]]))
+        elsewhere = pool.map(lambda reference: _can_reach(reference, config["timeout"]), config["references"])
+        states = list(
+            pool.map(
+                lambda endpoint: _read_endpoint_state(endpoint, config), [*config["endpoints"], *config["replaced"]]
+            )
+        )
         reached = list(elsewhere)
     nodes = {endpoint["name"]: state for endpoint, state in zip(config["endpoints"], states)}
-    again = watch_rules.running_again(config["replaced"], states[len(config["endpoints"]) :])
-    summary = health.summarise([{"state": state} for state in states[: len(config["endpoints"])]])
-    return watch_rules.observe(summary, nodes, reached, again)
+    again = watch_rules.find_revived_hosts(config["replaced"], states[len(config["endpoints"]) :])
+    summary = health.summarise_endpoints([{"state": state} for state in states[: len(config["endpoints"])]])
+    return watch_rules.build_observation(summary, nodes, reached, again)
 
 
-def _state(endpoint: Config, config: Config) -> str:
-    address = Endpoint(endpoint["address"], endpoint.get("port", 443), config["host"] or None)
-    return Api(address, config["ca_path"] or None, config["timeout"]).state()[0].state
+def _read_endpoint_state(endpoint: Config, config: Config) -> str:
+    address = ApiEndpoint(endpoint["address"], endpoint.get("port", 443), config["host"] or None)
+    return ApiClient(address, config["ca_path"] or None, config["timeout"]).state()[0].state
 
 
-def _reaches(reference: str, timeout: float) -> bool:
+def _can_reach(reference: str, timeout: float) -> bool:
     """Whether a reference host accepts or refuses a connection: both show that the network works."""
-    place = watch_rules.reference(reference)
+    place = watch_rules.parse_reference_host(reference)
     if place is None:  # run() has reported it
         return False
     try:
@@ -62,11 +66,11 @@ def _reaches(reference: str, timeout: float) -> bool:
         return False
 
 
-def report(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> str:
+def run_notify_command(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> str:
     """Run the operator's command with the event as JSON on its standard input. Return why it failed, or ''."""
     try:
         done = subprocess.run(
-            watch_rules.fill(argv, event),
+            watch_rules.fill_notify_command(argv, event),
             input=json.dumps(event).encode(),
             capture_output=True,
             timeout=COMMAND_SECONDS,
@@ -77,43 +81,45 @@ def report(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> str:
     except OSError as error:
         return f"could not be started: {error.strerror}"
     printed = " ".join((done.stderr.strip() or done.stdout).decode("utf-8", "replace").split())
-    said = redact(printed, SiteCommand(argv).possible_secrets)[-500:]
+    said = redact_secrets(printed, SiteCommand(argv).possible_secrets)[-500:]
     return f"ended with exit code {done.returncode}{said and ': '}{said.rstrip('.')}" if done.returncode else ""
 
 
-def _remembered(path: str) -> watch_rules.Memory:
+def _read_memory(path: str) -> watch_rules.WatchMemory:
     """Return the memory of the last run, or an empty one if its file is missing or cannot be read."""
     try:
         with open(path, encoding="utf-8") as stream:
             found = json.load(stream)
-        return watch_rules.Memory(**{**found, "undelivered": tuple(found["undelivered"])})
+        return watch_rules.WatchMemory(**{**found, "undelivered": tuple(found["undelivered"])})
     except (OSError, ValueError, TypeError, KeyError):
-        return watch_rules.Memory()
+        return watch_rules.WatchMemory()
 
 
-def run(config: Config) -> int:
+def watch_once(config: Config) -> int:
     """One observation. Returns 1 when an event could not be delivered; the next run tries again."""
-    for reason in watch_rules.reference_reasons(config["references"]):
+    for reason in watch_rules.check_reference_hosts(config["references"]):
         sys.stderr.write(f"{reason.message}. What to do: {reason.remedy}.\n")
-    memory = _remembered(config["memory"])
-    seen = observe(config)
+    memory = _read_memory(config["memory"])
+    seen = observe_cluster(config)
     now = time.time()
-    memory, tests = watch_rules.introduce(memory, config["notify_argv"], config.get("notify_on"), now)
-    memory, events = watch_rules.decide(memory, seen, now, config["heartbeat"])
+    memory, tests = watch_rules.plan_test_report(memory, config["notify_argv"], config.get("notify_on"), now)
+    memory, events = watch_rules.plan_reports(memory, seen, now, config["heartbeat"])
     events = [*tests, *events]
     problem = ""
     reports = [*memory.undelivered, *(event.as_dict() for event in events)]
-    waiting = [event for event in reports if watch_rules.wanted(event, config.get("notify_on"))]
+    waiting = [event for event in reports if watch_rules.is_event_wanted(event, config.get("notify_on"))]
     for event in events:
         sys.stdout.write(f"{event.message}. {event.next_step}\n")
     while config["notify_argv"] and waiting and not problem:
-        problem = report(waiting[0], config["notify_argv"])
+        problem = run_notify_command(waiting[0], config["notify_argv"])
         if not problem:
             del waiting[0]
     memory = replace(memory, undelivered=tuple(waiting[-MOST_UNDELIVERED:]) if config["notify_argv"] else ())
     write_atomic(config["memory"], json.dumps(asdict(memory)).encode())
     if config["metrics"]:
-        write_atomic(config["metrics"], watch_rules.metrics(memory, seen, now, health.STATES).encode(), 0o644)
+        write_atomic(
+            config["metrics"], watch_rules.format_watch_metrics(memory, seen, now, health.STATES).encode(), 0o644
+        )
     if problem:
         command = f"dsm_watch_notify_argv: {config['notify_argv'][0]}"
         sys.stderr.write(f"{command} {problem}. Reports queued for the next run: {len(waiting)}.\n")
@@ -134,7 +140,7 @@ def main(arguments: t.Sequence[str]) -> int:
     # Earlier releases did not write it.
     config.setdefault("replaced", [])
     try:
-        return run(config)
+        return watch_once(config)
     except OSError as error:
         place = os.path.dirname(str(error.filename or config["metrics"]))
         sys.stderr.write(f"watch: nothing can be written in {place}: {error.strerror}\n")

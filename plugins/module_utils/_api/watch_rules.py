@@ -50,7 +50,7 @@ _LEAVES_QUOTES = re.compile(r"""[$`\\'"]""")
 
 
 @dataclass(frozen=True)
-class Observation:
+class WatchObservation:
     """One observation of a cluster. ``nodes`` is the state of each endpoint by its name."""
 
     state: str
@@ -59,7 +59,7 @@ class Observation:
 
 
 @dataclass(frozen=True)
-class Event:
+class WatchEvent:
     """Something to report: ``changed``, ``heartbeat`` or ``test``. ``at`` is in seconds since the epoch.
 
     ``change`` is ``lost`` when writes began to fail, ``regained`` when they work again, and otherwise empty.
@@ -80,7 +80,7 @@ class Event:
 
 
 @dataclass(frozen=True)
-class Memory:
+class WatchMemory:
     """The memory of the watcher between its runs.
 
     ``state`` and ``since``: the state that was reported last, and its time. ``seen_once``: a new state that was not
@@ -98,40 +98,44 @@ class Memory:
     tested: str = ""
 
 
-def reference(text: str) -> tuple[str, int] | None:
+def parse_reference_host(text: str) -> tuple[str, int] | None:
     """Return host and port of ``address:port``, or None for any other text. IPv6 needs brackets."""
     match = _REFERENCE.fullmatch(text.strip())
-    if match is None or not 0 < int(match["port"]) < 65536 or (match["bracketed"] and not names.address(match[1])):
+    if (
+        match is None
+        or not 0 < int(match["port"]) < 65536
+        or (match["bracketed"] and not names.parse_address(match[1]))
+    ):
         return None
     return match["bracketed"] or match["host"], int(match["port"])
 
 
-def reference_reasons(references: t.Iterable[t.Any]) -> list[Reason]:
+def check_reference_hosts(references: t.Iterable[t.Any]) -> list[Reason]:
     """Return a reason for each reference that is not a valid ``address:port``."""
     return [
         Reason(
             "BAD_REFERENCE",
             f"dsm_watch_references: {given} must be written as address:port",
-            f"write {_with_port(str(given).strip())}, with a port that accepts connections on that host",
+            f"write {_suggest_reference(str(given).strip())}, with a port that accepts connections on that host",
         )
         for given in references
-        if reference(str(given)) is None
+        if parse_reference_host(str(given)) is None
     ]
 
 
-def _with_port(text: str) -> str:
+def _suggest_reference(text: str) -> str:
     """Return the correct form of a reference, with the same host if it can be recognised."""
     place = re.sub(r"^\w+://|/.*$", "", text)
     host = place.strip("[]")
-    if ":" in host and names.address(host):
+    if ":" in host and names.parse_address(host):
         return f"[{host}]:22"
-    if reference(place):
+    if parse_reference_host(place):
         return place
     match = re.match(r"([\w.-]+)(:|$)", host, re.ASCII)
     return f"{match[1] if match else '192.0.2.1'}:22"
 
 
-def metrics_reasons(name: str, path: str) -> list[Reason]:
+def check_metrics_path(name: str, path: str) -> list[Reason]:
     """Return a reason if the node exporter would ignore this file: it only reads .prom files in one directory."""
     if not path or (path.startswith("/") and path.endswith(".prom")):
         return []
@@ -147,7 +151,7 @@ def metrics_reasons(name: str, path: str) -> list[Reason]:
     )
 
 
-def notify_reasons(kinds: t.Iterable[t.Any]) -> list[Reason]:
+def check_report_kinds(kinds: t.Iterable[t.Any]) -> list[Reason]:
     """Return a reason for each unknown kind of report."""
     return [
         Reason(
@@ -160,12 +164,12 @@ def notify_reasons(kinds: t.Iterable[t.Any]) -> list[Reason]:
     ]
 
 
-def wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | None) -> bool:
+def is_event_wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | None) -> bool:
     """Whether the operator's command receives an event. Without ``kinds`` it receives all."""
     return not kinds or event["kind"] in kinds or event.get("change") in kinds
 
 
-def running_again(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequence[str]) -> list[str]:
+def find_revived_hosts(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequence[str]) -> list[str]:
     """Return the hosts on which a replaced production accepts writes.
 
     It needs more than half of its nodes for that. Fewer may have joined another cluster since.
@@ -181,45 +185,47 @@ def running_again(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequenc
     return found
 
 
-def observe(
+def build_observation(
     summary: t.Mapping[str, t.Any],
     nodes: t.Mapping[str, str],
     elsewhere: t.Sequence[bool],
     again: t.Sequence[str] = (),
-) -> Observation:
+) -> WatchObservation:
     """Return one observation for the states of all endpoints.
 
-    :param summary: of :func:`health.summarise`
+    :param summary: of :func:`health.summarise_endpoints`
     :param elsewhere: whether each reference host, which does not belong to the cluster, could be reached
     :param again: hosts on which a replaced production accepts writes
     """
     state = str(summary["state"])
     serving = f"{summary['serving']} of {summary['endpoints']} nodes serve requests"
     if again and state in WRITES:
-        return Observation("split_brain", f"the replaced production runs again on {', '.join(again)}", nodes)
+        return WatchObservation("split_brain", f"the replaced production runs again on {', '.join(again)}", nodes)
     if state != "unreachable":
-        return Observation(state, serving, nodes)
+        return WatchObservation(state, serving, nodes)
     if any(elsewhere):
-        return Observation("down", "no node can be reached, but other hosts can", nodes)
+        return WatchObservation("down", "no node can be reached, but other hosts can", nodes)
     why = "and neither can the other hosts" if elsewhere else "and there is no other host to compare with"
-    return Observation("unknown", f"no node can be reached {why}: this watcher may be cut off", nodes)
+    return WatchObservation("unknown", f"no node can be reached {why}: this watcher may be cut off", nodes)
 
 
-def introduce(
-    memory: Memory, argv: t.Sequence[str], kinds: t.Collection[str] | None, now: float
-) -> tuple[Memory, list[Event]]:
+def plan_test_report(
+    memory: WatchMemory, argv: t.Sequence[str], kinds: t.Collection[str] | None, now: float
+) -> tuple[WatchMemory, list[WatchEvent]]:
     """Return the new memory, and a test report if the operator's command or its kinds of reports are new."""
     settings = hashlib.sha256(json.dumps([argv, kinds]).encode()).hexdigest()
-    if not argv or settings == memory.tested or not wanted({"kind": "test"}, kinds):
+    if not argv or settings == memory.tested or not is_event_wanted({"kind": "test"}, kinds):
         return memory, []
     untested = tuple(event for event in memory.undelivered if event["kind"] != "test")
     message = "This is a test of the quorum watcher"
     next_step = "If you receive it, reports arrive."
-    event = Event("test", memory.state, memory.state, message, next_step, now)
+    event = WatchEvent("test", memory.state, memory.state, message, next_step, now)
     return replace(memory, tested=settings, undelivered=untested), [event]
 
 
-def decide(memory: Memory, seen: Observation, now: float, heartbeat: float) -> tuple[Memory, list[Event]]:
+def plan_reports(
+    memory: WatchMemory, seen: WatchObservation, now: float, heartbeat: float
+) -> tuple[WatchMemory, list[WatchEvent]]:
     """Return the new memory, and the events to report.
 
     :param heartbeat: report after this many seconds without a change; 0 means never
@@ -230,20 +236,22 @@ def decide(memory: Memory, seen: Observation, now: float, heartbeat: float) -> t
         memory = replace(memory, seen_once="", failures=failures if works else 0)
         if not heartbeat or now - memory.reported < heartbeat:
             return memory, []
-        return replace(memory, reported=now), [_event("heartbeat", seen, memory.state, now)]
+        return replace(memory, reported=now), [_build_event("heartbeat", seen, memory.state, now)]
     is_seen_twice = seen.state == memory.seen_once
     fails_too_often = seen.state in FAILS and memory.state not in FAILS and failures >= _ENOUGH
     writes_again = works and memory.state not in WRITES and memory.seen_once in WRITES
     if not (is_seen_twice or fails_too_often or writes_again):
         return replace(memory, seen_once=seen.state, failures=failures), []
-    return _changed(memory, seen, now, is_unsteady=fails_too_often and not is_seen_twice)
+    return _record_change(memory, seen, now, is_unsteady=fails_too_often and not is_seen_twice)
 
 
-def _changed(memory: Memory, seen: Observation, now: float, is_unsteady: bool) -> tuple[Memory, list[Event]]:
+def _record_change(
+    memory: WatchMemory, seen: WatchObservation, now: float, is_unsteady: bool
+) -> tuple[WatchMemory, list[WatchEvent]]:
     """Return the new memory and the event for a change of state that is confirmed."""
     was_lost = memory.lost or memory.state in FAILS
     is_lost = seen.state in FAILS or (was_lost and seen.state not in WRITES)
-    event = _event("changed", seen, memory.state, now)
+    event = _build_event("changed", seen, memory.state, now)
     if is_lost != was_lost:
         event = replace(event, change="lost" if is_lost else "regained")
     if is_unsteady:
@@ -251,23 +259,25 @@ def _changed(memory: Memory, seen: Observation, now: float, is_unsteady: bool) -
     return replace(memory, state=seen.state, since=now, seen_once="", reported=now, failures=0, lost=is_lost), [event]
 
 
-def _event(kind: str, seen: Observation, previous: str, now: float) -> Event:
+def _build_event(kind: str, seen: WatchObservation, previous: str, now: float) -> WatchEvent:
     still = "is still" if kind == "heartbeat" else "is"
-    before = f", previously {_spoken(previous)}" if previous and previous != seen.state else ""
-    message = f"DSM {still} {_spoken(seen.state)}{before}: {seen.why}"
-    return Event(kind, seen.state, previous, message, NEXT_STEPS.get(seen.state, ""), now, dict(seen.nodes))
+    before = f", previously {_describe_state(previous)}" if previous and previous != seen.state else ""
+    message = f"DSM {still} {_describe_state(seen.state)}{before}: {seen.why}"
+    return WatchEvent(kind, seen.state, previous, message, NEXT_STEPS.get(seen.state, ""), now, dict(seen.nodes))
 
 
-def _spoken(state: str) -> str:
+def _describe_state(state: str) -> str:
     return {"full": "healthy", "split_brain": "running as TWO CLUSTERS"}.get(state, state.replace("_", "-"))
 
 
-def fill(argv: t.Sequence[str], event: t.Mapping[str, t.Any]) -> list[str]:
+def fill_notify_command(argv: t.Sequence[str], event: t.Mapping[str, t.Any]) -> list[str]:
     """Fill in the placeholders of the operator's command, such as ``{state}``. Arguments are not split at spaces."""
-    return [_filled(word, event, bool(_RUNS_A_SCRIPT.fullmatch(before))) for before, word in zip(["", *argv], argv)]
+    return [
+        _fill_argument(word, event, bool(_RUNS_A_SCRIPT.fullmatch(before))) for before, word in zip(["", *argv], argv)
+    ]
 
 
-def _filled(word: str, event: t.Mapping[str, t.Any], is_script: bool) -> str:
+def _fill_argument(word: str, event: t.Mapping[str, t.Any], is_script: bool) -> str:
     def text(found: re.Match[str]) -> str:
         value = str(event[found[1]])
         return _LEAVES_QUOTES.sub("", value) if is_script else value
@@ -275,7 +285,7 @@ def _filled(word: str, event: t.Mapping[str, t.Any], is_script: bool) -> str:
     return _PLACEHOLDER.sub(text, word)
 
 
-def metrics(memory: Memory, seen: Observation, now: float, states: t.Sequence[str]) -> str:
+def format_watch_metrics(memory: WatchMemory, seen: WatchObservation, now: float, states: t.Sequence[str]) -> str:
     """Return the state as OpenMetrics text. It includes the time, so that alarms notice a stopped watcher."""
     prefix = "kmsops_dsm_quorum"
     lines = [

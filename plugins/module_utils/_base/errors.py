@@ -8,8 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from .output.rerun_offers import Offer, beside
-from .reasons import FORMER_CODES, Reason, accepting, describe_override, offered, split
+from .output.rerun_offers import Offer, build_offers_field
+from .reasons import (
+    FORMER_CODES,
+    Reason,
+    build_accept_offer,
+    describe_override,
+    list_refusal_offers,
+    split_by_acceptance,
+)
 
 
 class DsmError(Exception):
@@ -51,13 +58,13 @@ class DsmError(Exception):
         remedy = self.remedy or " ".join(remedies) or self.default_remedy
         reasons = self.reasons or (Reason(self.code, self.message, remedy),)
         return {
-            "msg": _sentence(self.message, self.reasons, self.accepted),
+            "msg": _format_message(self.message, self.reasons, self.accepted),
             # Playbooks of users compare it with the code that was released.
             "error_code": FORMER_CODES.get(self.code, self.code),
             "reasons": [dict(reason.as_dict(), remedy=reason.remedy or remedy) for reason in reasons],
             "remedy": remedy,
             "details": dict(self.details),
-            **beside([*self.offers, *offered(self.reasons, self.accepted)]),
+            **build_offers_field([*self.offers, *list_refusal_offers(self.reasons, self.accepted)]),
         }
 
 
@@ -104,7 +111,7 @@ def refuse_unless_accepted(
     :param code: ``error_code`` of the refusal. The default is the code of the first hard reason, else of the first one.
     :returns: the soft reasons that were accepted, to be recorded
     """
-    standing, accepted = split(reasons, accept)
+    standing, accepted = split_by_acceptance(reasons, accept)
     if not standing:
         return accepted
     first = next((reason for reason in standing if reason.hard), standing[0])
@@ -114,18 +121,18 @@ def refuse_unless_accepted(
     raise error
 
 
-def reasons_of(error: DsmError) -> list[Reason]:
+def list_error_reasons(error: DsmError) -> list[Reason]:
     """Return the reasons of an error, to report them with others. An error without reasons becomes one."""
     return list(error.reasons) or [Reason(error.code, error.message, error.remedy)]
 
 
-def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[str]) -> str:
+def _format_message(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[str]) -> str:
     if not reasons:
         return message
     parts = [
         f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (can be overridden)'}"
         for reason in reasons
     ]
-    offer = accepting(reasons, accepted)
+    offer = build_accept_offer(reasons, accepted)
     accept = describe_override(offer) if offer else ""
     return f"{message} {'; '.join(parts)}.{accept}"

@@ -21,9 +21,9 @@ from ansible.module_utils.basic import AnsibleModule
 from . import names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .parsers import secret_trimming
-from .process.runner import Operations, Runner, Surroundings
+from .process.runner import DetachedOperations, ProcessSettings, Runner
 from .process.site_commands import HIDDEN
-from .reasons import Reason, Reasons, codes
+from .reasons import Reason, Reasons, parse_accepted_codes
 from .settings import appliance
 
 DEFAULT_KUBECONFIG = "/etc/kubernetes/admin.conf"
@@ -33,7 +33,7 @@ OLDEST_ANSIBLE = (2, 16)
 _OF_CONTAINERS = re.compile(r"\d+: (docker|cni|flannel|cali|tunl|vxlan\.calico|weave|cilium|kube-|virbr)")
 
 
-def kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
+def build_kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
     """Return the options of the doc fragment ``kubeconfig``."""
     return {
         "kubeconfig": {"type": "path", "default": DEFAULT_KUBECONFIG},
@@ -41,17 +41,17 @@ def kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
     }
 
 
-def appliance_spec() -> dict[str, t.Any]:
+def build_appliance_spec() -> dict[str, t.Any]:
     """Return the options of the doc fragment ``appliance``."""
     return {"appliance": {"type": "dict", "default": {}}}
 
 
-def accept_spec() -> dict[str, t.Any]:
+def build_accept_spec() -> dict[str, t.Any]:
     """Return the options of the doc fragment ``accept``."""
     return {"accept": {"type": "list", "elements": "str", "default": []}}
 
 
-def host_spec() -> dict[str, t.Any]:
+def build_confirm_spec() -> dict[str, t.Any]:
     """Return the options of the doc fragment ``confirmed``."""
     return {
         "confirm": {"type": "str", "required": True},
@@ -61,14 +61,14 @@ def host_spec() -> dict[str, t.Any]:
     }
 
 
-def confirmed_spec() -> dict[str, t.Any]:
+def build_confirm_role_spec() -> dict[str, t.Any]:
     """Return the options of the doc fragment ``confirmed`` with its variation ``role``."""
     role = {"type": "str", "choices": ["production", "dr", "spare", "rollback", "retired"], "required": True}
-    return {**host_spec(), "host_role": role, "testimony": {"type": "dict"}}
+    return {**build_confirm_spec(), "host_role": role, "testimony": {"type": "dict"}}
 
 
 @dataclass(frozen=True)
-class HostIdentity:
+class LocalHostIdentity:
     """Name, addresses and serial number of this host.
 
     ``on_loopback`` has the addresses of the loopback interface. They may belong to a shared service, so they do not
@@ -90,7 +90,7 @@ class HostIdentity:
         return {**self.__dict__, "on_loopback": list(self.on_loopback)}
 
 
-class Outcome:
+class ModuleOutcome:
     """The result of a module body.
 
     :param changed: whether the module changed, or in check mode would change, anything
@@ -105,7 +105,7 @@ class Outcome:
         self.returns = returns
 
 
-class Shell:
+class ModuleContext:
     """The only interface between a module body and Ansible."""
 
     def __init__(
@@ -118,12 +118,12 @@ class Shell:
         self.params = params
         self.check_mode = check_mode
         self.runner = runner if runner is not None else Runner()
-        self.appliance = settings = appliance.read(params.get("appliance"))
-        _fill_in(params, settings)
-        self.operations = Operations(
+        self.appliance = settings = appliance.parse_appliance(params.get("appliance"))
+        _apply_appliance_defaults(params, settings)
+        self.operations = DetachedOperations(
             run_id=params.get("run_id"),
             actions=self.runner.actions,
-            surroundings=Surroundings(settings.environment, int(settings.umask, 8), settings.directory),
+            surroundings=ProcessSettings(settings.environment, int(settings.umask, 8), settings.directory),
         )
         self._warn = warn
 
@@ -132,29 +132,29 @@ class Shell:
         if self._warn is not None:
             self._warn(text)
 
-    def host_identity(self) -> HostIdentity:
+    def read_host_identity(self) -> LocalHostIdentity:
         """Return name, addresses and serial of this host, as they are now."""
-        addresses, on_loopback = _addresses(self.runner)
-        return HostIdentity(
+        addresses, on_loopback = _read_addresses(self.runner)
+        return LocalHostIdentity(
             name=socket.gethostname(),
             addresses=addresses,
-            serial=_serial(self.runner),
+            serial=_read_serial(self.runner),
             python=platform.python_version(),
             on_loopback=tuple(on_loopback),
         )
 
-    def wrong_host_reasons(self, host: HostIdentity) -> list[Reason]:
+    def check_confirmed_host(self, host: LocalHostIdentity) -> list[Reason]:
         """Return why ``host`` does not match the options ``confirm``, ``expected_addresses`` or ``expected_serial``."""
         wanted = self.params
-        return identity_reasons(host, wanted["confirm"], wanted["expected_addresses"], wanted["expected_serial"])
+        return check_host_identity(host, wanted["confirm"], wanted["expected_addresses"], wanted["expected_serial"])
 
-    def require_confirmed_host(self) -> HostIdentity:
+    def require_confirmed_host(self) -> LocalHostIdentity:
         """Verify the identity of this host immediately before a change.
 
         :raises Refused: with every reason at once (code ``WRONG_HOST``)
         """
-        host = self.host_identity()
-        reasons = self.wrong_host_reasons(host)
+        host = self.read_host_identity()
+        reasons = self.check_confirmed_host(host)
         if reasons:
             raise Refused(
                 f"This host is not the one that was confirmed, so nothing was done on {host.name}.",
@@ -166,7 +166,7 @@ class Shell:
         return host
 
 
-def _fill_in(params: dict[str, t.Any], settings: appliance.Appliance) -> None:
+def _apply_appliance_defaults(params: dict[str, t.Any], settings: appliance.Appliance) -> None:
     """Give options that have their defaults the values of the keys of ``appliance`` that mean the same."""
     if params.get("state_paths") == appliance.ASSUMED.cluster_paths:
         params["state_paths"] = settings.cluster_paths
@@ -174,8 +174,8 @@ def _fill_in(params: dict[str, t.Any], settings: appliance.Appliance) -> None:
         params["api_port"] = settings.api_port
 
 
-def identity_reasons(
-    host: HostIdentity, confirm: str | None, expected_addresses: t.Sequence[str], expected_serial: str | None
+def check_host_identity(
+    host: LocalHostIdentity, confirm: str | None, expected_addresses: t.Sequence[str], expected_serial: str | None
 ) -> list[Reason]:
     """Return why this may be the wrong host. Pure.
 
@@ -191,15 +191,15 @@ def identity_reasons(
             "confirm must be the name of the host that this runs on. Check the inventory alias and delegate_to "
             "before you change confirm, because this may be the wrong host.",
         )
-    mine = names.spellings(host.addresses)
-    missing = [address for address in expected_addresses if names.spelling(address) not in mine]
+    mine = names.normalise_names(host.addresses)
+    missing = [address for address in expected_addresses if names.normalise_name(address) not in mine]
     if missing:
         reasons.add(
             "ADDRESS_MISMATCH",
             f"this host lacks {', '.join(missing)}; it has {', '.join(host.addresses) or 'none readable'}.",
             "Check whether ansible_host of this alias points to another machine, and correct the inventory.",
         )
-    expected_serial = names.serial(expected_serial or "")
+    expected_serial = names.parse_serial(expected_serial or "")
     if expected_serial and host.serial is None:
         reasons.add(
             "SERIAL_UNREADABLE",
@@ -216,17 +216,17 @@ def identity_reasons(
     return reasons
 
 
-def reported_identity_reasons(
+def check_reported_identity(
     host: t.Mapping[str, t.Any], name: str = "", address: str = "", serial: t.Any = None
 ) -> list[Reason]:
     """Return why a host may be the wrong one, from the value ``host`` that ``cluster_info`` returned."""
-    identity = HostIdentity(
+    identity = LocalHostIdentity(
         name=host.get("name") or "",
         addresses=list(host.get("addresses") or ()),
         serial=host.get("serial"),
         python="",
     )
-    return identity_reasons(identity, name or identity.name, [address] if address else [], str(serial or "") or None)
+    return check_host_identity(identity, name or identity.name, [address] if address else [], str(serial or "") or None)
 
 
 class RefusingModule(AnsibleModule):  # type: ignore[misc]
@@ -236,7 +236,9 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
 
     def _log_invocation(self) -> None:
         """Also mask secrets that end with a line break. Ansible logs that as an escape, and then misses them."""
-        self.no_log_values.update(filter(None, [secret_trimming.trimmed(value) for value in self.no_log_values]))
+        self.no_log_values.update(
+            filter(None, [secret_trimming.trim_line_break(value) for value in self.no_log_values])
+        )
         with self._logging_arguments():
             super()._log_invocation()
 
@@ -262,7 +264,7 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
         if "error_code" not in result:
             checked = getattr(self, "validation_result", None)
             wrong = list(getattr(checked, "error_messages", ())) or [msg]
-            reasons = [Reason("BAD_ARGUMENT", text, _remedy_of_argument(text)) for text in wrong]
+            reasons = [Reason("BAD_ARGUMENT", text, _choose_argument_remedy(text)) for text in wrong]
             refusal = Refused(
                 "Invalid module arguments, nothing was done.", "BAD_ARGUMENTS", reasons=reasons
             ).as_result()
@@ -272,13 +274,13 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
             super().fail_json(msg, **result)
 
 
-def _remedy_of_argument(text: str) -> str:
+def _choose_argument_remedy(text: str) -> str:
     if re.search(r"missing required arguments:.*\bconfirm\b", text):
         return "Set confirm to the hostname of the machine to act on, exactly as 'hostname' prints it there."
     return "See ansible-doc for the options of this module."
 
 
-def controller_reasons(version: str | None) -> list[Reason]:
+def check_ansible_version(version: str | None) -> list[Reason]:
     """Return why a version of ansible-core is not supported. Pure. An unknown version (0.0) is accepted."""
     match = re.match(r"(?!0\.0\b)(\d+)\.(\d+)", version or "")
     if match is None or (int(match.group(1)), int(match.group(2))) >= OLDEST_ANSIBLE:
@@ -292,7 +294,7 @@ def controller_reasons(version: str | None) -> list[Reason]:
 
 
 def run_module(
-    argument_spec: dict[str, t.Any], body: t.Callable[[Shell], Outcome], **ansible_module_kwargs: t.Any
+    argument_spec: dict[str, t.Any], body: t.Callable[[ModuleContext], ModuleOutcome], **ansible_module_kwargs: t.Any
 ) -> None:
     """Run a module body, and end the process with its result or error.
 
@@ -306,13 +308,13 @@ def run_module(
     params = dict(module.params)
     module.no_log_values.update(secret_trimming.trim_secrets(params, argument_spec))
     if "accept" in params:
-        params["accept"] = codes(params["accept"])
-    shell = Shell(params, module.check_mode, warn=module.warn)
+        params["accept"] = parse_accepted_codes(params["accept"])
+    shell = ModuleContext(params, module.check_mode, warn=module.warn)
     try:
-        unfit = controller_reasons(getattr(module, "ansible_version", None))
-        wrong = [reason for reason in appliance.problems(params.get("appliance")) if reason.hard]
+        unfit = check_ansible_version(getattr(module, "ansible_version", None))
+        wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.hard]
         refuse_unless_accepted([*unfit, *wrong], (), "Nothing was done.")
-        result = result_of(body(shell), shell)
+        result = build_module_result(body(shell), shell)
     except DsmError as error:
         failure = error
     except PermissionError as error:
@@ -320,7 +322,7 @@ def run_module(
             f"No permission for {error.filename or 'what this module reads'}.",
             "NOT_PERMITTED",
             "Run this as root, with ansible_become: true.",
-            where=_where(error),
+            where=_format_error_location(error),
         )
     except Exception as error:  # a module must never end with a traceback
         failure = DsmError(
@@ -328,7 +330,7 @@ def run_module(
             "INTERNAL",
             "This is a bug in the collection. Report it with the details.",
             exception=type(error).__name__,
-            where=_where(error),
+            where=_format_error_location(error),
         )
     else:
         module.exit_json(**result)
@@ -337,7 +339,7 @@ def run_module(
     module.fail_json(changed=changed, actions=shell.runner.actions, **failure.as_result())
 
 
-def result_of(outcome: Outcome, shell: Shell) -> dict[str, t.Any]:
+def build_module_result(outcome: ModuleOutcome, shell: ModuleContext) -> dict[str, t.Any]:
     """Return the result of a module. ``diff`` has the same objects as ``before`` and ``after``."""
     result = dict(outcome.returns)
     result["changed"] = outcome.changed
@@ -352,13 +354,13 @@ def result_of(outcome: Outcome, shell: Shell) -> dict[str, t.Any]:
     return result
 
 
-def _where(error: BaseException) -> str:
+def _format_error_location(error: BaseException) -> str:
     """Return file and line of the innermost frame, without any values, which might be secrets."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
     return f"{frame.filename.rpartition('/')[2]}:{frame.lineno}"
 
 
-def _addresses(runner: Runner) -> tuple[list[str], list[str]]:
+def _read_addresses(runner: Runner) -> tuple[list[str], list[str]]:
     """Return the addresses of all other interfaces, and the additional addresses of the loopback interface.
 
     The output of ``ip -o addr show`` is the same in every version.
@@ -379,23 +381,23 @@ def _addresses(runner: Runner) -> tuple[list[str], list[str]]:
     return addresses, on_loopback
 
 
-def prefix_of(runner: Runner, address: str) -> int | None:
+def read_prefix_length(runner: Runner, address: str) -> int | None:
     """Return the prefix length of an address of this host, or None if no interface has it."""
     text = runner.run(["ip", "-o", "addr", "show"], timeout=10, reading=True).stdout
     found = (ipaddress.ip_interface(word) for word in text.split() if re.fullmatch(r"[0-9a-fA-F.:]+/\d+", word))
     return next(
-        (interface.network.prefixlen for interface in found if str(interface.ip) == names.address(address)), None
+        (interface.network.prefixlen for interface in found if str(interface.ip) == names.parse_address(address)), None
     )
 
 
-def _serial(runner: Runner) -> str | None:
+def _read_serial(runner: Runner) -> str | None:
     """Return the serial number from ``dmidecode``, else the UUID; None if dmidecode is missing or shows neither."""
     for keyword in ("system-serial-number", "system-uuid"):
         try:
             done = runner.run(["dmidecode", "-s", keyword], timeout=10, check=False, reading=True)
         except CommandFailed:
             return None
-        said = [names.serial(line) for line in done.stdout.splitlines() if not line.startswith("#")]
+        said = [names.parse_serial(line) for line in done.stdout.splitlines() if not line.startswith("#")]
         found = [serial for serial in said if serial]
         if done.rc == 0 and found:
             return found[-1]

@@ -26,7 +26,7 @@ _PLACEHOLDER = re.compile(
 )
 
 
-def address(text: str) -> str | None:
+def parse_address(text: str) -> str | None:
     """Return an IP address in its normalised form, or None if the text is not an address.
 
     Blanks, brackets, port, prefix length and zone ID are removed. An IPv4-mapped IPv6 address becomes IPv4.
@@ -39,59 +39,59 @@ def address(text: str) -> str | None:
     return str((found.ipv4_mapped if isinstance(found, ipaddress.IPv6Address) else None) or found)
 
 
-def host(text: str) -> str:
+def normalise_host(text: str) -> str:
     """Return an address or a host name to connect to, without the blanks that it was pasted with."""
-    return address(text) or text.strip()
+    return parse_address(text) or text.strip()
 
 
-def spelling(text: str) -> str:
+def normalise_name(text: str) -> str:
     """Normalise an address, a node name or a host ID."""
-    return address(text) or text.strip().rstrip(".").lower()
+    return parse_address(text) or text.strip().rstrip(".").lower()
 
 
-def spellings(texts: t.Iterable[str]) -> frozenset[str]:
+def normalise_names(texts: t.Iterable[str]) -> frozenset[str]:
     """Normalise several addresses or names, to compare them with other sets."""
-    return frozenset(map(spelling, texts))
+    return frozenset(map(normalise_name, texts))
 
 
-def alike(first: str, second: str) -> bool:
+def may_be_same_node(first: str, second: str) -> bool:
     """Whether two texts may name the same node: they are equal, or differ only in that one has a domain.
 
-    ``dsm1`` matches both ``dsm1.paris.example.com`` and ``dsm1.lyon.example.com``, see :func:`matching`.
+    ``dsm1`` matches both ``dsm1.paris.example.com`` and ``dsm1.lyon.example.com``, see :func:`find_matching_names`.
     """
-    first, second = sorted((spelling(first), spelling(second)), key=len)
-    return first == second or (second.startswith(f"{first}.") and not address(second))
+    first, second = sorted((normalise_name(first), normalise_name(second)), key=len)
+    return first == second or (second.startswith(f"{first}.") and not parse_address(second))
 
 
-def matching(name: str, known: t.Iterable[str]) -> list[str]:
+def find_matching_names(name: str, known: t.Iterable[str]) -> list[str]:
     """Return the known names that equal ``name``, else those that are alike. They are returned unchanged.
 
     Without a match, the node is unknown, not gone. Several matches are ambiguous, and callers must not choose one.
     """
     known = list(known)
-    return [candidate for candidate in known if spelling(candidate) == spelling(name)] or [
-        candidate for candidate in known if alike(candidate, name)
+    return [candidate for candidate in known if normalise_name(candidate) == normalise_name(name)] or [
+        candidate for candidate in known if may_be_same_node(candidate, name)
     ]
 
 
-def several(given: str | t.Iterable[str] | None) -> list[str]:
+def parse_name_list(given: str | t.Iterable[str] | None) -> list[str]:
     """Return names that users type as a list, or as one text with commas, blanks or line ends."""
     texts = [given] if isinstance(given, str) else given or ()
     return [name for text in texts for name in str(text).replace(",", " ").split()]
 
 
-def items(given: t.Any, separators: str = ",\n") -> list[t.Any]:
-    """Return the items as :func:`several` does, but keep blanks, as in paths. The entries of a list are not split."""
+def parse_item_list(given: t.Any, separators: str = ",\n") -> list[t.Any]:
+    """Like :func:`parse_name_list`, but keep blanks, as in paths. The entries of a list are not split."""
     if isinstance(given, str):
         return [part.strip() for part in re.split(f"[{separators}]", given) if part.strip()]
     return list(given or ())
 
 
-def serial(text: str) -> str | None:
+def parse_serial(text: str) -> str | None:
     """Return a serial number or UUID of hardware, or None for the placeholders of machines without one."""
     return None if _PLACEHOLDER.fullmatch(text.strip()) else text.strip()
 
 
-def host_pattern(host: str, port: int) -> str:
+def format_known_hosts_name(host: str, port: int) -> str:
     """Return the name of a host in ``known_hosts``: ``host``, or ``[host]:port`` for other ports than 22."""
     return host if port == 22 else f"[{host}]:{port}"

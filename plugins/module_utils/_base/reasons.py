@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from . import names
-from .output.rerun_offers import Offer, adding, beside, offers_in
+from .output.rerun_offers import Offer, build_offer, build_offers_field, read_offers
 
 #: Characters of the fingerprint of a cluster that people have to type to accept a reason
 TYPED_LENGTH = 32
@@ -46,7 +46,7 @@ class Reason:
         """Return a reason from plain data, as :meth:`as_dict` or a task has written it."""
         is_hard = fields.get("hard") is not False
         remedy = str(fields.get("remedy") or "")
-        return cls(str(fields["code"]), str(fields["message"]), remedy, is_hard, offers=offers_in(fields))
+        return cls(str(fields["code"]), str(fields["message"]), remedy, is_hard, offers=read_offers(fields))
 
     @property
     def token(self) -> str:
@@ -65,7 +65,7 @@ class Reason:
             "message": self.message,
             "remedy": self.remedy,
             "hard": self.hard,
-            **beside(self.offers),
+            **build_offers_field(self.offers),
         }
 
 
@@ -82,19 +82,23 @@ class Reasons(t.List[Reason]):
         self.append(Reason(code, message, remedy, hard))
 
 
-def codes(given: str | t.Iterable[str] | None) -> list[str]:
+def parse_accepted_codes(given: str | t.Iterable[str] | None) -> list[str]:
     """Normalise codes of accepted reasons, which users type as a list or as text.
 
     A colon separates a code from what the reason is about, such as a host.
     """
-    parts = [code.strip("[]\"'").partition(":") for code in names.several(given)]
+    parts = [code.strip("[]\"'").partition(":") for code in names.parse_name_list(given)]
     return list(dict.fromkeys(code.upper() + colon + about for code, colon, about in parts))
 
 
-def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> Offer | None:
+def build_accept_offer(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> Offer | None:
     """Return the option that accepts all soft reasons and the codes accepted so far, if there is a soft reason."""
     soft = [reason.token for reason in reasons if not reason.hard]
-    return adding("", dsm_accept=",".join(codes([*codes(accepted), *soft]))) if soft else None
+    return (
+        build_offer("", dsm_accept=",".join(parse_accepted_codes([*parse_accepted_codes(accepted), *soft])))
+        if soft
+        else None
+    )
 
 
 def describe_override(acceptance: Offer) -> str:
@@ -102,26 +106,28 @@ def describe_override(acceptance: Offer) -> str:
     return f" To override: {acceptance.text} (option accept of a module)."
 
 
-def offered(reasons: t.Sequence[Reason], accepted: str | t.Iterable[str] | None = ()) -> list[Offer]:
+def list_refusal_offers(reasons: t.Sequence[Reason], accepted: str | t.Iterable[str] | None = ()) -> list[Offer]:
     """Return the offers of a refusal. Those of one reason are alternatives, also to accepting it."""
     found = []
     for reason in reasons:
         confirmations = [offer for offer in reason.offers if offer.only_confirms]
         needed = confirmations[:1] if reason.hard else []
         found += [offer._replace(is_needed=offer in needed) for offer in reason.offers]
-    if acceptance := accepting(reasons, accepted):
+    if acceptance := build_accept_offer(reasons, accepted):
         found.append(acceptance._replace(is_needed=True))
     return found
 
 
-def split(reasons: t.Sequence[Reason], accept: str | t.Iterable[str]) -> tuple[list[Reason], list[Reason]]:
+def split_by_acceptance(
+    reasons: t.Sequence[Reason], accept: str | t.Iterable[str]
+) -> tuple[list[Reason], list[Reason]]:
     """Return the reasons that remain, and those that are soft and accepted."""
-    accepted = codes(accept)
+    accepted = parse_accepted_codes(accept)
     standing = [reason for reason in reasons if not reason.is_accepted(accepted)]
     return standing, [reason for reason in reasons if reason not in standing]
 
 
-def passed_on(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: str) -> list[Reason]:
+def read_failure_reasons(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: str) -> list[Reason]:
     """Return the reasons of a failed module. ``code`` and ``remedy`` are used if the result has none."""
     reported = result.get("reasons") or [
         {
@@ -136,7 +142,7 @@ def passed_on(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: st
             f"{speaker}: {str(reason['message']).rstrip('.')}",
             str(reason.get("remedy") or remedy).rstrip("."),
             reason.get("hard") is not False,
-            offers=offers_in(reason),
+            offers=read_offers(reason),
         )
         for reason in reported
     ]

@@ -9,66 +9,77 @@ Each of them would keep a join from ever counting as complete, and the removal a
 
 from __future__ import annotations
 
-from .._base.output.playbook_commands import command
+from .._base.output.playbook_commands import format_command
 from .._base.reasons import Reason
-from .._base.settings.appliance import Appliance, named
+from .._base.settings.appliance import Appliance, format_appliance_keys
 from . import quorum
-from .cluster_model import BACKEND, DATABASE, Cluster, Member
+from .cluster_model import BACKEND, DATABASE, ClusterReading, Member
 from .parsers import pod_roles
 
 _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 
-def remedy(*keys: str) -> str:
+def describe_appliance_remedy(*keys: str) -> str:
     """Return what to do about keys that may be wrong."""
-    return f"set {named(*keys)}. This prints the value: {command('check_appliance')}"
+    return f"set {format_appliance_keys(*keys)}. This prints the value: {format_command('check_appliance')}"
 
 
-def of_cluster(cluster: Cluster, settings: Appliance) -> list[Reason]:
+def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Reason]:
     """Return why the pods or the database of a cluster cannot be read."""
-    found = _of_database(cluster, settings)
+    found = _check_database_pods(cluster, settings)
     if not cluster.pods_of(BACKEND):
         message = (
-            f"no pod{_in_namespace(settings)} has the label {settings.backend_label}, so no node counts as healthy"
+            f"no pod{_describe_namespace(settings)} has the label {settings.backend_label}, "
+            "so no node counts as healthy"
         )
-        found.append(Reason("BACKEND_PODS_UNKNOWN", message, _pod_remedy("backend_label", settings)))
+        found.append(Reason("BACKEND_PODS_UNKNOWN", message, _describe_pod_remedy("backend_label", settings)))
     return found
 
 
-def _of_database(cluster: Cluster, settings: Appliance) -> list[Reason]:
+def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[Reason]:
     """Return the first reason why the database cannot be read, if there is one."""
     pods = cluster.pods_of(DATABASE)
     ready_nodes = sum(bool(member.ready) for member in cluster.members)
     nodes_without_pod = ready_nodes - len({pod.node for pod in pods})
     if not pods or quorum.is_majority(nodes_without_pod, ready_nodes):
         which = "most nodes have no pod" if pods else "there is no pod"
-        where = _in_namespace(settings)
+        where = _describe_namespace(settings)
         message = f"{which}{where} that is called {settings.database_pods}, so the database cannot be read"
-        return [Reason("DATABASE_PODS_UNKNOWN", message, _pod_remedy("database_pods", settings))]
+        return [Reason("DATABASE_PODS_UNKNOWN", message, _describe_pod_remedy("database_pods", settings))]
     namespaces = sorted({pod.namespace for pod in pods})
     if len(namespaces) > 1:
         message = f"the namespaces {' and '.join(namespaces)} both have pods that look like the database"
-        return [Reason("NAMESPACE_AMBIGUOUS", message, remedy("namespace"))]
+        return [Reason("NAMESPACE_AMBIGUOUS", message, describe_appliance_remedy("namespace"))]
     if not cluster.ring_known and any(pod.ready for pod in pods):
         problem = cluster.ring_problem or "no response"
-        keys = pod_roles.causes(problem) or _NODETOOL_KEYS
-        return [Reason("NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", remedy(*keys))]
+        keys = pod_roles.find_keys_causing_error(problem) or _NODETOOL_KEYS
+        return [
+            Reason(
+                "NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", describe_appliance_remedy(*keys)
+            )
+        ]
     return []
 
 
-def _in_namespace(settings: Appliance) -> str:
+def _describe_namespace(settings: Appliance) -> str:
     """Return the words for the namespace in which pods are looked for, or "" if that is any."""
     return f" in namespace {settings.namespace}" if settings.namespace else ""
 
 
-def _pod_remedy(key: str, settings: Appliance) -> str:
+def _describe_pod_remedy(key: str, settings: Appliance) -> str:
     """Return what to do if no pod is found by this key. A namespace that is set may be wrong, too."""
-    return remedy(key, "namespace") if settings.namespace else remedy(key)
+    return describe_appliance_remedy(key, "namespace") if settings.namespace else describe_appliance_remedy(key)
 
 
-def of_api(member: Member | None, port: int, is_connected: bool) -> list[Reason]:
+def check_api_port(member: Member | None, port: int, is_connected: bool) -> list[Reason]:
     """Return a reason if the back end of a node is ready, and nothing listens on the port of its API."""
     is_ready = member is not None and member.has_ready_pod(BACKEND)
     if is_connected or not is_ready:
         return []
-    return [Reason("API_PORT_CLOSED", f"its back end is ready, and its port {port} is closed", remedy("api_port"))]
+    return [
+        Reason(
+            "API_PORT_CLOSED",
+            f"its back end is ready, and its port {port} is closed",
+            describe_appliance_remedy("api_port"),
+        )
+    ]

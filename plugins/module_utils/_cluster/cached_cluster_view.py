@@ -27,7 +27,7 @@ from .parsers import kubectl, nodetool, pod_roles
 _CACHED = "/api/v1/%s?resourceVersion=0"
 
 
-def cluster_seen(
+def read_cached_cluster(
     runner: Runner,
     kubeconfig: str,
     nodetool_argv: t.Sequence[str],
@@ -45,8 +45,8 @@ def cluster_seen(
     :param here: name of this host, whose own database is queried first
     """
     with ThreadPoolExecutor(max_workers=2) as pool:
-        own = pool.submit(_own_ring, runner, nodetool_argv, timeout) if nodetool_argv else None
-        nodes, pods, problem = _listed(ClusterReader(runner, kubeconfig, timeout), appliance)
+        own = pool.submit(_read_local_ring, runner, nodetool_argv, timeout) if nodetool_argv else None
+        nodes, pods, problem = _read_nodes_and_pods(ClusterReader(runner, kubeconfig, timeout), appliance)
         ring, silence = own.result() if own else (None, None)
     if pods and not own:
         first = sorted((pod for pod in pods if pod.app == DATABASE), key=lambda pod: pod.node != here)[:1]
@@ -59,62 +59,66 @@ def cluster_seen(
                 "addresses": list(node.addresses),
                 "datacenter": node.datacenter,
                 "guest": node.guest,
-                "backend": _backend(node, pods),
-                "database": _database(node, pods),
+                "backend": _is_backend_ready(node, pods),
+                "database": _find_database_pod(node, pods),
             }
             for node in nodes
         ],
         "ring": ring
         and [
             {"address": entry.address, "code": entry.code, "datacenter": entry.datacenter}
-            for entry in _at_nodes(ring, nodes or [], pods)
+            for entry in _map_to_node_addresses(ring, nodes or [], pods)
         ],
         "problems": [text for text in (problem, silence) if text],
     }
 
 
-def _backend(node: Member, pods: t.Iterable[Pod]) -> bool | None:
+def _is_backend_ready(node: Member, pods: t.Iterable[Pod]) -> bool | None:
     ready = [pod.ready for pod in pods if pod.node == node.name and pod.app != DATABASE]
     return any(ready) if ready else None
 
 
-def _database(node: Member, pods: t.Iterable[Pod]) -> dict[str, t.Any] | None:
+def _find_database_pod(node: Member, pods: t.Iterable[Pod]) -> dict[str, t.Any] | None:
     pod = next((pod for pod in pods if pod.node == node.name and pod.app == DATABASE), None)
     return {"namespace": pod.namespace, "name": pod.name, "ready": pod.ready} if pod else None
 
 
-def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Iterable[Pod]) -> list[RingNode]:
+def _map_to_node_addresses(
+    ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Iterable[Pod]
+) -> list[RingNode]:
     """Return the ring with the address of each node, even if the ring has the address of its database pod."""
-    own = names.spellings(address for node in nodes for address in node.addresses)
+    own = names.normalise_names(address for node in nodes for address in node.addresses)
     first = {node.name: node.addresses[0] for node in nodes if node.addresses}
     homes = {
-        names.spelling(pod.address): first[pod.node]
+        names.normalise_name(pod.address): first[pod.node]
         for pod in pods
         if pod.app == DATABASE and pod.address and pod.node in first
     }
     return [
         entry
-        if names.spelling(entry.address) in own
+        if names.normalise_name(entry.address) in own
         else replace(entry, address=homes.get(entry.address, entry.address))
         for entry in ring
     ]
 
 
-def _listed(reader: ClusterReader, appliance: Appliance) -> tuple[list[Member] | None, list[Pod], str | None]:
+def _read_nodes_and_pods(
+    reader: ClusterReader, appliance: Appliance
+) -> tuple[list[Member] | None, list[Pod], str | None]:
     """Return nodes and pods from the cache of the API server, and the error message if there was one."""
     nodes = None
     try:
         done = reader.kubectl("get", "--raw", _CACHED % "nodes")
         nodes = kubectl.parse_nodes(done.stdout, done.rc)
         done = reader.kubectl("get", "--raw", _CACHED % "pods")
-        return nodes, pod_roles.of_members(kubectl.parse_pods(done.stdout, done.rc), appliance), None
+        return nodes, pod_roles.select_dsm_pods(kubectl.parse_pods(done.stdout, done.rc), appliance), None
     except DsmError as error:
         return nodes, [], error.message
 
 
-def _own_ring(runner: Runner, argv: t.Sequence[str], timeout: float) -> tuple[list[RingNode] | None, str | None]:
+def _read_local_ring(runner: Runner, argv: t.Sequence[str], timeout: float) -> tuple[list[RingNode] | None, str | None]:
     try:
-        return nodetool.parse_status(
+        return nodetool.parse_ring_status(
             runner.run(SiteCommand([*argv, "status"], own=["status"]), timeout=timeout, reading=True).stdout
         ), None
     except DsmError as error:

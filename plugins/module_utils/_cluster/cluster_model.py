@@ -25,7 +25,7 @@ MEMBER_APPS = (DATABASE, BACKEND)
 
 
 @dataclass(frozen=True)
-class Party:
+class NodeIdentity:
     """A node, identified by its name, its addresses and its host id in the database."""
 
     name: str
@@ -35,9 +35,9 @@ class Party:
     @property
     def names(self) -> frozenset[str]:
         """Name, addresses and host id, each in normalised spelling."""
-        return names.spellings(part for part in (self.name, *self.addresses, self.host_id) if part)
+        return names.normalise_names(part for part in (self.name, *self.addresses, self.host_id) if part)
 
-    def is_same_as(self, other: Party) -> bool:
+    def is_same_as(self, other: NodeIdentity) -> bool:
         return not self.names.isdisjoint(other.names)
 
 
@@ -130,11 +130,11 @@ class Member:
     def known_as(self) -> frozenset[str]:
         """Name, addresses and host id, each in normalised spelling."""
         ring = (self.ring.address, self.ring.host_id) if self.ring is not None else ()
-        return names.spellings(filter(None, (self.name, *self.addresses, *ring)))
+        return names.normalise_names(filter(None, (self.name, *self.addresses, *ring)))
 
     def answers_to(self, given: t.Iterable[str]) -> bool:
         """Whether one of these names, addresses or host ids belongs to this member, in any spelling."""
-        return not self.known_as.isdisjoint(names.spellings(given))
+        return not self.known_as.isdisjoint(names.normalise_names(given))
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return a dictionary for module results."""
@@ -155,7 +155,7 @@ class Member:
 
 
 @dataclass(frozen=True)
-class Cluster:
+class ClusterReading:
     """A cluster as seen from one member. ``ring_known`` is False if no database pod could be queried.
 
     ``replication`` is the number of copies of each keyspace by data centre: None if it was not requested, and empty if
@@ -169,7 +169,7 @@ class Cluster:
     ring_problem: str | None = None
     replication: t.Mapping[str, t.Mapping[str, int]] | None = None
 
-    def meant_by(self, *given: str) -> list[Member]:
+    def find_matching_members(self, *given: str) -> list[Member]:
         """Return the member with one of these names, addresses or host ids, else all members with a similar name.
 
         An empty list means that there is no such member. Several mean that the name is ambiguous: do not choose one.
@@ -178,12 +178,12 @@ class Cluster:
         if found is not None:
             return [found]
         known = [member.name for member in self.members]
-        alike = {match for name in given for match in names.matching(name, known)}
+        alike = {match for name in given for match in names.find_matching_names(name, known)}
         return [member for member in self.members if member.name in alike]
 
     def member(self, *given: str) -> Member | None:
         """Return the member with one of these names, addresses or host ids. None if there is none or several."""
-        found = self.meant_by(*given)
+        found = self.find_matching_members(*given)
         return found[0] if len(found) == 1 else None
 
     @property
@@ -195,11 +195,13 @@ class Cluster:
         """Return the pods of this app on all members."""
         return [pod for member in self.members for pod in member.pods_of(app)]
 
-    def picture(self) -> quorum.Picture:
-        return quorum.picture((member.datacenter, member.up(self.ring_known)) for member in self.members)
+    def count_quorum(self) -> quorum.ClusterQuorum:
+        return quorum.build_cluster_quorum((member.datacenter, member.up(self.ring_known)) for member in self.members)
 
 
-def compose(nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None) -> tuple[Member, ...]:
+def build_members(
+    nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None
+) -> tuple[Member, ...]:
     """Return the nodes of Kubernetes with their pods and ring entries. ``ring`` is None if it was not read.
 
     The ring may list a node by its own address or by that of its database pod (inferred).
@@ -209,10 +211,10 @@ def compose(nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[R
     pods = list(pods)
     for node in nodes:
         own = tuple(pod for pod in pods if pod.node == node.name)
-        known = names.spellings(
+        known = names.normalise_names(
             [node.name, *node.addresses, *(pod.address for pod in own if pod.app == DATABASE and pod.address)]
         )
-        found = next((entry for entry in left if names.spelling(entry.address) in known), None)
+        found = next((entry for entry in left if names.normalise_name(entry.address) in known), None)
         if found is not None:
             left.remove(found)
         members.append(replace(node, ring=found, pods=own))

@@ -13,20 +13,26 @@ import typing as t
 from dataclasses import replace
 from datetime import datetime, timezone
 
-from .._api.client import Api, ApiError, Endpoint
+from .._api.client import ApiClient, ApiEndpoint, ApiError
 from .._base import names
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, Unreadable
-from .._base.module import DEFAULT_KUBECONFIG, Shell
-from .._base.process.runner import Completed, Operations, Runner
+from .._base.module import DEFAULT_KUBECONFIG, ModuleContext
+from .._base.process.runner import CompletedCommand, DetachedOperations, Runner
 from .._base.reasons import Reason, Reasons
 from .._base.settings.appliance import ASSUMED, Appliance
 from . import own_membership
-from .cluster_model import DATABASE, Cluster, Member, Party, Pod, RingNode, compose
+from .cluster_model import DATABASE, ClusterReading, Member, NodeIdentity, Pod, RingNode, build_members
 from .database import replication
 from .database.db_schema import SchemaVersions
-from .local_node import cluster_files, files_of, local_fingerprint, login_valid_until, present_state
+from .local_node import (
+    find_cluster_files,
+    flatten_cluster_files,
+    read_cluster_fingerprint,
+    read_kubeconfig_expiry,
+    select_paths_with_files,
+)
 from .parsers import kubectl, nodetool, pod_roles
-from .topology import thin_spots
+from .topology import list_weak_spots
 
 _EXEC_SECONDS = 30.0
 _Read = t.TypeVar("_Read")
@@ -56,7 +62,7 @@ class ClusterReader:
         self._kubeconfig = kubeconfig
         self._timeout = timeout
 
-    def kubectl(self, *arguments: str, reading: bool = True, timeout: float | None = None) -> Completed:
+    def kubectl(self, *arguments: str, reading: bool = True, timeout: float | None = None) -> CompletedCommand:
         """Run kubectl with the administrator's kubeconfig.
 
         :raises ClusterUnavailable: it failed, or did not respond in time
@@ -77,13 +83,13 @@ class ClusterReader:
                 argv=error.details.get("argv"),
             ) from None
         if done.rc != 0:
-            kind = kubectl.failure_kind(done.stderr)
+            kind = kubectl.classify_kubectl_failure(done.stderr)
             if kind == kubectl.UNAUTHORIZED:
                 self._refuse_expired()
             raise ClusterUnavailable(
                 f"{shlex.join(done.argv)} failed ({kind}): {done.stderr.strip()[-500:] or 'no message'}",
                 kind,
-                kubectl.failure_remedy(kind),
+                kubectl.choose_kubectl_remedy(kind),
                 rc=done.rc,
                 argv=done.argv,
             )
@@ -91,7 +97,7 @@ class ClusterReader:
 
     def _refuse_expired(self) -> None:
         """Raise an error if the client certificate has expired (after a year): the node may still be a member."""
-        until = login_valid_until(self._kubeconfig)
+        until = read_kubeconfig_expiry(self._kubeconfig)
         if until is not None and until < datetime.now(timezone.utc):
             raise ClusterUnavailable(
                 f"The client certificate in {self._kubeconfig} expired on {until:%Y-%m-%d %H:%M UTC}, so "
@@ -108,15 +114,15 @@ class ClusterReader:
     def pods(self) -> list[Pod]:
         """Return the pods of the backend and of the database, in all namespaces."""
         done = self.kubectl("get", "pods", "--all-namespaces", "-o", "json")
-        return pod_roles.of_members(kubectl.parse_pods(done.stdout, done.rc), self._appliance)
+        return pod_roles.select_dsm_pods(kubectl.parse_pods(done.stdout, done.rc), self._appliance)
 
-    def running_jobs(self, pattern: str) -> list[str]:
+    def list_running_jobs(self, pattern: str) -> list[str]:
         """Return the names of the running CronJobs and Jobs that match ``pattern``.
 
         DSM's backups run as Kubernetes cron jobs; their names are not public.
         """
         done = self.kubectl("get", "cronjobs,jobs", "--all-namespaces", "-o", "json")
-        return [name for name in kubectl.parse_running(done.stdout, done.rc) if re.search(pattern, name)]
+        return [name for name in kubectl.parse_running_jobs(done.stdout, done.rc) if re.search(pattern, name)]
 
     def ring(
         self, pods: t.Iterable[Pod], prefer_node: str = "", seconds: float = _EXEC_SECONDS
@@ -126,7 +132,7 @@ class ClusterReader:
         :param seconds: time limit for one pod
         :returns: the ring, or None and why no database pod could be queried
         """
-        return self.ask_database(pods, ["status"], nodetool.parse_whole_status, prefer_node, seconds)
+        return self.ask_database(pods, ["status"], nodetool.parse_complete_ring_status, prefer_node, seconds)
 
     def schema(self, prefer_node: str = "") -> tuple[SchemaVersions | None, str | None]:
         """Read the schema version of each database node. The pod is chosen as in :meth:`ring`.
@@ -138,12 +144,14 @@ class ClusterReader:
         except (ClusterUnavailable, Unreadable) as error:
             return None, error.message
         homes = {
-            names.spelling(pod.address): pod.node for pod in pods if pod.app == DATABASE and pod.address and pod.node
+            names.normalise_name(pod.address): pod.node
+            for pod in pods
+            if pod.app == DATABASE and pod.address and pod.node
         }
         found, problem = self.ask_database(pods, ["describecluster"], nodetool.parse_schema_versions, prefer_node)
-        return found and found.named(homes), problem
+        return found and found.with_node_names(homes), problem
 
-    def with_replication(self, cluster: Cluster, prefer_node: str = "") -> Cluster:
+    def with_replication(self, cluster: ClusterReading, prefer_node: str = "") -> ClusterReading:
         """Return the cluster, with the copies of each keyspace if its ring does not show the share of each node."""
         if not cluster.ring_known or replication.ring_shows_shares(cluster):
             return cluster
@@ -165,13 +173,15 @@ class ClusterReader:
         problem = "no database pod is ready"
         for pod in candidates:
             try:
-                done = self.kubectl(*pod_roles.nodetool_in(pod, self._appliance), *command, timeout=seconds)
+                done = self.kubectl(
+                    *pod_roles.build_nodetool_arguments(pod, self._appliance), *command, timeout=seconds
+                )
                 return parse(done.stdout), None
             except (ClusterUnavailable, Unreadable) as error:
                 problem = f"{pod.name}: {error.message}"
         return None, problem
 
-    def read(self, prefer_node: str = "") -> Cluster:
+    def read(self, prefer_node: str = "") -> ClusterReading:
         """Return the cluster with its nodes, pods and database ring.
 
         :raises ClusterUnavailable: the control plane does not respond
@@ -179,34 +189,34 @@ class ClusterReader:
         """
         # A single call, because each start of kubectl takes a while.
         done = self.kubectl("get", "nodes,pods,namespaces", "--all-namespaces", "-o", "json")
-        nodes, found, uid = kubectl.parse_together(done.stdout, done.rc)
-        pods = pod_roles.of_members(found, self._appliance)
+        nodes, found, uid = kubectl.parse_cluster_objects(done.stdout, done.rc)
+        pods = pod_roles.select_dsm_pods(found, self._appliance)
         ring, problem = self.ring(pods, prefer_node)
-        return Cluster(
-            compose(nodes, pods, ring),
+        return ClusterReading(
+            build_members(nodes, pods, ring),
             ring is not None,
-            fingerprint=local_fingerprint(self._kubeconfig),
+            fingerprint=read_cluster_fingerprint(self._kubeconfig),
             ring_problem=problem,
             uid=uid,
         )
 
-    def own_standing(
-        self, me: Party, state_paths: t.Sequence[str], api: Api | None = None
-    ) -> tuple[str, str, Cluster | None]:
+    def read_own_membership(
+        self, me: NodeIdentity, state_paths: t.Sequence[str], api: ApiClient | None = None
+    ) -> tuple[str, str, ClusterReading | None]:
         """Return ``(membership, why, cluster)`` of this host. ``cluster`` is None if its control plane is silent."""
-        present = files_of(cluster_files(state_paths))
+        present = flatten_cluster_files(find_cluster_files(state_paths))
         cluster = None
         expired = ""
-        if not present_state([self._kubeconfig]):
+        if not select_paths_with_files([self._kubeconfig]):
             # If the usual file exists, the name of the other one was mistyped.
-            mistyped = present_state([DEFAULT_KUBECONFIG])
+            mistyped = select_paths_with_files([DEFAULT_KUBECONFIG])
             answer = (
                 f"{self._kubeconfig} does not exist, but {DEFAULT_KUBECONFIG} does" if mistyped else "no_kubeconfig"
             )
         else:
             try:
                 cluster = self.read(prefer_node=me.name)
-                found = cluster.meant_by(*me.names)
+                found = cluster.find_matching_members(*me.names)
                 answer = {0: "not_listed", 1: "listed"}.get(len(found), "ambiguous")
             except ClusterUnavailable as error:
                 answer = error.kind
@@ -214,7 +224,7 @@ class ClusterReader:
             except (Unreadable, CommandFailed) as error:
                 answer = error.code.lower()
         status = api.ask_health("plain").status if api is not None else None
-        verdict, why = own_membership.own_membership(bool(present), answer, status)
+        verdict, why = own_membership.classify_own_membership(bool(present), answer, status)
         if verdict in (own_membership.LEFTOVER, own_membership.UNKNOWN):
             why += f". Found: {', '.join(present)}"
         if verdict == own_membership.UNKNOWN:
@@ -227,23 +237,23 @@ class ClusterReader:
         self.kubectl("label", "node", node, f"{key}-" if value is None else f"{key}={value}", *extra, reading=False)
 
 
-def reader_of(shell: Shell, timeout: float = 60.0) -> ClusterReader:
+def build_cluster_reader(shell: ModuleContext, timeout: float = 60.0) -> ClusterReader:
     """Return a reader with the options ``kubeconfig`` and ``appliance`` of a module."""
     return ClusterReader(shell.runner, shell.params["kubeconfig"], timeout, shell.appliance)
 
 
-def named_node(cluster: Cluster, name: str, former: Former = ()) -> Member | None:
+def find_named_node(cluster: ClusterReading, name: str, former: Former = ()) -> Member | None:
     """Return the node that a user means by a name, an address or a host id, or None if there is none.
 
     A node that is no longer in Kubernetes only has an address in the database ring. ``former`` has its other names.
 
     :raises Refused: the name may also mean another node
     """
-    aliases = _former_names(name, former)
+    aliases = _list_former_names(name, former)
     certain = [member for member in cluster.members if member.answers_to([name])]
     if not certain:
         certain = [member for member in cluster.members if _is_former_node(member, name, aliases)]
-    alike = certain or cluster.meant_by(name)
+    alike = certain or cluster.find_matching_members(name)
     # A member that only has a similar name may be another node than the former one of this name.
     may_be_another_node = bool(alike) and not certain and len(aliases) > 1
     if len(alike) > 1 or may_be_another_node:
@@ -255,20 +265,20 @@ def named_node(cluster: Cluster, name: str, former: Former = ()) -> Member | Non
     return alike[0] if alike else None
 
 
-def _former_names(name: str, former: Former) -> set[str]:
+def _list_former_names(name: str, former: Former) -> set[str]:
     """Return a name with the other names, addresses and host ids of the former nodes that it matches."""
-    matches = names.matching(name, (alias for known in former for alias in known))
+    matches = names.find_matching_names(name, (alias for known in former for alias in known))
     return {name}.union(*(known for known in former if not known.isdisjoint(matches)))
 
 
 def _is_former_node(member: Member, name: str, aliases: t.Iterable[str]) -> bool:
     """Whether a member has one of the aliases of a former node, and no other name than that node in Kubernetes."""
-    return member.answers_to(aliases) and (not member.in_kubernetes or names.alike(member.name, name))
+    return member.answers_to(aliases) and (not member.in_kubernetes or names.may_be_same_node(member.name, name))
 
 
-def never_known(cluster: Cluster, name: str, former: Former) -> list[Reason]:
+def check_unknown_node_name(cluster: ClusterReading, name: str, former: Former) -> list[Reason]:
     """Return a reason not to treat a name without a node as a removed node, unless a former node had that name."""
-    if any(names.matching(name, known) for known in former):
+    if any(names.find_matching_names(name, known) for known in former):
         return []
     return Reasons.of(
         "NODE_NAME_UNKNOWN",
@@ -279,22 +289,22 @@ def never_known(cluster: Cluster, name: str, former: Former) -> list[Reason]:
     )
 
 
-def removed_here(operations: Operations) -> list[frozenset[str]]:
+def list_nodes_removed_here(operations: DetachedOperations) -> list[frozenset[str]]:
     """Return the names, addresses and host ids of each node that this host removed from the cluster."""
     removal = operations.status("remove")
     return [frozenset(known) for known in ((removal.note if removal else None) or {}).get("nodes", ())]
 
 
-def api_of(params: t.Mapping[str, t.Any], addresses: t.Sequence[str]) -> Api | None:
+def build_local_api_client(params: t.Mapping[str, t.Any], addresses: t.Sequence[str]) -> ApiClient | None:
     """Return the DSM API of this host, or None if no option has its address or its CA."""
     if not any(params.get(option) for option in ("api_address", "ca_path", "ca_pem")):
         return None
     address = params.get("api_address") or (addresses[0] if addresses else "127.0.0.1")
-    endpoint = Endpoint(address, params["api_port"], params.get("api_host"))
-    return Api(endpoint, params.get("ca_path"), 10.0, params.get("ca_pem"))
+    endpoint = ApiEndpoint(address, params["api_port"], params.get("api_host"))
+    return ApiClient(endpoint, params.get("ca_path"), 10.0, params.get("ca_pem"))
 
 
-def api_spec() -> dict[str, t.Any]:
+def build_local_api_spec() -> dict[str, t.Any]:
     """Return the options for the address and the CA of this host's DSM API."""
     return {
         "api_address": {"type": "str"},
@@ -305,7 +315,7 @@ def api_spec() -> dict[str, t.Any]:
     }
 
 
-def describe(cluster: Cluster) -> dict[str, t.Any]:
+def build_cluster_result(cluster: ClusterReading) -> dict[str, t.Any]:
     """Return a dictionary of the cluster for module results, with its quorum and weak spots.
 
     ``version``, ``server_mode`` and ``health`` are left empty, because only the DSM API knows them.
@@ -319,14 +329,14 @@ def describe(cluster: Cluster) -> dict[str, t.Any]:
         "server_mode": None,
         "nodes": nodes,
         "ring_known": cluster.ring_known,
-        "quorum": cluster.picture().as_dict(),
-        "state": cluster.picture().state()[0],
+        "quorum": cluster.count_quorum().as_dict(),
+        "state": cluster.count_quorum().state()[0],
         "health": {},
-        "thin_spots": thin_spots(cluster),
+        "thin_spots": list_weak_spots(cluster),
     }
 
 
-def ask_version(api: Api) -> tuple[str | None, str | None]:
+def read_dsm_version(api: ApiClient) -> tuple[str | None, str | None]:
     """Return ``(version, server mode)`` from the version endpoint, each None if it does not respond."""
     try:
         answer = api.version()
@@ -335,7 +345,7 @@ def ask_version(api: Api) -> tuple[str | None, str | None]:
     return str(answer["version"]), str(answer["server_mode"]) if answer.get("server_mode") else None
 
 
-def wait_until(
+def poll_until_met(
     seen: t.Callable[[], tuple[bool, t.Any]], timeout: float, interval: float, what: str, remedy: str = ""
 ) -> tuple[float, t.Any]:
     """Call ``seen`` until its condition is met: at least once, and once more when the time is over.

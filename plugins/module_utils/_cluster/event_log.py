@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.names import spelling, spellings
+from .._base.names import normalise_name, normalise_names
 from .log_records import (
     AttemptRecord,
     BackupRecord,
@@ -35,12 +35,12 @@ class EventLog:
     @property
     def production(self) -> str | None:
         """Fingerprint of the production cluster: the generation that was accepted last."""
-        return _text(self.folded.get("accepted_fingerprint", self.folded.get("production_fingerprint")))
+        return _read_text(self.folded.get("accepted_fingerprint", self.folded.get("production_fingerprint")))
 
     @property
     def newest(self) -> str | None:
         """Fingerprint of the newest generation, which may be a recovery that is not accepted yet."""
-        return _text(self.folded.get("production_fingerprint"))
+        return _read_text(self.folded.get("production_fingerprint"))
 
     @property
     def version(self) -> str:
@@ -96,30 +96,30 @@ class EventLog:
         If a node was reset but has data of the production cluster again, it must have rejoined without a record.
         """
         return any(
-            spelling(str(name)) in names
+            normalise_name(str(name)) in names
             and bool(entry.get("out"))
             and entry.get("kind", "removed") == "removed"
             and not entry.get("seen_since")
             for name, entry in self.removals.items()
         )
 
-    def left_before(self, time: str) -> list[str]:
+    def list_removed_before(self, time: str) -> list[str]:
         """Return the nodes that had left production at a time (UTC), even if they have joined a recovery since."""
         return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) < time]
 
-    def left_since(self, time: str) -> list[str]:
+    def list_removed_since(self, time: str) -> list[str]:
         """Return the nodes that last left production at a time (UTC) or later."""
         return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) >= time]
 
-    def left(self, name: str) -> RemovalRecord:
+    def find_last_removal(self, name: str) -> RemovalRecord:
         """Return the record of the last time that a node left production. ``out``: it has not come back."""
         return self.removals.get(name, {})
 
-    def joined(self, name: str) -> JoinRecord:
+    def find_last_join(self, name: str) -> JoinRecord:
         """Return the record of the last time that a node joined production."""
         return self.joins.get(name, {})
 
-    def exchanged_after(self, time: str) -> list[str]:
+    def list_exchanged_after(self, time: str) -> list[str]:
         """Return the nodes that may have been another machine at a time (UTC)."""
         exchanged = _read_table(self.folded.get("exchanged"))
         return [name for name, entry in exchanged.items() if str(entry["recorded_at"]) > time]
@@ -144,7 +144,7 @@ class EventLog:
             bool(fingerprint) and fingerprint != self.production and bool(self.generation(fingerprint).get("accepted"))
         )
 
-    def others(self) -> list[tuple[str, list[MemberRecord]]]:
+    def list_other_clusters(self) -> list[tuple[str, list[MemberRecord]]]:
         """Return fingerprint and nodes of the clusters that may run beside production.
 
         They are those that it replaced, and a recovery that was not accepted yet. Rehearsals are isolated.
@@ -231,10 +231,10 @@ class EventLog:
         return _read_table(self.folded.get("clusters")).get(fingerprint or "", {})
 
 
-def names_of(entry: t.Mapping[str, t.Any]) -> frozenset[str]:
+def list_node_aliases(entry: t.Mapping[str, t.Any]) -> frozenset[str]:
     """Return the name and the addresses of a recorded node in normalised spelling."""
     addresses = [str(address).partition("/")[0] for address in entry.get("addresses") or ()]
-    return spellings(part for part in (str(entry.get("name") or ""), *addresses) if part)
+    return normalise_names(part for part in (str(entry.get("name") or ""), *addresses) if part)
 
 
 def _read_table(table: t.Mapping[str, _Record] | None) -> dict[str, _Record]:
@@ -245,5 +245,5 @@ def _read_list(entries: t.Iterable[_Record] | None) -> list[_Record]:
     return [entry for entry in entries or () if isinstance(entry, t.Mapping)]
 
 
-def _text(value: t.Any) -> str | None:
+def _read_text(value: t.Any) -> str | None:
     return str(value) if value else None

@@ -21,12 +21,12 @@ import typing as t
 from .._base import names
 from .._base.errors import Unreadable
 from .._base.filesystem import text_encoding
-from .._base.filesystem.atomic_write import remove, write_json
+from .._base.filesystem.atomic_write import delete_file, write_json
 from .._base.parsers import certificate
 from .._base.settings import appliance
-from .own_membership import Probe
+from .own_membership import ConnectionAttempt
 from .parsers import ca_fingerprint
-from .parsers.kubeconfig import current
+from .parsers.kubeconfig import parse_current_context
 
 #: Says that this collection created the cluster on this host, for a rehearsal or a recovery.
 CREATION_MARKER = "/var/lib/kmsops/trial.json"
@@ -61,33 +61,33 @@ _NAMED = 3
 _KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 
 
-def state_paths_spec() -> dict[str, t.Any]:
+def build_state_paths_spec() -> dict[str, t.Any]:
     """Return the argument spec of the option ``state_paths``."""
     return {"state_paths": {"type": "list", "elements": "path", "default": STATE_PATHS}}
 
 
-def present_state(paths: t.Iterable[str]) -> list[str]:
+def select_paths_with_files(paths: t.Iterable[str]) -> list[str]:
     """Return the paths that are files or contain a file at any depth. Empty directories do not count."""
     return [path for path in paths if _holds_file(path)]
 
 
-def cluster_files(paths: t.Iterable[str]) -> dict[str, list[str]]:
+def find_cluster_files(paths: t.Iterable[str]) -> dict[str, list[str]]:
     """Return the paths that have the state of a cluster, each with the first few files that prove it."""
-    found = {path: list(itertools.islice(_proofs(path), _NAMED)) for path in present_state(paths)}
+    found = {path: list(itertools.islice(_find_state_files(path), _NAMED)) for path in select_paths_with_files(paths)}
     return {path: files for path, files in found.items() if files}
 
 
-def files_of(state: t.Mapping[str, t.Sequence[str]]) -> list[str]:
-    """Return all files in a result of :func:`cluster_files`."""
+def flatten_cluster_files(state: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+    """Return all files in a result of :func:`find_cluster_files`."""
     return [file for files in state.values() for file in files]
 
 
-def _proofs(path: str) -> t.Iterator[str]:
+def _find_state_files(path: str) -> t.Iterator[str]:
     if not os.path.isdir(path):
         yield path
         return
     proof = _PROOFS.get(os.path.basename(path.rstrip("/")), _ANY_DATA)
-    for root, directories, files in os.walk(path, onerror=_raise):
+    for root, directories, files in os.walk(path, onerror=_raise_unless_missing):
         directories.sort()
         for file in sorted(os.path.join(root, name) for name in files):
             if proof.fullmatch(os.path.relpath(file, path)):
@@ -100,61 +100,63 @@ def _holds_file(path: str) -> bool:
         mode = os.stat(path).st_mode
     except (FileNotFoundError, NotADirectoryError):
         return os.path.islink(path)
-    return not stat.S_ISDIR(mode) or any(files for _root, _directories, files in os.walk(path, onerror=_raise))
+    return not stat.S_ISDIR(mode) or any(
+        files for _root, _directories, files in os.walk(path, onerror=_raise_unless_missing)
+    )
 
 
-def _raise(error: OSError) -> None:
+def _raise_unless_missing(error: OSError) -> None:
     if not isinstance(error, FileNotFoundError):  # deleted during the search, for example by a reset
         raise error
 
 
-def local_fingerprint(kubeconfig: str, ca_path: str = _KUBERNETES_CA) -> str | None:
+def read_cluster_fingerprint(kubeconfig: str, ca_path: str = _KUBERNETES_CA) -> str | None:
     """Return the fingerprint of the cluster that kubectl uses on this host, or None if there is none.
 
     :raises Unreadable: it is not clear which cluster that is, or its CA cannot be decoded
     """
-    pem = _certificate(kubeconfig, "cluster", "certificate-authority") or _read(ca_path)
+    pem = _read_certificate(kubeconfig, "cluster", "certificate-authority") or _read_text(ca_path)
     if pem is None:
         return None
     try:
-        return ca_fingerprint.fingerprint(pem)
+        return ca_fingerprint.compute_ca_fingerprint(pem)
     except ValueError as error:
         raise Unreadable(
             f"The Kubernetes CA on this host cannot be decoded: {error}.", remedy=f"Check {kubeconfig} and {ca_path}."
         ) from None
 
 
-def login_valid_until(kubeconfig: str) -> datetime.datetime | None:
+def read_kubeconfig_expiry(kubeconfig: str) -> datetime.datetime | None:
     """Return when the client certificate of kubectl expires, or None if it cannot be read."""
     try:
-        return certificate.read(
-            ca_fingerprint.der_of(_certificate(kubeconfig, "user", "client-certificate") or "")
+        return certificate.parse_certificate(
+            ca_fingerprint.convert_pem_to_der(_read_certificate(kubeconfig, "user", "client-certificate") or "")
         ).not_after
     except (Unreadable, ValueError):
         return None
 
 
-def _certificate(kubeconfig: str, of: str, name: str) -> str | None:
+def _read_certificate(kubeconfig: str, of: str, name: str) -> str | None:
     """Return a certificate as PEM text, from a kubeconfig or from the file that it names."""
-    text = _read(kubeconfig)
-    entry = getattr(current(text), of) if text is not None else {}
+    text = _read_text(kubeconfig)
+    entry = getattr(parse_current_context(text), of) if text is not None else {}
     if not entry.get(f"{name}-data"):
         path = entry.get(name)
-        return _read(os.path.join(os.path.dirname(kubeconfig), str(path))) if path else None
+        return _read_text(os.path.join(os.path.dirname(kubeconfig), str(path))) if path else None
     try:
-        return text_encoding.decode(base64.b64decode("".join(str(entry[f"{name}-data"]).split()), validate=True))
+        return text_encoding.decode_text(base64.b64decode("".join(str(entry[f"{name}-data"]).split()), validate=True))
     except binascii.Error:
         raise Unreadable(f"The {name} in {kubeconfig} is not base64.", remedy="Restore that file.") from None
 
 
-def read_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None:
+def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None:
     """Return the marker of a created cluster, or None. ``opened`` says whether clients were redirected to it since.
 
     It has ``redirecting`` while the commands that do so have not all succeeded.
 
     :raises Unreadable: the file is not a marker of this collection, so it proves nothing
     """
-    text = _read(path)
+    text = _read_text(path)
     if text is None:
         return None
     try:
@@ -169,10 +171,10 @@ def read_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None:
     value.pop("redirecting", None)
     if _read_object(OPENED_MARKER).get("redirecting"):
         value["redirecting"] = True
-    return dict(value, opened=bool(value.get("opened")) or bool(present_state([OPENED_MARKER])))
+    return dict(value, opened=bool(value.get("opened")) or bool(select_paths_with_files([OPENED_MARKER])))
 
 
-def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
+def read_last_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
     """Return the last restore on this node, or None. ``key_opens`` is False if the backup's master key did not open."""
     journal = _read_object(path)
     note = _read_object(RESTORE_NOTE)
@@ -184,12 +186,12 @@ def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
     return found
 
 
-def read_request() -> str | None:
+def read_requested_backup() -> str | None:
     """Return the backup that an unfinished failover on this node was asked for, or None."""
-    return (_read(REQUEST_NOTE) or "").strip() or None
+    return (_read_text(REQUEST_NOTE) or "").strip() or None
 
 
-def read_staged() -> dict[str, t.Any] | None:
+def read_staged_backup() -> dict[str, t.Any] | None:
     """Return what a run has noted about the backup that it copied to this node, while that copy is there."""
     note = _read_object(STAGED_NOTE)
     path = (note.get("copy") or {}).get("path")
@@ -199,40 +201,40 @@ def read_staged() -> dict[str, t.Any] | None:
 def _read_object(path: str) -> dict[str, t.Any]:
     """Return the object in a JSON file. It is empty if the file is missing, or has anything else."""
     try:
-        value = json.loads(_read(path) or "null")
+        value = json.loads(_read_text(path) or "null")
     except ValueError:
         return {}
     return value if isinstance(value, dict) else {}
 
 
-def write_marker(marker: t.Mapping[str, t.Any], path: str = CREATION_MARKER) -> None:
+def write_creation_marker(marker: t.Mapping[str, t.Any], path: str = CREATION_MARKER) -> None:
     """Write the marker which says that this collection created the cluster on this host."""
     write_json(path, dict(marker, schema=1))
 
 
 def remove_markers() -> None:
     """Remove the markers that exist, and the settings and secrets that runs have left for the wiped cluster."""
-    remove(CREATION_MARKER)
-    remove(OPENED_MARKER)
-    remove(RESTORE_NOTE)
-    remove(LENT_SECRETS)
+    delete_file(CREATION_MARKER)
+    delete_file(OPENED_MARKER)
+    delete_file(RESTORE_NOTE)
+    delete_file(LENT_SECRETS)
     shutil.rmtree(RUNS, ignore_errors=True)
 
 
-def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:
+def try_connection(address: str, port: int, timeout: float = 3.0) -> ConnectionAttempt:
     """Return how a TCP connection ends: ``open``, ``refused``, ``silent``, or ``unresolved`` for an unknown name."""
     try:
-        with socket.create_connection((names.host(address), port), timeout=timeout):
-            return Probe(address, port, "open")
+        with socket.create_connection((names.normalise_host(address), port), timeout=timeout):
+            return ConnectionAttempt(address, port, "open")
     except ConnectionRefusedError:
-        return Probe(address, port, "refused")
+        return ConnectionAttempt(address, port, "refused")
     except (socket.gaierror, UnicodeError):
-        return Probe(address, port, "unresolved")
+        return ConnectionAttempt(address, port, "unresolved")
     except OSError:
-        return Probe(address, port, "silent")
+        return ConnectionAttempt(address, port, "silent")
 
 
-def resolve(name: str) -> list[str]:
+def resolve_host_name(name: str) -> list[str]:
     """Return the addresses of a name as this host resolves it, or an empty list."""
     try:
         found = socket.getaddrinfo(name.strip(), None, proto=socket.IPPROTO_TCP)
@@ -241,9 +243,9 @@ def resolve(name: str) -> list[str]:
     return sorted({str(entry[4][0]) for entry in found})
 
 
-def _read(path: str) -> str | None:
+def _read_text(path: str) -> str | None:
     try:
         with open(path, "rb") as handle:
-            return text_encoding.decode(handle.read())
+            return text_encoding.decode_text(handle.read())
     except (FileNotFoundError, NotADirectoryError, IsADirectoryError):
         return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The shapes of the folded event log and of its records. The ``RETURN`` of module ``ledger`` explains them. Pure.
+"""The types of the folded event log and of its records. The ``RETURN`` of module ``ledger`` explains them. Pure.
 
 No key is required: events of older releases lack some, released filters take parts of a log, and an empty record
 stands for an unknown one. Of the data of an event, only the values that are read are listed.

@@ -17,7 +17,7 @@ UNKNOWN = "unknown"
 OUT = ("not_listed", "refused", "unauthorized", "no_kubeconfig")
 
 
-def own_membership(state_present: bool, answer: str, api_status: int | None) -> tuple[str, str]:
+def classify_own_membership(state_present: bool, answer: str, api_status: int | None) -> tuple[str, str]:
     """Return ``(membership, why)``.
 
     A host is a member if its control plane lists it or its health check returns 204. It is not a member if its control
@@ -44,7 +44,7 @@ def own_membership(state_present: bool, answer: str, api_status: int | None) -> 
 
 
 @dataclass(frozen=True)
-class Probe:
+class ConnectionAttempt:
     """Result of a connection attempt: ``open``, ``refused`` (no service on the port), ``silent`` or ``unresolved``."""
 
     address: str

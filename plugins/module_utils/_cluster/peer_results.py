@@ -11,8 +11,8 @@ from collections import Counter
 from dataclasses import dataclass, field, replace
 
 from .._base.errors import Refused
-from .._base.names import spelling, spellings
-from .cluster_model import Party
+from .._base.names import normalise_name, normalise_names
+from .cluster_model import NodeIdentity
 from .event_log import EventLog
 from .log_records import (
     FoldedLog,
@@ -24,10 +24,10 @@ class HostReport:
     """The result of ``cluster_info`` on one host in this run. ``listed`` are the nodes of the cluster that it sees."""
 
     host: str
-    party: Party
+    party: NodeIdentity
     membership: str
     fingerprint: str | None
-    listed: tuple[Party, ...]
+    listed: tuple[NodeIdentity, ...]
     up: tuple[str, ...]
     marker: dict[str, t.Any] | None
     #: whether a cluster was changed after this result
@@ -35,7 +35,7 @@ class HostReport:
     #: whether ``listed`` also has the nodes that only the database knows
     ring_known: bool = False
 
-    def lists(self, party: Party) -> bool:
+    def lists(self, party: NodeIdentity) -> bool:
         return any(entry.is_same_as(party) for entry in self.listed)
 
 
@@ -54,7 +54,7 @@ class PlannedStep(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class Observations:
+class PeerResults:
     """Results of all queried members, and the event log. ``ledger`` is None if it was not read in this run."""
 
     reports: tuple[HostReport, ...] = ()
@@ -68,7 +68,7 @@ class Observations:
     #: seconds since the epoch by the clock of the controller; 0 if unknown
     time: float = 0.0
 
-    def members_of(self, fingerprint: str | None) -> list[HostReport]:
+    def list_member_reports(self, fingerprint: str | None) -> list[HostReport]:
         """Return the hosts that are members of the cluster with this fingerprint, or of any cluster if it is None."""
         return [
             report
@@ -81,22 +81,22 @@ class Observations:
         """The event log, for queries."""
         return EventLog(self.ledger)
 
-    def recorded_members(self, fingerprint: str | None = None) -> list[Party]:
+    def recorded_members(self, fingerprint: str | None = None) -> list[NodeIdentity]:
         """Return the last recorded nodes of production, or of the newest generation if it has this fingerprint.
 
         Addresses that several nodes have, such as that of ``docker0``, identify no node and are left out.
         """
-        parties = [_party(entry) for entry in self.log.members(fingerprint)]
-        held = Counter(address for party in parties for address in spellings(party.addresses))
+        parties = [_read_node_identity(entry) for entry in self.log.members(fingerprint)]
+        held = Counter(address for party in parties for address in normalise_names(party.addresses))
         members = []
         for party in parties:
-            own = tuple(address for address in party.addresses if held[spelling(address)] == 1)
+            own = tuple(address for address in party.addresses if held[normalise_name(address)] == 1)
             members.append(replace(party, addresses=own))
         return members
 
-    def silent_from(self, parties: t.Iterable[Party]) -> list[str]:
+    def list_hosts_cut_off_from(self, parties: t.Iterable[NodeIdentity]) -> list[str]:
         """Return the hosts that tried to connect to all of these nodes in this run, and reached none."""
-        wanted = [spellings(party.addresses) for party in parties]
+        wanted = [normalise_names(party.addresses) for party in parties]
         hosts = []
         for host, unreachable in self.silent.items():
             if all(not addresses.isdisjoint(unreachable) for addresses in wanted):
@@ -104,7 +104,7 @@ class Observations:
         return sorted(hosts)
 
 
-def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
+def read_peer_results(raw: t.Mapping[str, t.Any] | None) -> PeerResults | None:
     """Parse the data that the action plugin supplies, or return None if there is none.
 
     Hosts whose result has an unexpected format are listed in ``unusable`` and otherwise ignored.
@@ -115,39 +115,39 @@ def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
     unusable: list[str] = []
     for host, result in raw["witnesses"].items():
         try:
-            reports.append(_report(str(host), result))
+            reports.append(_read_host_report(str(host), result))
         except (KeyError, TypeError, AttributeError):
             unusable.append(str(host))
     ledger = raw.get("ledger")
     folded: FoldedLog | None = ledger.get("folded") if isinstance(ledger, dict) else None
-    silent = {str(host): _unreachable(result) for host, result in (raw.get("health") or {}).items()}
+    silent = {str(host): _list_unreachable_addresses(result) for host, result in (raw.get("health") or {}).items()}
     folded = folded if isinstance(folded, dict) else None
-    planned = _planned(raw.get("planned") or {})
+    planned = _read_planned_step(raw.get("planned") or {})
     process, time = str(raw.get("process") or ""), float(raw.get("time") or 0)
-    return Observations(tuple(reports), folded, tuple(unusable), silent, planned, process, time)
+    return PeerResults(tuple(reports), folded, tuple(unusable), silent, planned, process, time)
 
 
-def _planned(step: t.Mapping[str, t.Any]) -> PlannedStep:
+def _read_planned_step(step: t.Mapping[str, t.Any]) -> PlannedStep:
     name, node, cluster, last_backup = (str(step.get(key) or "") for key in ("name", "node", "cluster", "last_backup"))
     return PlannedStep(name, node, cluster, last_backup, step.get("has_nothing_new") is True)
 
 
-def _unreachable(result: t.Mapping[str, t.Any]) -> frozenset[str]:
+def _list_unreachable_addresses(result: t.Mapping[str, t.Any]) -> frozenset[str]:
     """Return the addresses that could not be reached on any port."""
     states: dict[str, set[str]] = {}
     for endpoint in result.get("endpoints") or ():
-        states.setdefault(spelling(str(endpoint.get("address"))), set()).add(str(endpoint.get("state")))
+        states.setdefault(normalise_name(str(endpoint.get("address"))), set()).add(str(endpoint.get("state")))
     return frozenset(address for address, seen in states.items() if seen == {"unreachable"})
 
 
-def _report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
+def _read_host_report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
     cluster = result["cluster"] or {}
     nodes = cluster.get("nodes") or []
     marker = result.get("marker")
-    listed = tuple(_party(node) for node in nodes)
+    listed = tuple(_read_node_identity(node) for node in nodes)
     return HostReport(
         host,
-        _known_to_kubernetes(_party(result["host"]), listed),
+        _use_listed_addresses(_read_node_identity(result["host"]), listed),
         str(result["membership"]),
         cluster.get("fingerprint"),
         listed,
@@ -158,27 +158,27 @@ def _report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
     )
 
 
-def _known_to_kubernetes(party: Party, listed: t.Sequence[Party]) -> Party:
+def _use_listed_addresses(party: NodeIdentity, listed: t.Sequence[NodeIdentity]) -> NodeIdentity:
     """Return a member with the addresses that its cluster lists. Others, as of ``docker0``, may be on every node."""
-    by_name = [entry for entry in listed if spelling(entry.name) == spelling(party.name)]
+    by_name = [entry for entry in listed if normalise_name(entry.name) == normalise_name(party.name)]
     same = by_name or [entry for entry in listed if entry.is_same_as(party)]
     return replace(party, addresses=same[0].addresses) if len(same) == 1 else party
 
 
-def _party(entry: t.Mapping[str, t.Any]) -> Party:
-    return Party(
+def _read_node_identity(entry: t.Mapping[str, t.Any]) -> NodeIdentity:
+    return NodeIdentity(
         str(entry["name"]),
         tuple(str(address).partition("/")[0] for address in entry.get("addresses") or ()),
         str(entry["host_id"]) if entry.get("host_id") else None,
     )
 
 
-def required(params: t.Mapping[str, t.Any]) -> Observations:
+def require_peer_results(params: t.Mapping[str, t.Any]) -> PeerResults:
     """Return the results of other hosts in this run.
 
     :raises Refused: the module was called without its action plugin (code ``TESTIMONY_MISSING``)
     """
-    observations = read(params.get("testimony"))
+    observations = read_peer_results(params.get("testimony"))
     if observations is None:
         raise Refused(
             "This module only works through its action plugin, which supplies the state of the other cluster members.",

@@ -18,7 +18,7 @@ READ_ONLY = "read_only"
 DOWN = "down"
 
 
-def needed(size: int) -> int:
+def count_quorum_size(size: int) -> int:
     """Return how many of ``size`` nodes make a quorum. For an empty group it is 1, so it never has a quorum."""
     if size < 0:
         raise ValueError("a group cannot have a negative number of nodes")
@@ -27,16 +27,16 @@ def needed(size: int) -> int:
 
 def is_majority(count: int, size: int) -> bool:
     """Return whether ``count`` of ``size`` nodes, or of copies, make a quorum."""
-    return count >= needed(size)
+    return count >= count_quorum_size(size)
 
 
-def tolerated(size: int) -> int:
+def count_tolerated_failures(size: int) -> int:
     """Return how many of ``size`` nodes may fail before the quorum is lost."""
-    return max(0, size - needed(size))
+    return max(0, size - count_quorum_size(size))
 
 
 @dataclass(frozen=True)
-class Count:
+class QuorumCount:
     """Nodes of one group: how many there are and how many of them are up."""
 
     size: int
@@ -48,15 +48,15 @@ class Count:
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return a dictionary for module results."""
-        return {"size": self.size, "needed": needed(self.size), "up": self.up, "met": self.met}
+        return {"size": self.size, "needed": count_quorum_size(self.size), "up": self.up, "met": self.met}
 
 
 @dataclass(frozen=True)
-class Picture:
+class ClusterQuorum:
     """Quorum of a whole cluster: the global count and one for each data centre (unlabelled nodes are in none)."""
 
-    everything: Count
-    datacenters: dict[str, Count]
+    everything: QuorumCount
+    datacenters: dict[str, QuorumCount]
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return a dictionary for module results."""
@@ -76,14 +76,14 @@ class Picture:
         return (READ_ONLY, serving) if serving else (DOWN, [])
 
 
-def picture(nodes: t.Iterable[tuple[str | None, bool]]) -> Picture:
+def build_cluster_quorum(nodes: t.Iterable[tuple[str | None, bool]]) -> ClusterQuorum:
     """Return the quorum of a cluster whose nodes are given as ``(data centre or None, up)``."""
     nodes = list(nodes)
     size = Counter(datacenter for datacenter, _is_up in nodes)
     up = Counter(datacenter for datacenter, is_up in nodes if is_up)
-    return Picture(
-        Count(sum(size.values()), sum(up.values())),
-        {name: Count(number, up[name]) for name, number in size.items() if name is not None},
+    return ClusterQuorum(
+        QuorumCount(sum(size.values()), sum(up.values())),
+        {name: QuorumCount(number, up[name]) for name, number in size.items() if name is not None},
     )
 
 

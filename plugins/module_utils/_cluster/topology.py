@@ -11,28 +11,30 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base import names
-from .._base.output.playbook_commands import command, prepare
+from .._base.output.playbook_commands import format_command, format_prepare_command
 from .._base.reasons import Reason, Reasons
 from . import quorum
-from .cluster_model import MEMBER_APPS, Cluster, Member
+from .cluster_model import MEMBER_APPS, ClusterReading, Member
 from .database import replication
 
 _LABEL = re.compile(r"^[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?\Z")
 
 
-_WHERE = f"see where another node helps most: {command('simulate_quorum')}"
+_WHERE = f"see where another node helps most: {format_command('simulate_quorum')}"
 #: What to do about a weak spot, by code. For all other codes, it is :data:`LOOK`.
 REMEDIES = {
     "FEWER_THAN_THREE_NODES": _WHERE,
     "EVEN_COUNT": _WHERE,
     "FEWER_THAN_THREE_DATACENTERS": _WHERE,
     "ONE_SITE_DECIDES": _WHERE,
-    "UNLABELLED": f"set dsm_datacenter for each host of dsm_nodes, then label them: {command('label_datacenters')}",
-    "LABELLED_LATE": f"set dsm_relabel_steps, then move the databases: {command('label_datacenters')}",
+    "UNLABELLED": (
+        f"set dsm_datacenter for each host of dsm_nodes, then label them: {format_command('label_datacenters')}"
+    ),
+    "LABELLED_LATE": f"set dsm_relabel_steps, then move the databases: {format_command('label_datacenters')}",
     **replication.REMEDIES,
-    "MIXED_VERSIONS": f"finish the upgrade, then prepare the DR node: {prepare()}",
+    "MIXED_VERSIONS": f"finish the upgrade, then prepare the DR node: {format_prepare_command()}",
 }
-LOOK = f"see what works and what to do next: {command('cluster_status')}"
+LOOK = f"see what works and what to do next: {format_command('cluster_status')}"
 
 
 @dataclass(frozen=True)
@@ -46,14 +48,14 @@ class LabelPlan:
     reasons: tuple[Reason, ...]
 
 
-def plan_labels(cluster: Cluster, labels: t.Mapping[str, str]) -> LabelPlan:
+def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPlan:
     """Return the labels to set. To change the label of a node that holds data, a soft reason must be accepted."""
     nodes = {member.name: member for member in cluster.members if member.in_kubernetes}
-    wanted, unclear = _by_node(labels, nodes)
+    wanted, unclear = _match_labels_to_nodes(labels, nodes)
     reasons = Reasons(unclear)
-    reasons += unusable(labels.values())
+    reasons += check_label_syntax(labels.values())
     present = {member.datacenter for member in nodes.values() if member.datacenter}
-    reasons += spelling(set(labels.values()) | present)
+    reasons += check_label_case(set(labels.values()) | present)
     change = {name: datacenter for name, datacenter in sorted(wanted.items()) if nodes[name].datacenter != datacenter}
     overwrite = tuple(name for name in change if nodes[name].datacenter)
     for name in overwrite:
@@ -78,13 +80,15 @@ def plan_labels(cluster: Cluster, labels: t.Mapping[str, str]) -> LabelPlan:
     return LabelPlan(before, after, change, overwrite, tuple(reasons))
 
 
-def _by_node(labels: t.Mapping[str, str], nodes: t.Collection[str]) -> tuple[dict[str, str], list[Reason]]:
+def _match_labels_to_nodes(
+    labels: t.Mapping[str, str], nodes: t.Collection[str]
+) -> tuple[dict[str, str], list[Reason]]:
     """Return the labels by Kubernetes node name, and the reasons why some do not belong to exactly one node."""
     wanted: dict[str, str] = {}
     unknown = []
     unclear = []
     for name, datacenter in sorted(labels.items()):
-        found = names.matching(name, nodes)
+        found = names.find_matching_names(name, nodes)
         if not found:
             unknown.append(name)
         elif len(found) > 1 or wanted.setdefault(found[0], datacenter) != datacenter:
@@ -105,7 +109,7 @@ def _by_node(labels: t.Mapping[str, str], nodes: t.Collection[str]) -> tuple[dic
     return wanted, reasons
 
 
-def labelled_late(cluster: Cluster) -> list[str]:
+def list_mislabelled_nodes(cluster: ClusterReading) -> list[str]:
     """Return the nodes whose label differs from the data centre of their database."""
     return [
         member.name
@@ -117,7 +121,7 @@ def labelled_late(cluster: Cluster) -> list[str]:
     ]
 
 
-def is_healthy(member: Member) -> bool:
+def is_member_healthy(member: Member) -> bool:
     """Whether a node is healthy: Ready, up and normal in the ring, and its pods ready (inferred)."""
     return (
         member.ready is True
@@ -127,7 +131,7 @@ def is_healthy(member: Member) -> bool:
     )
 
 
-def unusable(names: t.Iterable[str]) -> list[Reason]:
+def check_label_syntax(names: t.Iterable[str]) -> list[Reason]:
     """Return a reason if some names are not valid as Kubernetes labels."""
     invalid = sorted({name for name in names if not _LABEL.match(name)})
     if not invalid:
@@ -139,7 +143,7 @@ def unusable(names: t.Iterable[str]) -> list[Reason]:
     )
 
 
-def spelling(names: t.Iterable[str]) -> list[Reason]:
+def check_label_case(names: t.Iterable[str]) -> list[Reason]:
     """Return a reason for names that only differ in case, which the database treats as different data centres."""
     folded: dict[str, set[str]] = {}
     for name in names:
@@ -155,24 +159,24 @@ def spelling(names: t.Iterable[str]) -> list[Reason]:
     ]
 
 
-def thin_spots(cluster: Cluster) -> list[dict[str, str]]:
+def list_weak_spots(cluster: ClusterReading) -> list[dict[str, str]]:
     """Return the weak spots of a cluster as ``{code, message}``."""
-    return [{"code": code, "message": message} for code, message in _thin_spots(cluster)]
+    return [{"code": code, "message": message} for code, message in _find_weak_spots(cluster)]
 
 
-def _thin_spots(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
+def _find_weak_spots(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
     """Yield code and message of each weak spot."""
-    yield from _of_layout(cluster)
+    yield from _check_layout(cluster)
     for member in cluster.members:
-        yield from _of_member(member, cluster.ring_known)
-    for name in labelled_late(cluster):
+        yield from _check_member(member, cluster.ring_known)
+    for name in list_mislabelled_nodes(cluster):
         yield (
             "LABELLED_LATE",
             f"{name} was labelled after its database had started in another data centre: it may fail to restart.",
         )
     if not cluster.ring_known:
         yield "RING_UNKNOWN", f"the database ring could not be read: {cluster.ring_problem or 'no pod'}."
-    missing_copies = replication.finding(cluster)
+    missing_copies = replication.check_full_replication(cluster)
     if missing_copies:
         yield missing_copies
     kubelet_versions = {member.kubelet for member in cluster.members if member.kubelet}
@@ -180,16 +184,19 @@ def _thin_spots(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
         yield "MIXED_VERSIONS", "nodes run different releases: an upgrade is in progress or was interrupted."
 
 
-def _of_layout(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
+def _check_layout(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
     """Yield the weak spots in the number of nodes, and in how they are spread over data centres."""
-    picture = cluster.picture()
+    picture = cluster.count_quorum()
     size = picture.everything.size
     if size < 3:
         yield "FEWER_THAN_THREE_NODES", f"{size} nodes tolerate no failure; at least 3 are needed."
     elif size % 2 == 0:
         yield (
             "EVEN_COUNT",
-            f"{size} nodes tolerate {quorum.tolerated(size)} failures, no more than {size - 1} nodes would.",
+            (
+                f"{size} nodes tolerate {quorum.count_tolerated_failures(size)} failures, "
+                f"no more than {size - 1} nodes would."
+            ),
         )
     has_labels = any(member.datacenter for member in cluster.members)
     if has_labels and len(picture.datacenters) < 3:
@@ -206,7 +213,7 @@ def _of_layout(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
             yield "ONE_SITE_DECIDES", f"losing {name} ({largest.size} of {size} nodes) loses the global quorum."
 
 
-def _of_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str]]:
+def _check_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str]]:
     """Yield what is wrong with one node."""
     if not member.in_kubernetes:
         yield "RING_WITHOUT_NODE", f"{member.name} is in the database ring, but not in Kubernetes."

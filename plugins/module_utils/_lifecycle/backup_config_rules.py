@@ -36,7 +36,7 @@ _NO_ZONES = (4, 31)
 _SINCE = {"exclude_auditlog": (3, 27), "auditBackup": (3, 27), "authmode": (4, 6)}
 
 
-def desired(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None) -> dict[str, Any] | None:
+def build_desired_block(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None) -> dict[str, Any] | None:
     """Return the block after the option was applied to the current one; None means no block."""
     # Keys that the option does not name are kept, because not all keys are documented.
     if option is None:
@@ -52,13 +52,13 @@ def desired(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None)
     scp = option.get("scp")
     if scp is not None:
         known = {key: scp[key] for key in _SCP if scp.get(key) is not None}
-        block["scp"] = {**_mapping(block.get("scp")), **known}
+        block["scp"] = {**_coerce_mapping(block.get("scp")), **known}
     for extra in (option.get("settings"), option.get("secret_settings")):
-        block = _merged(block, extra or {})
+        block = _merge_settings(block, extra or {})
     return block
 
 
-def emptied(path: str, others: Sequence[str]) -> list[Reason]:
+def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
     """Return a reason against applying a file that has no top-level keys (``others``) besides the two blocks."""
     if others:
         return []
@@ -71,7 +71,7 @@ def emptied(path: str, others: Sequence[str]) -> list[Reason]:
     )
 
 
-def lint(
+def check_backup_blocks(
     blocks: Mapping[str, Mapping[str, Any] | None], version: str | None = None, exposed: bool = False
 ) -> list[Reason]:
     """Return everything that is wrong with the two blocks together.
@@ -81,7 +81,7 @@ def lint(
     :param exposed: the file has a password now, and other users can read it
     """
     reasons = Reasons(
-        [reason for key, block in blocks.items() if block is not None for reason in _lint_block(key, block, version)]
+        [reason for key, block in blocks.items() if block is not None for reason in _check_block(key, block, version)]
     )
     backup = blocks.get("backup")
     if backup is not None and backup.get("exclude_auditlog") is True and blocks.get("auditBackup") is None:
@@ -101,31 +101,31 @@ def lint(
     return reasons
 
 
-def shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
+def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
     """Return the directory of the backups if those of the audit log are delivered into it, too, else ""."""
-    backup, audit = (_mapping(_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
+    backup, audit = (_coerce_mapping(_coerce_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
     if not backup.get("path") or not audit.get("path"):
         return ""
     outer, inner = (posixpath.normpath(str(scp["path"])).rstrip("/") + "/" for scp in (backup, audit))
-    is_same_server = names.spelling(str(backup.get("server_ip"))) == names.spelling(str(audit.get("server_ip")))
+    is_same_server = names.normalise_name(str(backup.get("server_ip"))) == names.normalise_name(
+        str(audit.get("server_ip"))
+    )
     # A relative path begins in the home directory of the user.
     is_same_start = outer.startswith("/") or backup.get("username") == audit.get("username")
     return (
-        _without_secret_parts(str(backup["path"]))
-        if is_same_server and is_same_start and inner.startswith(outer)
-        else ""
+        _hide_secret_parts(str(backup["path"])) if is_same_server and is_same_start and inner.startswith(outer) else ""
     )
 
 
-def mixed_reasons(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
+def check_audit_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
     """Return a reason if backups of the audit log would be taken for backups of the database."""
-    directory = shared_directory(blocks)
+    directory = find_shared_directory(blocks)
     message = f"auditBackup delivers into {directory}, too, where its files would count as backups of the database"
     return [Reason(MIXED, message, SEPARATE, hard=False)] if directory else []
 
 
-def told_apart(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the code of :func:`mixed_reasons` for ``accept`` if the store leaves some files there alone.
+def list_codes_to_accept(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return the code of :func:`check_audit_directory` for ``accept`` if the store leaves some files there alone.
 
     :param exclude: ``dsm_backup_exclude``
     :param sources: the backup sources, each with its ``path``
@@ -135,52 +135,56 @@ def told_apart(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
     return [MIXED] if exclude or is_narrow else []
 
 
-def secrets(block: Mapping[str, Any] | None) -> list[str]:
+def list_secret_values(block: Mapping[str, Any] | None) -> list[str]:
     """Return the secret values in the block."""
     found: list[str] = []
     for key, value in (block or {}).items():
         if isinstance(value, Mapping):
-            found.extend(secrets(value))
+            found.extend(list_secret_values(value))
         elif SECRET.search(key) and value not in (None, ""):
             found.append(str(value))
     return found
 
 
-def hidden_values(block: Mapping[str, Any] | None) -> list[str]:
+def list_values_to_hide(block: Mapping[str, Any] | None) -> list[str]:
     """Return what must not show in the output of a command that has read the block."""
-    doubtful = [text for text in _hidden_texts(block, _SHOWN) if len(text) >= _SHORTEST_SEARCHED]
-    return list(dict.fromkeys([*secrets(block), *doubtful]))
+    doubtful = [text for text in _list_hidden_texts(block, _SHOWN) if len(text) >= _SHORTEST_SEARCHED]
+    return list(dict.fromkeys([*list_secret_values(block), *doubtful]))
 
 
-def _hidden_texts(value: Any, known: Mapping[str, Any]) -> Iterator[str]:
+def _list_hidden_texts(value: Any, known: Mapping[str, Any]) -> Iterator[str]:
     if isinstance(value, Mapping):
         for key, inner in value.items():
             if _is_shown(key, inner, known):
                 yield from _SECRET_PARTS.findall(str(inner))
             else:
-                yield from _hidden_texts(inner, _mapping(known.get(key)))
+                yield from _list_hidden_texts(inner, _coerce_mapping(known.get(key)))
     elif isinstance(value, (list, tuple)):
         yield from map(str, value)
     elif value is not None:
         yield str(value)
 
 
-def shown(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
+def redact_block(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
     """Return the block with the values of known keys only. A hidden one that differs in ``other`` is marked as new."""
-    return None if block is None else _shown(block, other, _SHOWN)
+    return None if block is None else _redact_mapping(block, other, _SHOWN)
 
 
-def _shown(block: Mapping[str, Any], other: Mapping[str, Any] | None, known: Mapping[str, Any]) -> dict[str, Any]:
+def _redact_mapping(
+    block: Mapping[str, Any], other: Mapping[str, Any] | None, known: Mapping[str, Any]
+) -> dict[str, Any]:
     out: dict[str, Any] = {}
     for key, value in block.items():
         before = (other or {}).get(key)
         mark = HIDDEN_NEW if other is not None and value != before else HIDDEN
         if isinstance(value, Mapping):
-            out[key] = _shown(value, None if other is None else _mapping(before), _mapping(known.get(key)))
+            out[key] = _redact_mapping(
+                value, None if other is None else _coerce_mapping(before), _coerce_mapping(known.get(key))
+            )
         elif not _is_shown(key, value, known):
             out[key] = None if value is None else mark
         else:
-            out[key] = _without_secret_parts(value, mark) if isinstance(value, str) else value
+            out[key] = _hide_secret_parts(value, mark) if isinstance(value, str) else value
     return out
 
 
@@ -189,18 +193,18 @@ def _is_shown(key: str, value: Any, known: Mapping[str, Any]) -> bool:
     return key in known and known[key] is None and not isinstance(value, (Mapping, list, tuple))
 
 
-def _without_secret_parts(text: str, mark: str = HIDDEN) -> str:
+def _hide_secret_parts(text: str, mark: str = HIDDEN) -> str:
     return _SECRET_PARTS.sub(mark, text)
 
 
-def _lint_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:
+def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:
     reasons = Reasons()
     schedule = block.get("cron_schedule")
     try:
-        cron.parse("" if schedule is None else str(schedule))
+        cron.parse_cron_schedule("" if schedule is None else str(schedule))
     except cron.CronError as error:
         reasons.add("CRON_INVALID", f"{key}.cron_schedule: {error}", "Write it as 10 * * * *, in UTC.")
-    if cron.has_zone(str(schedule)) and not versions.older_than(version, _NO_ZONES):
+    if cron.has_time_zone(str(schedule)) and not versions.is_before_release(version, _NO_ZONES):
         reasons.add(
             "CRON_TIME_ZONE",
             f"{key}.cron_schedule has a time zone, which DSM 4.31 and newer cannot use: Kubernetes 1.29 refuses it",
@@ -212,14 +216,14 @@ def _lint_block(key: str, block: Mapping[str, Any], version: str | None) -> list
     scp = block.get("scp")
     if scp is not None:
         required = ["server_ip", "username", "path"]
-        if _mapping(scp).get("authmode", "password") == "password":
+        if _coerce_mapping(scp).get("authmode", "password") == "password":
             required.append("password")
-        missing = [name for name in required if not _mapping(scp).get(name)]
+        missing = [name for name in required if not _coerce_mapping(scp).get(name)]
         if missing:
             reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add what is missing.")
-    used = [key, *block, *_mapping(scp)]
+    used = [key, *block, *_coerce_mapping(scp)]
     for name, since in _SINCE.items():
-        if name in used and versions.older_than(version, since):
+        if name in used and versions.is_before_release(version, since):
             reasons.add(
                 "VERSION_TOO_OLD",
                 f"{name} needs DSM {since[0]}.{since[1]}, this cluster runs {version}",
@@ -228,14 +232,14 @@ def _lint_block(key: str, block: Mapping[str, Any], version: str | None) -> list
     return reasons
 
 
-def _mapping(value: Any) -> Mapping[str, Any]:
+def _coerce_mapping(value: Any) -> Mapping[str, Any]:
     return value if isinstance(value, Mapping) else {}
 
 
-def _merged(block: Mapping[str, Any], extra: Mapping[str, Any]) -> dict[str, Any]:
+def _merge_settings(block: Mapping[str, Any], extra: Mapping[str, Any]) -> dict[str, Any]:
     out = dict(block)
     for key, value in extra.items():
-        out[key] = _merged(_mapping(out.get(key)), value) if isinstance(value, Mapping) else value
+        out[key] = _merge_settings(_coerce_mapping(out.get(key)), value) if isinstance(value, Mapping) else value
     return out
 
 

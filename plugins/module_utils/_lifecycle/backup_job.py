@@ -12,13 +12,13 @@ import typing as t
 from dataclasses import dataclass
 from datetime import timedelta
 
-from .._base.errors import CommandFailed, DsmError, TimedOut, reasons_of, refuse_unless_accepted
-from .._base.module import Outcome, Shell
-from .._base.parsers.json_documents import utc_text
-from .._base.process.runner import fill_template
+from .._base.errors import CommandFailed, DsmError, TimedOut, list_error_reasons, refuse_unless_accepted
+from .._base.module import ModuleContext, ModuleOutcome
+from .._base.parsers.json_documents import format_utc_time
+from .._base.process.runner import fill_argv_template
 from .._base.reasons import Reason
-from .._cluster.cluster_model import Cluster
-from .._cluster.cluster_reader import reader_of, wait_until
+from .._cluster.cluster_model import ClusterReading
+from .._cluster.cluster_reader import build_cluster_reader, poll_until_met
 from .._cluster.config import backup_schedule
 from .._cluster.database import db_schema
 from .._cluster.database.db_schema import SchemaVersions
@@ -29,7 +29,7 @@ _BEFORE_FIRING = 30.0
 
 
 @dataclass(frozen=True)
-class Started:
+class StartedBackup:
     """A backup that was started, with the state of the cluster before it.
 
     :param started: earliest time (UTC) at which its snapshot may have started, None if no backup was started
@@ -37,7 +37,7 @@ class Started:
     """
 
     started: str | None
-    before: Cluster
+    before: ClusterReading
     schema_before: SchemaVersions | None
     schema_after: SchemaVersions | None
     started_by: str | None = None
@@ -48,11 +48,11 @@ class Started:
         """The reason to distrust the backup if the schema changed while it was started, else None."""
         before = self.schema_before
         after = self.schema_after
-        if before is None or after is None or not db_schema.changed(before, after):
+        if before is None or after is None or not db_schema.has_schema_changed(before, after):
             return None
-        return db_schema.changed_reason(before, after, self.started)
+        return db_schema.build_schema_change_reason(before, after, self.started)
 
-    def members(self, after: Cluster) -> list[dict[str, t.Any]]:
+    def members(self, after: ClusterReading) -> list[dict[str, t.Any]]:
         """Return the nodes that were members and up both before and after, and joined before the snapshot."""
         found = []
         for member in after.members:
@@ -64,20 +64,20 @@ class Started:
         return found
 
 
-class BackingUp:
+class BackupTrigger:
     """Body of ``backup_run``."""
 
-    def __init__(self, shell: Shell) -> None:
+    def __init__(self, shell: ModuleContext) -> None:
         self._shell = shell
         self._params = shell.params
-        self._reader = reader_of(shell)
+        self._reader = build_cluster_reader(shell)
         self._silent = "an earlier call started the backup and did not record them"
         self._accepted: list[Reason] = []
         self._waited_for: set[str] = set()
         #: start times of earlier backups that cannot be used, because the schema changed meanwhile
         self._discarded: list[str] = []
 
-    def run(self) -> Outcome:
+    def run(self) -> ModuleOutcome:
         """Start a backup, or wait for a scheduled one."""
         begun = time.monotonic()
         backup = self._now() if self._params["mode"] == "now" else self._at_firing()
@@ -87,7 +87,7 @@ class BackingUp:
                 f"SCHEMA_UNKNOWN: the versions of the database's schema are not known ({self._silent}). Cannot "
                 "determine whether the schema stayed the same while the snapshots were being taken."
             )
-        return Outcome(
+        return ModuleOutcome(
             self._params["mode"] == "now",
             snapshot_started=backup.started,
             snapshot_started_before=backup.started_by,
@@ -95,18 +95,18 @@ class BackingUp:
             waited_for=sorted(self._waited_for),
             accepted=[reason.as_dict() for reason in dict.fromkeys(self._accepted)],
             attached=backup.attached,
-            schema=db_schema.kept_version(backup.schema_before, backup.schema_after),
+            schema=db_schema.find_stable_schema_version(backup.schema_before, backup.schema_after),
             discarded=self._discarded,
             members=backup.members(after),
             fingerprint=after.fingerprint,
             seconds=round(time.monotonic() - begun, 3),
         )
 
-    def _now(self) -> Started:
+    def _now(self) -> StartedBackup:
         """Start a backup, and a second and last one if the schema changed meanwhile."""
         values = {"kubeconfig": self._params["kubeconfig"], "run_id": self._params["run_id"] or ""}
         article = self._params["article"]
-        argv = fill_template(self._params["argv"], values, name="argv (what starts a backup)", article=article)
+        argv = fill_argv_template(self._params["argv"], values, name="argv (what starts a backup)", article=article)
         first = self._start(argv)
         if first.changed_reason is None:
             return first
@@ -114,14 +114,14 @@ class BackingUp:
         try:
             second = self._start(argv)
         except DsmError as error:
-            error.reasons = (*reasons_of(error), first.changed_reason)
+            error.reasons = (*list_error_reasons(error), first.changed_reason)
             error.details["discarded"] = self._discarded
             raise
         return self._fitting(second, "A backup was started twice, and neither can be used.")
 
-    def _start(self, argv: list[str]) -> Started:
+    def _start(self, argv: list[str]) -> StartedBackup:
         """Start a backup once no other one runs, or attach to the one that an earlier call of this run started."""
-        name = _operation_name(self._params["run_id"])
+        name = _build_operation_name(self._params["run_id"])
         check = self._shell.check_mode
         attaching = bool(self._params["run_id"]) and self._shell.operations.would_attach(name, argv)
         if attaching:
@@ -129,13 +129,13 @@ class BackingUp:
         else:
             if not check:
                 self._clear(name, argv)
-            waited_for, accepted = backup_schedule.wait_for_running(self._shell, self._reader)
+            waited_for, accepted = backup_schedule.wait_for_running_backups(self._shell, self._reader)
             self._waited_for.update(waited_for)
             self._accepted += accepted
             versions = self._agreed(self._params["timeout"], "No backup was started.")
         before = self._reader.read()
         if check:
-            return Started(None, before, versions, versions)
+            return StartedBackup(None, before, versions, versions)
         note = versions.as_note() if versions is not None else None
         done = self._shell.operations.start_or_attach(name, argv, timeout=self._params["timeout"], note=note)
         if done.rc != 0:
@@ -147,8 +147,10 @@ class BackingUp:
                 output_tail=done.output_tail,
             )
         if done.attached:
-            versions = db_schema.of_note(done.note)
-        return Started(done.started_at, before, versions, self._ask(), utc_text(time.time()), done.attached)
+            versions = db_schema.read_schema_note(done.note)
+        return StartedBackup(
+            done.started_at, before, versions, self._ask(), format_utc_time(time.time()), done.attached
+        )
 
     def _clear(self, name: str, argv: list[str]) -> None:
         """Wait for a backup that an earlier call left behind and forget it, so that this call does not attach to it."""
@@ -157,19 +159,19 @@ class BackingUp:
             self._shell.operations.start_or_attach(name, argv, timeout=self._params["timeout"])
         self._shell.operations.forget(name)
 
-    def _at_firing(self) -> Started:
+    def _at_firing(self) -> StartedBackup:
         """Wait for the scheduled backup, which cannot be repeated here if the schema changes meanwhile."""
-        firing = backup_schedule.next_firing(self._params)
-        started = utc_text(firing.timestamp())
+        firing = backup_schedule.require_next_backup_time(self._params)
+        started = format_utc_time(firing.timestamp())
         before = self._reader.read()
         if self._shell.check_mode:
             versions = self._agreed(0.0, "")
-            return Started(started, before, versions, versions)
-        backup_schedule.wait_until(firing - timedelta(seconds=_BEFORE_FIRING))
+            return StartedBackup(started, before, versions, versions)
+        backup_schedule.sleep_until(firing - timedelta(seconds=_BEFORE_FIRING))
         message = f"The scheduled backup of {started} cannot be used."
-        versions = self._agreed(backup_schedule.seconds_until(firing), message)
-        backup_schedule.wait_until(firing)
-        return self._fitting(Started(started, before, versions, self._ask()), message)
+        versions = self._agreed(backup_schedule.count_seconds_until(firing), message)
+        backup_schedule.sleep_until(firing)
+        return self._fitting(StartedBackup(started, before, versions, self._ask()), message)
 
     def _agreed(self, timeout: float, message: str) -> SchemaVersions | None:
         """Wait until all nodes have the same schema, or continue if no database pod can be queried.
@@ -190,19 +192,19 @@ class BackingUp:
         check = self._shell.check_mode
         try:
             versions: SchemaVersions | None
-            _elapsed, versions = wait_until(
+            _elapsed, versions = poll_until_met(
                 one_version, 0.0 if check else timeout, backup_schedule.POLL_SECONDS, "one schema"
             )
             return versions
         except TimedOut:
-            reason = db_schema.split_reason(splits[-1])
+            reason = db_schema.build_schema_split_reason(splits[-1])
         if check:
             self._shell.warn(f"{reason.code}: {reason.message} This run will wait until they match.")
         else:
             self._accepted += refuse_unless_accepted([reason], self._params["accept"], message)
         return splits[-1]
 
-    def _fitting(self, backup: Started, message: str) -> Started:
+    def _fitting(self, backup: StartedBackup, message: str) -> StartedBackup:
         """Return the backup. Raises :class:`Refused` if the schema changed meanwhile, and that is not accepted."""
         reason = backup.changed_reason
         if reason is not None:
@@ -216,5 +218,5 @@ class BackingUp:
         return versions
 
 
-def _operation_name(run_id: str | None) -> str:
+def _build_operation_name(run_id: str | None) -> str:
     return OPERATION + ("-" + re.sub(r"[^a-z0-9_.-]", "-", run_id.lower()) if run_id else "")[:50]

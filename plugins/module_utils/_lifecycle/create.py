@@ -12,27 +12,34 @@ import re
 import time
 import typing as t
 
-from .._base.errors import CommandFailed, Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
+from .._base.errors import CommandFailed, Refused, TimedOut, Unreadable, list_error_reasons, refuse_unless_accepted
 from .._base.filesystem import text_encoding
 from .._base.filesystem.atomic_write import write_atomic
-from .._base.module import Outcome, Shell, prefix_of
-from .._base.output.playbook_commands import prepare
-from .._base.parsers.json_documents import utc_text
+from .._base.module import ModuleContext, ModuleOutcome, read_prefix_length
+from .._base.output.playbook_commands import format_prepare_command
+from .._base.parsers.json_documents import format_utc_time
 from .._base.reasons import Reason, Reasons
-from .._base.settings.appliance import named
+from .._base.settings.appliance import format_appliance_keys
 from .._cluster import appliance_mismatch, local_node, topology
-from .._cluster.cluster_model import Member, Party
-from .._cluster.cluster_reader import reader_of, wait_until
+from .._cluster.cluster_model import Member, NodeIdentity
+from .._cluster.cluster_reader import build_cluster_reader, poll_until_met
 from .._cluster.config import config_addresses
 from .._cluster.config.config_file import ConfigFile
-from .._cluster.config.config_yaml import ConfigTextError, settings_besides
-from .._cluster.local_node import RUNS, cluster_files, files_of, local_fingerprint, read_marker, write_marker
+from .._cluster.config.config_yaml import ConfigTextError, list_other_keys
+from .._cluster.local_node import (
+    RUNS,
+    find_cluster_files,
+    flatten_cluster_files,
+    read_cluster_fingerprint,
+    read_creation_marker,
+    write_creation_marker,
+)
 from .._cluster.own_membership import MEMBER, NONE
-from .._cluster.peer_results import required
+from .._cluster.peer_results import require_peer_results
 from . import backup_config_rules, derived_config, vendor_command
-from .firewall.isolation_check import probe_isolation, service_addresses
+from .firewall.isolation_check import probe_isolation, resolve_service_addresses
 from .guards import virtual_address
-from .guards.membership_guards import CreateCase, create_reasons, version_reasons
+from .guards.membership_guards import CreateCase, check_cluster_creation, check_dsm_versions
 
 OPERATION = "create"
 _RUN_ID = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\Z")
@@ -45,23 +52,23 @@ _IF_ISOLATED = (
 )
 
 
-class Creating:
+class ClusterCreation:
     """Body of ``cluster_create``."""
 
-    def __init__(self, shell: Shell) -> None:
+    def __init__(self, shell: ModuleContext) -> None:
         self._shell = shell
         self._params = shell.params
         self._begun = time.monotonic()
         self._command_seconds = 0.0
-        self._host = shell.host_identity()
+        self._host = shell.read_host_identity()
         if "/" not in self._params["self_address"]:
-            prefix = prefix_of(shell.runner, self._params["self_address"])
+            prefix = read_prefix_length(shell.runner, self._params["self_address"])
             self._params["self_address"] += f"/{prefix}" if prefix is not None else ""
-        self._me = Party(self._host.name, tuple(self._host.addresses))
-        self._reader = reader_of(shell, timeout=20.0)
-        self._observations = required(shell.params)
+        self._me = NodeIdentity(self._host.name, tuple(self._host.addresses))
+        self._reader = build_cluster_reader(shell, timeout=20.0)
+        self._observations = require_peer_results(shell.params)
         self._source = shell.appliance.config_of_recovery or self._params["config"]
-        self._derived: derived_config.Derived | None = None
+        self._derived: derived_config.DerivedConfig | None = None
         self._accepted: list[Reason] = []
         #: the settings that may explain why the cluster was not complete when it was last seen
         self._hint = ""
@@ -73,11 +80,11 @@ class Creating:
             )
         self._path = f"{RUNS}/{self._params['run_id']}/config.yaml"
 
-    def run(self) -> Outcome:
+    def run(self) -> ModuleOutcome:
         """Create the cluster, or go on with the one that this run has begun, and return its fingerprint and marker."""
-        marker = read_marker()
-        standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
-        fingerprint = local_fingerprint(self._params["kubeconfig"])
+        marker = read_creation_marker()
+        standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
+        fingerprint = read_cluster_fingerprint(self._params["kubeconfig"])
         is_of_this_run = self._is_of_this_run(marker)
         status = self._shell.operations.status(OPERATION)
         under_way = is_of_this_run and status is not None and status.running
@@ -99,7 +106,7 @@ class Creating:
         try:
             self._start_and_wait()
         except (CommandFailed, TimedOut) as error:
-            if local_node.present_state([local_node.ISOLATED_MARKER]):
+            if local_node.select_paths_with_files([local_node.ISOLATED_MARKER]):
                 error.remedy = f"{_IF_ISOLATED} {error.remedy or error.default_remedy}"
             raise
         self._command_seconds = time.monotonic() - started
@@ -112,25 +119,25 @@ class Creating:
     def _check(self, standing: str, why: str, marker: dict[str, t.Any] | None, fingerprint: str | None) -> None:
         """Refuse with all reasons at once: host, state, isolation and configuration."""
         params = self._params
-        reasons = self._shell.wrong_host_reasons(self._host)
-        reasons += create_reasons(
+        reasons = self._shell.check_confirmed_host(self._host)
+        reasons += check_cluster_creation(
             CreateCase(
                 subject=self._me,
                 host_role=params["host_role"],
                 membership=standing,
                 membership_why=why,
-                state_paths=tuple(files_of(cluster_files(params["state_paths"]))),
+                state_paths=tuple(flatten_cluster_files(find_cluster_files(params["state_paths"]))),
                 marker=marker,
                 run_id=params["run_id"],
                 fingerprint=fingerprint,
                 observations=self._observations,
             )
         )
-        reasons += self_address_reasons(params["self_address"], self._host.addresses)
-        reasons += version_reasons(params["own_version"], None)
+        reasons += check_self_address(params["self_address"], self._host.addresses)
+        reasons += check_dsm_versions(params["own_version"], None)
         reasons += self._config_reasons()
         reasons += probe_isolation(params["isolation"], self._host.every_address)
-        reasons += vendor_command.conflict_reasons(self._shell, OPERATION)
+        reasons += vendor_command.check_conflicting_operations(self._shell, OPERATION)
         if standing == NONE:
             reasons += self._argument_reasons()
         self._accepted = refuse_unless_accepted(
@@ -142,37 +149,44 @@ class Creating:
         given = {OPERATION: self._shell.appliance.create_args}
         if self._params["purpose"] == "drill":
             given["reset"] = self._shell.appliance.reset_args
-        return vendor_command.argument_reasons(self._shell, given)
+        return vendor_command.check_required_arguments(self._shell, given)
 
     def _config_reasons(self) -> list[Reason]:
         params = self._params
         path = self._source
         try:
-            text = "\n".join(text_encoding.lines(ConfigFile(path, "").read()))
-            self._derived = derived_config.derive(text, params["drop_directory"])
+            text = "\n".join(text_encoding.split_lines(ConfigFile(path, "").read()))
+            self._derived = derived_config.derive_config(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
             if error.code == "CONFIG_MISSING" and self._shell.appliance.derives_config:
-                error.remedy = f"Let a preparation make it: {prepare(self._host.name)}"
+                error.remedy = f"Let a preparation make it: {format_prepare_command(self._host.name)}"
             elif error.code == "CONFIG_MISSING" and path != params["config"]:
-                error.remedy = f"Put the config.yaml of the recovery there, or correct {named('recovery_config_path')}."
-            return reasons_of(error)
+                error.remedy = (
+                    "Put the config.yaml of the recovery there, "
+                    f"or correct {format_appliance_keys('recovery_config_path')}."
+                )
+            return list_error_reasons(error)
         except ConfigTextError as error:
             return Reasons.of(
                 "CONFIG_INVALID",
                 f"{path}, line {error.line}: {error.problem}.",
                 "Correct it. Use spaces for indentation, and each key only once.",
             )
-        reasons = backup_config_rules.emptied(path, settings_besides(text, derived_config.BACKUP_BLOCKS))
-        reasons += derived_config.derived_reasons(self._derived, params["drop_directory"], params["forbidden_paths"])
+        reasons = backup_config_rules.check_other_settings(path, list_other_keys(text, derived_config.BACKUP_BLOCKS))
+        reasons += derived_config.check_derived_config(
+            self._derived, params["drop_directory"], params["forbidden_paths"]
+        )
         return reasons + self._address_reasons(self._derived.text)
 
     def _address_reasons(self, text: str) -> list[Reason]:
-        in_config = config_addresses.addresses_in(text)
+        in_config = config_addresses.list_distinct_addresses(text)
         isolation = self._params["isolation"]
         if not in_config or not self._shell.appliance.virtual_address:
             return []
         nodes = [*self._host.addresses, *(endpoint["address"] for endpoint in isolation["production_endpoints"])]
-        return virtual_address.reasons(self._source, in_config, service_addresses(isolation), nodes)
+        return virtual_address.check_service_address(
+            self._source, in_config, resolve_service_addresses(isolation), nodes
+        )
 
     def _prepare(self) -> dict[str, t.Any]:
         """Write the derived configuration and then the marker, before anything starts. Return the marker."""
@@ -183,11 +197,11 @@ class Creating:
             "process": self._observations.process,
             "host": self._host.name,
             "purpose": self._params["purpose"],
-            "created_at": utc_text(time.time()),
+            "created_at": format_utc_time(time.time()),
             "fingerprint": None,
             "production_fingerprint": self._observations.log.production,
         }
-        write_marker(marker)
+        write_creation_marker(marker)
         return marker
 
     def _write_config(self) -> None:
@@ -210,14 +224,16 @@ class Creating:
 
     def _start_and_wait(self) -> None:
         address = self._params["self_address"]
-        arguments = vendor_command.filled(self._shell, self._shell.appliance.create_args, address)
-        ended = vendor_command.run(self._shell, vendor_command.create(address, self._path, arguments))
+        arguments = vendor_command.fill_placeholders(self._shell, self._shell.appliance.create_args, address)
+        ended = vendor_command.run_vendor_command(
+            self._shell, vendor_command.build_create_command(address, self._path, arguments)
+        )
         try:
             patience = self._params["timeout"] if ended.rc == 0 else _LAST_CHANCE
-            wait_until(self._look, patience, _POLL, "the new cluster is complete")
+            poll_until_met(self._look, patience, _POLL, "the new cluster is complete")
         except TimedOut as error:
-            hint = self._hint if ended.rc == 0 and self._hint else vendor_command.settings_hint("create_args")
-            raise vendor_command.failed(
+            hint = self._hint if ended.rc == 0 and self._hint else vendor_command.format_settings_hint("create_args")
+            raise vendor_command.build_command_error(
                 OPERATION,
                 ended,
                 "but the cluster is not complete",
@@ -231,21 +247,23 @@ class Creating:
     def _look(self) -> tuple[bool, t.Any]:
         cluster = self._reader.read(prefer_node=self._host.name)
         member = cluster.member(*self._me.names)
-        found = appliance_mismatch.of_cluster(cluster, self._shell.appliance)
+        found = appliance_mismatch.check_pod_settings(cluster, self._shell.appliance)
         self._hint = " ".join(f"{reason.code}: {reason.message}; {reason.remedy}." for reason in found)
         if not found and member is not None and member.up(True):
-            self._hint = f"If its back end needs data to start, set {named('backend_starts_empty')} to false."
-            self._hint += f" If pods cannot read their files, set {named('umask')}."
+            self._hint = (
+                f"If its back end needs data to start, set {format_appliance_keys('backend_starts_empty')} to false."
+            )
+            self._hint += f" If pods cannot read their files, set {format_appliance_keys('umask')}."
         return self._is_complete(member), member.as_dict() if member else None
 
     def _is_complete(self, member: Member | None) -> bool:
         if member is None:
             return False
-        return topology.is_healthy(member) if self._shell.appliance.backend_starts_empty else member.up(True)
+        return topology.is_member_healthy(member) if self._shell.appliance.backend_starts_empty else member.up(True)
 
-    def _settle(self, marker: dict[str, t.Any], before: dict[str, t.Any], known: str | None) -> Outcome:
+    def _settle(self, marker: dict[str, t.Any], before: dict[str, t.Any], known: str | None) -> ModuleOutcome:
         """Add the fingerprint of the new cluster to the marker, and return the outcome of the module."""
-        fingerprint = known or local_fingerprint(self._params["kubeconfig"])
+        fingerprint = known or read_cluster_fingerprint(self._params["kubeconfig"])
         production = (self._observations.log.production, marker.get("production_fingerprint"))
         if fingerprint is not None and fingerprint in production:
             raise Refused(
@@ -254,7 +272,7 @@ class Creating:
         changed = known is None or marker.get("fingerprint") != fingerprint
         if marker.get("fingerprint") != fingerprint and not self._shell.check_mode:
             marker = dict(marker, fingerprint=fingerprint)
-            write_marker(marker)
+            write_creation_marker(marker)
         return self._outcome(changed, before, {"cluster": fingerprint}, fingerprint, marker)
 
     def _outcome(
@@ -264,8 +282,8 @@ class Creating:
         after: dict[str, t.Any],
         fingerprint: str | None,
         marker: dict[str, t.Any] | None,
-    ) -> Outcome:
-        return Outcome(
+    ) -> ModuleOutcome:
+        return ModuleOutcome(
             changed,
             before,
             after,
@@ -280,7 +298,7 @@ class Creating:
         )
 
 
-def self_address_reasons(self_address: str, own: t.Sequence[str]) -> list[Reason]:
+def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
     """Return a reason unless ``self_address`` is an address of this host with the prefix length for ``--self``."""
     if "/" not in self_address:
         return Reasons.of(

@@ -16,7 +16,7 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base.reasons import Reason, Reasons
-from .._cluster.config.config_yaml import blocks, read_block, write_block
+from .._cluster.config.config_yaml import parse_top_level_blocks, read_block, write_block
 
 BACKUP_BLOCKS = ("backup", "auditBackup")
 #: Documented keys of a backup block. If there is any other key, the destination of the backups is unknown.
@@ -25,7 +25,7 @@ _QUOTED_OR_COMMENT = re.compile(r"""(?P<quoted>(?<!\w)(?:"[^"\n]*"|'[^'\n]*'))|(
 
 
 @dataclass(frozen=True)
-class Derived:
+class DerivedConfig:
     """``text`` of the derived file, and which blocks were removed or redirected."""
 
     text: str
@@ -33,7 +33,7 @@ class Derived:
     redirected: tuple[str, ...]
 
 
-def derive(text: str, drop_directory: str | None) -> Derived:
+def derive_config(text: str, drop_directory: str | None) -> DerivedConfig:
     """Return the file with its backup blocks removed, or pointed to the run's own drop directory.
 
     A block with an unknown kind of destination is removed in both cases. The rest of the text stays byte for byte.
@@ -53,14 +53,16 @@ def derive(text: str, drop_directory: str | None) -> Derived:
         else:
             text = write_block(text, key, None)
             removed.append(key)
-    return Derived(text, tuple(removed), tuple(redirected))
+    return DerivedConfig(text, tuple(removed), tuple(redirected))
 
 
-def derived_reasons(derived: Derived, drop_directory: str | None, forbidden: t.Iterable[str]) -> list[Reason]:
+def check_derived_config(
+    derived: DerivedConfig, drop_directory: str | None, forbidden: t.Iterable[str]
+) -> list[Reason]:
     """Return the reasons against creating a cluster with this file, such as a path of production that is in it."""
     paths = [path.rstrip("/") or "/" for path in forbidden if path]
-    reasons = Reasons(_named_path_reasons(derived, paths) or _drop_directory_reasons(drop_directory, paths))
-    keys = [block.key for block in blocks(derived.text)]
+    reasons = Reasons(_check_forbidden_paths(derived, paths) or _check_drop_directory(drop_directory, paths))
+    keys = [block.key for block in parse_top_level_blocks(derived.text)]
     unknown = [key for key in keys if "backup" in key.lower() and key not in BACKUP_BLOCKS]
     if unknown:
         reasons.add(
@@ -72,7 +74,7 @@ def derived_reasons(derived: Derived, drop_directory: str | None, forbidden: t.I
     return reasons
 
 
-def _named_path_reasons(derived: Derived, forbidden: t.Sequence[str]) -> list[Reason]:
+def _check_forbidden_paths(derived: DerivedConfig, forbidden: t.Sequence[str]) -> list[Reason]:
     """Return a reason if the file names a forbidden path outside of its comments."""
     content = _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or "", derived.text)
     named = ", ".join(sorted({path for path in forbidden if path != "/" and path in content}))
@@ -87,7 +89,7 @@ def _named_path_reasons(derived: Derived, forbidden: t.Sequence[str]) -> list[Re
     )
 
 
-def _drop_directory_reasons(drop_directory: str | None, forbidden: t.Sequence[str]) -> list[Reason]:
+def _check_drop_directory(drop_directory: str | None, forbidden: t.Sequence[str]) -> list[Reason]:
     """Return a reason if the drop directory lies in a forbidden path."""
     if not drop_directory:
         return []

@@ -13,17 +13,17 @@ import typing as t
 
 from .._base import names
 from .._base.errors import Refused, TimedOut, refuse_unless_accepted
-from .._base.module import Outcome, Shell
-from .._base.output.rerun_offers import adding
-from .._base.parsers.json_documents import utc_seconds
+from .._base.module import ModuleContext, ModuleOutcome
+from .._base.output.rerun_offers import build_offer
+from .._base.parsers.json_documents import parse_utc_time
 from .._base.process.runner import OperationResult
-from .._base.process.site_commands import argv_reasons
+from .._base.process.site_commands import check_argv_characters
 from .._base.reasons import Reason, Reasons
 from .._cluster import topology
-from .._cluster.cluster_model import GUEST_LABEL, Cluster, Member, Party
-from .._cluster.cluster_reader import ClusterUnavailable, reader_of, wait_until
-from .._cluster.config.config_file import note_join
-from .._cluster.local_node import CREATION_MARKER, remove_markers, try_connection, write_marker
+from .._cluster.cluster_model import GUEST_LABEL, ClusterReading, Member, NodeIdentity
+from .._cluster.cluster_reader import ClusterUnavailable, build_cluster_reader, poll_until_met
+from .._cluster.config.config_file import record_join
+from .._cluster.local_node import CREATION_MARKER, remove_markers, try_connection, write_creation_marker
 from .._cluster.own_membership import LEFTOVER, MEMBER, NONE
 from .._cluster.parsers import versions
 from .._cluster.parsers.kubeadm import TOKEN_ANYWHERE
@@ -36,28 +36,28 @@ _POLL = 1.0
 HALF_DONE_AFTER = 120.0
 
 
-class Joining:
+class NodeJoin:
     """Body of ``cluster_join``."""
 
-    def __init__(self, shell: Shell) -> None:
+    def __init__(self, shell: ModuleContext) -> None:
         self._shell = shell
         self._params = shell.params
-        self._host = shell.host_identity()
+        self._host = shell.read_host_identity()
         self._params["confirm"] = self._params["confirm"] or self._host.name
         name = self._params["node_name"] or self._host.name
-        self._me = Party(name, (self._host.name, *self._host.addresses))
-        self._reader = reader_of(shell, timeout=20.0)
-        self._peer = names.spelling(self._params["peer"])
+        self._me = NodeIdentity(name, (self._host.name, *self._host.addresses))
+        self._reader = build_cluster_reader(shell, timeout=20.0)
+        self._peer = names.normalise_name(self._params["peer"])
         self._accepted: list[Reason] = []
         self._half_done_since: float | None = None
         self._before = "absent"
         self._changed = False
 
-    def run(self) -> Outcome:
+    def run(self) -> ModuleOutcome:
         """Start the join or attach to a running one, and return how far it has come."""
         begun = self._shell.operations.status(OPERATION)
         command_runs = begun is not None and begun.running
-        standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
+        standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         ended_unseen = begun is not None and begun.has_succeeded_unreported
         # On an empty host, such a join was wiped since.
         under_way = command_runs or (ended_unseen and standing != NONE)
@@ -87,7 +87,7 @@ class Joining:
         self._prepare_marker()
         self._start_or_attach()
 
-    def _finish(self, member: Member, cluster: Cluster | None) -> Outcome:
+    def _finish(self, member: Member, cluster: ClusterReading | None) -> ModuleOutcome:
         """The cluster lists this node already, so it is at most waited for."""
         if not self._has_joined(member):
             return self._outcome("member") if self._shell.check_mode else self._follow()
@@ -95,7 +95,7 @@ class Joining:
             self._shell.operations.acknowledge(OPERATION)
         return self._outcome("member", member, cluster)
 
-    def _follow(self) -> Outcome:
+    def _follow(self) -> ModuleOutcome:
         """Wait for the end of the join, unless the caller watches it itself."""
         if self._params["wait"]:
             return self._await()
@@ -109,7 +109,7 @@ class Joining:
         self._failed(begun)
         return True
 
-    def _mine(self, cluster: Cluster | None) -> Member | None:
+    def _mine(self, cluster: ClusterReading | None) -> Member | None:
         return cluster.member(*self._me.names) if cluster is not None else None
 
     def _label(self, member: Member | None) -> None:
@@ -125,17 +125,17 @@ class Joining:
         except ClusterUnavailable as error:
             self._shell.warn(f"The label {GUEST_LABEL} of {member.name} was not changed: {error.message}")
 
-    def _check(self, standing: str, why: str, cluster: Cluster | None, under_way: bool) -> None:
+    def _check(self, standing: str, why: str, cluster: ClusterReading | None, under_way: bool) -> None:
         """Refuse with all reasons at once; a join that is already running was checked when it began."""
         params = self._params
-        mine = names.spellings([*self._me.names, "localhost", "127.0.0.1", "::1"])
-        members = list(map(names.spelling, params["members"]))
-        reasons = Reasons(self._shell.wrong_host_reasons(self._host))
+        mine = names.normalise_names([*self._me.names, "localhost", "127.0.0.1", "::1"])
+        members = list(map(names.normalise_name, params["members"]))
+        reasons = Reasons(self._shell.check_confirmed_host(self._host))
         token = params["token"]
         # In check mode, there may be no token yet.
         checked = None if token is None and self._shell.check_mode else token or ""
-        reasons += core.join_input_reasons(checked, self._peer, mine, members)
-        reasons += argv_reasons(params["extra_args"])
+        reasons += core.check_join_arguments(checked, self._peer, mine, members)
+        reasons += check_argv_characters(params["extra_args"])
         if standing == MEMBER:
             if cluster is None or cluster.member(self._peer) is None:
                 reasons.add(
@@ -151,8 +151,10 @@ class Joining:
         """Return the reasons against starting. A peer that is invalid by the ``known`` codes is not contacted."""
         params = self._params
         said = params["own_version"] or ""
-        reasons = Reasons(core.version_reasons(versions.printed(said) or said, params["cluster_version"]))
-        reasons += core.token_reasons(_seconds(params["token_expires"]), time.time())
+        reasons = Reasons(
+            core.check_dsm_versions(versions.find_version_in_output(said) or said, params["cluster_version"])
+        )
+        reasons += core.check_token_expiry(_parse_token_expiry(params["token_expires"]), time.time())
         if standing == LEFTOVER:
             reasons.add(
                 "LEFTOVER",
@@ -174,7 +176,7 @@ class Joining:
                 f"{self._peer} does not respond on any of the ports {', '.join(map(str, params['peer_ports']))}.",
                 "Check that it is a member, that it is up, and that this host can reach these ports.",
             )
-        return reasons + vendor_command.conflict_reasons(self._shell, OPERATION)
+        return reasons + vendor_command.check_conflicting_operations(self._shell, OPERATION)
 
     def _argument_reasons(self) -> list[Reason]:
         """Return reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
@@ -182,35 +184,39 @@ class Joining:
         given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
         if self._params["guest"]:
             given.update(remove=list(settings.remove_args), reset=list(settings.reset_args))
-        return vendor_command.argument_reasons(self._shell, given)
+        return vendor_command.check_required_arguments(self._shell, given)
 
     def _prepare_marker(self) -> None:
         """Copy the marker of the unaccepted cluster that this host joins, or remove old ones if it joins production."""
         marker = self._params["trial"]
         if marker:
-            write_marker(dict(marker, host=self._host.name, created_on=marker.get("created_on") or marker.get("host")))
+            write_creation_marker(
+                dict(marker, host=self._host.name, created_on=marker.get("created_on") or marker.get("host"))
+            )
         else:
             remove_markers()
-        note_join(os.path.dirname(CREATION_MARKER))
+        record_join(os.path.dirname(CREATION_MARKER))
 
     def _start_or_attach(self) -> None:
         token = self._params["token"] or ""
-        settings = vendor_command.filled(self._shell, self._shell.appliance.join_args)
-        argv = vendor_command.join(self._peer, token, [*settings, *self._params["extra_args"]])
-        vendor_command.run(self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False)
+        settings = vendor_command.fill_placeholders(self._shell, self._shell.appliance.join_args)
+        argv = vendor_command.build_join_command(self._peer, token, [*settings, *self._params["extra_args"]])
+        vendor_command.run_vendor_command(
+            self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False
+        )
 
     def _report_early_failure(self) -> None:
         """Raise an error if the command has failed already. The node would never appear."""
         status = self._shell.operations.status(OPERATION)
         if status is not None and _has_failed(status):
-            standing, _why, _cluster = self._reader.own_standing(self._me, self._params["state_paths"])
+            standing, _why, _cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
             if standing != MEMBER:
                 self._failed(status)
 
-    def _await(self) -> Outcome:
-        outcome: Outcome
+    def _await(self) -> ModuleOutcome:
+        outcome: ModuleOutcome
         try:
-            _elapsed, outcome = wait_until(
+            _elapsed, outcome = poll_until_met(
                 self._look, self._params["timeout"], _POLL, f"{self._host.name} is a full member"
             )
         except TimedOut as error:
@@ -226,7 +232,7 @@ class Joining:
         return outcome
 
     def _has_joined(self, member: Member) -> bool:
-        return topology.is_healthy(member) if self._params["serving"] else member.up(True)
+        return topology.is_member_healthy(member) if self._params["serving"] else member.up(True)
 
     def _look(self) -> tuple[bool, t.Any]:
         """Return True and the outcome if the join has ended, else False and the current state."""
@@ -234,7 +240,7 @@ class Joining:
         if status is not None and status.running:
             # The cluster does not show the final state yet, and querying it would slow down the busy node.
             return False, {"standing": "the vendor's command is running", "operation_running": True, "node": None}
-        standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
+        standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         member = self._mine(cluster)
         if standing == MEMBER and member is not None and self._has_joined(member):
             ended = self._shell.operations.acknowledge(OPERATION)
@@ -262,9 +268,9 @@ class Joining:
             "Remove this node on another member (cluster_remove), wipe it (cluster_reset with because: removed), and "
             "join again."
         )
-        by_playbook = adding("The playbook prepare_dr_node does all that if you add", dsm_also_dead=member.name)
+        by_playbook = build_offer("The playbook prepare_dr_node does all that if you add", dsm_also_dead=member.name)
         offers = [by_playbook] if self._params["guest"] else []
-        error = vendor_command.failed(
+        error = vendor_command.build_command_error(
             OPERATION,
             status,
             f"and {member.name} is in the cluster, but did not become a full member within {HALF_DONE_AFTER:g} s",
@@ -275,11 +281,11 @@ class Joining:
         error.offers = offers
         raise error
 
-    def _failed(self, ended: OperationResult) -> Outcome:
+    def _failed(self, ended: OperationResult) -> ModuleOutcome:
         self._shell.operations.acknowledge(OPERATION)
         if self._wants_approval(ended):
             return self._outcome("awaiting_approval", words=ended.output_tail)
-        raise vendor_command.failed(
+        raise vendor_command.build_command_error(
             OPERATION,
             ended,
             "and this host is not a member",
@@ -287,15 +293,15 @@ class Joining:
             "Read the output above. Check whether the token has expired (kubeadm token list on a member), whether "
             "the node has the release of the cluster, and whether attestation is reachable. Then run the same playbook "
             "again, which cleans the node up and gets a new token. "
-            f"{vendor_command.settings_hint('join_args')} dsm_join_extra_args adds arguments, too.",
+            f"{vendor_command.format_settings_hint('join_args')} dsm_join_extra_args adds arguments, too.",
         )
 
     def _wants_approval(self, status: OperationResult) -> bool:
         return re.search(self._params["approval_pattern"], status.output_tail) is not None
 
     def _outcome(
-        self, state: str, member: Member | None = None, cluster: Cluster | None = None, words: str | None = None
-    ) -> Outcome:
+        self, state: str, member: Member | None = None, cluster: ClusterReading | None = None, words: str | None = None
+    ) -> ModuleOutcome:
         wanted = self._params["datacenter"]
         if member is not None and wanted and member.ring is not None and member.ring.datacenter != wanted:
             self._shell.warn(
@@ -310,7 +316,7 @@ class Joining:
                 "Its marker does not match its cluster, so it cannot be reset as a trial. Find out which cluster the "
                 "peer belongs to.",
             )
-        return Outcome(
+        return ModuleOutcome(
             self._changed,
             {"state": self._before},
             {"state": state},
@@ -330,7 +336,7 @@ def _has_failed(status: OperationResult) -> bool:
     return not status.running and status.rc != 0
 
 
-def _seconds(moment: str | None) -> float | None:
+def _parse_token_expiry(moment: str | None) -> float | None:
     """Return the seconds since the epoch of a UTC time as ``join_token`` writes it.
 
     :raises Refused: the time is invalid
@@ -338,7 +344,7 @@ def _seconds(moment: str | None) -> float | None:
     if not moment:
         return None
     try:
-        return utc_seconds(moment)
+        return parse_utc_time(moment)
     except ValueError as error:
         raise Refused(
             f"token_expires cannot be read: {error}",

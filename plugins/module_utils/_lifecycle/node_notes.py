@@ -23,10 +23,10 @@ def update_notes(notes: t.Mapping[str, t.Any], check_mode: bool) -> bool:
     """Write these notes in their order, remove those that are None, and return whether any was different."""
     if unknown := sorted(set(notes) - set(NAMES)):
         raise Refused(f"There is no note {', '.join(unknown)}.", "BAD_ARGUMENTS", f"Use one of {', '.join(NAMES)}.")
-    wanted = {os.path.join(DIRECTORY, name): _encode(value) for name, value in notes.items()}
+    wanted = {os.path.join(DIRECTORY, name): _encode_note(value) for name, value in notes.items()}
     changes = {path: content for path, content in wanted.items() if content != read_file(path)}
     if not check_mode:
-        with explaining_errors():
+        with explain_write_errors():
             for path, content in changes.items():
                 write_note(path, content)
     return bool(changes)
@@ -45,7 +45,7 @@ def write_note(path: str, content: bytes | None) -> None:
     """Replace a file that only root can read. None removes it."""
     directory = os.path.dirname(path)
     if content is None:
-        atomic_write.remove(path)
+        atomic_write.delete_file(path)
         return
     os.makedirs(directory, exist_ok=True)
     os.chmod(directory, 0o700)
@@ -53,7 +53,7 @@ def write_note(path: str, content: bytes | None) -> None:
 
 
 @contextlib.contextmanager
-def explaining_errors() -> t.Iterator[None]:
+def explain_write_errors() -> t.Iterator[None]:
     """Report a disk that is full or read-only as that, and not as a bug."""
     try:
         yield
@@ -65,7 +65,7 @@ def explaining_errors() -> t.Iterator[None]:
         raise DsmError(message, code, "Repair that, then run this again.") from None
 
 
-def _encode(value: t.Any) -> bytes | None:
+def _encode_note(value: t.Any) -> bytes | None:
     if value is None:
         return None
     return (value if isinstance(value, str) else json.dumps(value, sort_keys=True)).encode()

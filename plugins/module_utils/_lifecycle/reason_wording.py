@@ -9,22 +9,22 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._base.output.rerun_offers import beside
-from .._base.output.tables import grouped
-from .._base.reasons import Reason, accepting, offered
+from .._base.output.rerun_offers import build_offers_field
+from .._base.output.tables import group_by_key
+from .._base.reasons import Reason, build_accept_offer, list_refusal_offers
 
 Given = t.Mapping[str, t.Any]
 Codes = t.Union[str, t.Iterable[str], None]
 
 
-def explained(reason: Reason, has_remedy: bool = True) -> str:
+def format_reason(reason: Reason, has_remedy: bool = True) -> str:
     """Return the line of a reason: its code, its message and what to do."""
     # The message of a module may already end with a full stop.
     cause = f"{reason.code}: {reason.message.rstrip('.')}."
-    return f"{cause} {_remedy(reason.remedy)}" if has_remedy else cause
+    return f"{cause} {_format_remedy(reason.remedy)}" if has_remedy else cause
 
 
-def sentences(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool = False) -> list[str]:
+def format_reasons(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool = False) -> list[str]:
     """Return a line for each reason, and how to accept those that are soft.
 
     :param accepted: codes that this run already accepts; the suggested option repeats them
@@ -32,12 +32,12 @@ def sentences(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool 
     """
     reasons = list(reasons)
     found = [Reason.from_dict(given) for given in reasons]
-    found = _join_alike(found) if condensed else found
+    found = _merge_alike_reasons(found) if condensed else found
     lines = []
     for number, reason in enumerate(found, 1):
         comes_again = condensed and any(later.remedy == reason.remedy for later in found[number:])
-        lines.append(explained(reason, has_remedy=not comes_again))
-    acceptance = accepting(_with_tokens(reasons), accepted)
+        lines.append(format_reason(reason, has_remedy=not comes_again))
+    acceptance = build_accept_offer(_replace_codes_with_tokens(reasons), accepted)
     if not acceptance:
         return lines
     soft = list(dict.fromkeys(reason.code for reason in found if not reason.hard))
@@ -49,29 +49,36 @@ def sentences(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool 
     return lines
 
 
-def _join_alike(reasons: t.Sequence[Reason]) -> list[Reason]:
+def _merge_alike_reasons(reasons: t.Sequence[Reason]) -> list[Reason]:
     """Return one reason for those that differ only in their messages, such as the same one for several hosts."""
-    messages = grouped((replace(reason, message=""), reason.message.rstrip(".")) for reason in reasons)
+    messages = group_by_key((replace(reason, message=""), reason.message.rstrip(".")) for reason in reasons)
     return [replace(reason, message="; ".join(alike)) for reason, alike in messages.items()]
 
 
-def refusal(reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()) -> dict[str, t.Any]:
+def build_refusal_result(
+    reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()
+) -> dict[str, t.Any]:
     """Return the result of a task that refuses: these sentences after the notes, and the offers in them."""
-    lines = [*notes, *sentences(reasons, accepted, condensed=True)]
-    return {"msg": "\n".join(lines), **beside(offered(_with_tokens(reasons), accepted))}
+    lines = [*notes, *format_reasons(reasons, accepted, condensed=True)]
+    return {
+        "msg": "\n".join(lines),
+        **build_offers_field(list_refusal_offers(_replace_codes_with_tokens(reasons), accepted)),
+    }
 
 
-def _with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
+def _replace_codes_with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
     """Return reasons with what accepts them as their codes. The planner adds whom a reason is about, and the day."""
     return [replace(Reason.from_dict(given), code=str(given.get("token") or given["code"])) for given in reasons]
 
 
-def _remedy(text: str) -> str:
+def _format_remedy(text: str) -> str:
     """Return a remedy as a sentence. A question such as "Did you mean dsm_keep?" needs no introduction."""
     return text if text.startswith("Did you mean ") else f"What to do: {text.rstrip('.')}."
 
 
-def shortfall(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], target: int = 3) -> list[str]:
+def format_expansion_shortfall(
+    hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], target: int = 3
+) -> list[str]:
     """Return lines that say why the restored cluster has too few nodes; none if it has enough or no host refused.
 
     If it has enough, they say why a member is still isolated.

@@ -13,24 +13,24 @@ import time
 from typing import Any, Mapping, NamedTuple, Sequence
 
 from .._api import health
-from .._api.client import Api
-from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_of
+from .._api.client import ApiClient
+from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, list_error_reasons
 from .._base.filesystem.atomic_write import read_json, write_json
-from .._base.filesystem.disk import pieces
-from .._base.output.rerun_offers import Offer, adding
-from .._base.parsers.json_documents import utc_text
-from .._base.process.runner import Operations, fill_template
-from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split
+from .._base.filesystem.disk import read_in_chunks
+from .._base.output.rerun_offers import Offer, build_offer
+from .._base.parsers.json_documents import format_utc_time
+from .._base.process.runner import DetachedOperations, fill_argv_template
+from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split_by_acceptance
 from .._base.settings import appliance
 from .._cluster.database import kept_copies
-from .._store.backups.manifest import FileEntry, tree_digest
+from .._store.backups.manifest import FileEntry, compute_tree_digest
 from . import restore_rules, restore_secrets
-from .restore_rules import ARTICLE, Candidate
+from .restore_rules import ARTICLE, RestoreCandidate
 
 _UNSAFE = re.compile(r"[^a-z0-9_.-]+")
 
 
-class Step(NamedTuple):
+class RestoreStep(NamedTuple):
     """A restore command of the operator."""
 
     name: str
@@ -39,7 +39,7 @@ class Step(NamedTuple):
     key_error: str = ""
 
 
-def filled_steps(params: Mapping[str, Any], candidate: Candidate) -> list[Step]:
+def build_restore_steps(params: Mapping[str, Any], candidate: RestoreCandidate) -> list[RestoreStep]:
     """Return the operator's steps with the values of a candidate filled in.
 
     Raises :class:`TemplateMissing` if there are no steps, and :class:`Refused` if a placeholder is unknown or the steps
@@ -53,60 +53,62 @@ def filled_steps(params: Mapping[str, Any], candidate: Candidate) -> list[Step]:
         "config": params["config"],
         "kubeconfig": params["kubeconfig"],
         "run_id": params["run_id"] or "",
-        "secrets": restore_secrets.path(params),
+        "secrets": restore_secrets.choose_secrets_path(params),
     }
     if not steps:
-        fill_template(None, values, name="steps (what restores a backup)", article=ARTICLE)
+        fill_argv_template(None, values, name="steps (what restores a backup)", article=ARTICLE)
     filled = [
-        Step(
+        RestoreStep(
             step["name"],
-            fill_template(step["argv"], values, name=step["name"], article=ARTICLE),
+            fill_argv_template(step["argv"], values, name=step["name"], article=ARTICLE),
             step.get("key_error") or "",
         )
         for step in steps
     ]
-    reasons = restore_rules.step_reasons(steps)
+    reasons = restore_rules.check_restore_steps(steps)
     if reasons:
         raise Refused("These steps would not restore a backup.", reasons[0].code, reasons=reasons)
     return filled
 
 
-def template_reasons(params: Mapping[str, Any], candidates: Sequence[Candidate]) -> list[Reason]:
+def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[RestoreCandidate]) -> list[Reason]:
     """Return why the operator's steps cannot work with any candidate."""
     try:
         for candidate in candidates[:1]:
-            filled_steps(params, candidate)
+            build_restore_steps(params, candidate)
     except DsmError as error:
-        return reasons_of(error)
+        return list_error_reasons(error)
     return []
 
 
-def choose(
-    candidates: Sequence[Candidate], host: restore_rules.Host, params: Mapping[str, Any]
-) -> tuple[Candidate | None, list[Reason], list[dict[str, Any]]]:
+def choose_staged_backup(
+    candidates: Sequence[RestoreCandidate], host: restore_rules.RestoreTarget, params: Mapping[str, Any]
+) -> tuple[RestoreCandidate | None, list[Reason], list[dict[str, Any]]]:
     """Return the first usable candidate, the reasons accepted for it, and the candidates that were skipped."""
     passed_over: list[dict[str, Any]] = []
     ledger = (params["testimony"] or {}).get("ledger") or {}
     for candidate in candidates:
-        reasons = restore_rules.candidate_reasons(candidate, host, params["expected_version"], ledger.get("cluster_id"))
-        standing, accepted = split(reasons, params["accept"])
+        reasons = restore_rules.check_candidate(candidate, host, params["expected_version"], ledger.get("cluster_id"))
+        standing, accepted = split_by_acceptance(reasons, params["accept"])
         if not standing:
-            kept_path = appliance.read(params.get("appliance")).kept_path
-            standing = staged_reasons(candidate, params["data_path"], params["free_factor"], kept_path)
+            kept_path = appliance.parse_appliance(params.get("appliance")).kept_path
+            standing = check_staged_backup(candidate, params["data_path"], params["free_factor"], kept_path)
         if not standing:
             return candidate, accepted, passed_over
         passed_over.append({"id": candidate.id, "reasons": [reason.as_dict() for reason in standing]})
     return None, [], passed_over
 
 
-def none_chosen(host: restore_rules.Host, passed_over: Sequence[Mapping[str, Any]], api: Api) -> Refused:
-    """Return the error if :func:`choose` found no candidate."""
+def build_no_candidate_error(
+    host: restore_rules.RestoreTarget, passed_over: Sequence[Mapping[str, Any]], api: ApiClient
+) -> Refused:
+    """Return the error if :func:`choose_staged_backup` found no candidate."""
     # Another backup would not help if only the host's version is unknown, because its certificate is not trusted.
     message = f"None of the candidates ({len(passed_over)}) can be restored onto {host.name}."
     reasons = [Reason.from_dict(reason) for entry in passed_over for reason in entry["reasons"]]
     code = "NO_CANDIDATE"
     remedy = ""
-    answer = health.Answer(None) if host.version else api.ask_health("plain")
+    answer = health.HealthAnswer(None) if host.version else api.ask_health("plain")
     if answer.why:
         message += f" Its version could not be queried: {answer.why}."
     if host.distrusted and {reason.code for reason in reasons} == {"VERSION"}:
@@ -121,18 +123,18 @@ def none_chosen(host: restore_rules.Host, passed_over: Sequence[Mapping[str, Any
     )
 
 
-def follow_appliance(params: dict[str, Any], settings: appliance.Appliance) -> None:
+def apply_appliance_settings(params: dict[str, Any], settings: appliance.Appliance) -> None:
     """Let the options ``config`` and ``data_path`` follow ``dsm_appliance``."""
     params["config"] = settings.config_of_recovery or params["config"]
     if params["data_path"] == "/var" and settings.database_path != appliance.ASSUMED.database_path:
         params["data_path"] = settings.database_path
 
 
-def staged_reasons(candidate: Candidate, data_path: str, factor: float, kept_path: str) -> list[Reason]:
+def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: float, kept_path: str) -> list[Reason]:
     """Return hard reasons if a staged backup differs from the verified one or does not fit. Reads every byte."""
     if not os.path.exists(candidate.path):
         return [Reason("NOT_STAGED", f"{candidate.id}: there is nothing at {candidate.path}", "Stage it again.")]
-    size, hashes = _measure(candidate.path)
+    size, hashes = _hash_staged_backup(candidate.path)
     if size == 0:
         return [Reason("EMPTY", f"{candidate.id}: {candidate.path} is empty", "Stage it again.")]
     reasons = Reasons()
@@ -148,26 +150,31 @@ def staged_reasons(candidate: Candidate, data_path: str, factor: float, kept_pat
         what = f"the space on {data_path} cannot be read: {error.strerror}"
         return [
             *reasons,
-            Reason("NO_SPACE", what, f"Set data_path or {appliance.named('database_path')} to where the database is."),
+            Reason(
+                "NO_SPACE",
+                what,
+                f"Set data_path or {appliance.format_appliance_keys('database_path')} to where the database is.",
+            ),
         ]
     if free < factor * size:
         reasons.add(
             "NO_SPACE",
             f"{candidate.id} has {size} bytes and {data_path} {free} free; {factor:g} times the size is needed",
-            f"Free space on {data_path}. If the database is elsewhere, set {appliance.named('database_path')}."
-            + kept_copies.hint(kept_path),
+            f"Free space on {data_path}. If the database is elsewhere, "
+            f"set {appliance.format_appliance_keys('database_path')}."
+            + kept_copies.describe_copies_taking_space(kept_path),
         )
     return reasons
 
 
-class Journal:
+class RestoreJournal:
     """The progress of a restore on this node, in a file that survives a killed run."""
 
     def __init__(self, state_dir: str) -> None:
         self.path = os.path.join(state_dir, "restore.json")
         self.entry: dict[str, Any] | None = read_json(self.path)
 
-    def of(self, fingerprint: str | None) -> dict[str, Any] | None:
+    def find_entry(self, fingerprint: str | None) -> dict[str, Any] | None:
         """Return the entry, if it is about the cluster with this fingerprint."""
         return self.entry if self.entry and self.entry.get("fingerprint") == fingerprint else None
 
@@ -176,7 +183,7 @@ class Journal:
         self.entry = {**(self.entry or {}), **changes}
         write_json(self.path, self.entry)
 
-    def begin(self, candidate: Candidate, fingerprint: str | None, run_id: str, steps: Sequence[str]) -> None:
+    def begin(self, candidate: RestoreCandidate, fingerprint: str | None, run_id: str, steps: Sequence[str]) -> None:
         """Replace the entry with one for a new restore."""
         self.entry = None
         self.note(
@@ -188,11 +195,13 @@ class Journal:
             step=None,
             done=0,
             state=restore_rules.RUNNING,
-            started_at=utc_text(time.time()),
+            started_at=format_utc_time(time.time()),
         )
 
 
-def would_start_a_step(steps: Sequence[Step], entry: Mapping[str, Any] | None, operations: Operations) -> bool:
+def would_start_a_step(
+    steps: Sequence[RestoreStep], entry: Mapping[str, Any] | None, operations: DetachedOperations
+) -> bool:
     """Return whether this run would begin to overwrite the database, and not only wait for a restore under way."""
     if entry is None:
         return True
@@ -200,8 +209,12 @@ def would_start_a_step(steps: Sequence[Step], entry: Mapping[str, Any] | None, o
     return not have_all_begun and not operations.running("restore")
 
 
-def carry_out(
-    steps: Sequence[Step], journal: Journal, operations: Operations, timeout: float, secrets: Sequence[str]
+def run_restore_steps(
+    steps: Sequence[RestoreStep],
+    journal: RestoreJournal,
+    operations: DetachedOperations,
+    timeout: float,
+    secrets: Sequence[str],
 ) -> None:
     """Run the steps that the journal does not list as done, each once. Raises :class:`CommandFailed`.
 
@@ -213,11 +226,11 @@ def carry_out(
     for number, (name, argv, key_error) in enumerate(steps):
         if number < int(entry.get("done", 0)):
             continue
-        operation = _operation(number, name)
+        operation = _build_operation_name(number, name)
         begun = journal.entry is not None and journal.entry.get("step") == name
         earlier = operations.status(operation) if begun else None
         if not begun:
-            _nothing_runs(operation, operations)
+            _require_not_running(operation, operations)
             operations.forget(operation)
             journal.note(step=name)
         if earlier is not None and not earlier.running:
@@ -229,13 +242,13 @@ def carry_out(
             refused = result.has_sign or bool(key_error and re.search(key_error, result.output_tail))
             journal.note(
                 state=restore_rules.FAILED,
-                failed_at=utc_text(time.time()),
+                failed_at=format_utc_time(time.time()),
                 rc=result.rc,
                 key_opens=False if refused else None,
             )
             how = "was interrupted" if result.rc is None else f"ended with exit code {result.rc}"
             if refused:
-                raise KeyRefused(entry.get("candidate"), f"the restore step {name} {how} and says so", step=name)
+                raise MasterKeyError(entry.get("candidate"), f"the restore step {name} {how} and says so", step=name)
             raise CommandFailed(
                 f"HALF_DONE: the restore step {name} {how}. The restore is incomplete.",
                 "HALF_DONE",
@@ -253,7 +266,7 @@ def carry_out(
     journal.note(state=restore_rules.DONE, step=None)
 
 
-class KeyRefused(DsmError):
+class MasterKeyError(DsmError):
     """The node cannot open the master key in a backup: the only error after which another backup may work."""
 
     default_code = "NOT_SERVING"
@@ -268,7 +281,7 @@ class KeyRefused(DsmError):
         )
 
 
-def await_service(api: Api, timeout: float, fingerprint: str) -> float:
+def await_service(api: ApiClient, timeout: float, fingerprint: str) -> float:
     """Wait until the plain health check of the service returns 204, and return the seconds that this took.
 
     A service that cannot open the master key looks like one that starts slowly, so nothing is concluded from the time.
@@ -282,11 +295,11 @@ def await_service(api: Api, timeout: float, fingerprint: str) -> float:
         if answer.status == 204:
             return round(time.monotonic() - started, 3)
         if time.monotonic() - started >= timeout:
-            raise _not_serving(api, answer, timeout, fingerprint)
+            raise _build_not_serving_error(api, answer, timeout, fingerprint)
         time.sleep(min(1.0, max(0.05, timeout / 100)))
 
 
-def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: str) -> TimedOut:
+def _build_not_serving_error(api: ApiClient, answer: health.HealthAnswer, timeout: float, fingerprint: str) -> TimedOut:
     if answer.failure in health.NOT_VERIFIED:
         return TimedOut(
             f"The restore commands succeeded, but their result could not be checked: the service on "
@@ -298,7 +311,7 @@ def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: s
             last_state=answer.as_dict(),
         )
     again = Offer("Run this again: no step is repeated, and it continues to wait")
-    give_up = adding("try another backup: add", dsm_accept=f"KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}")
+    give_up = build_offer("try another backup: add", dsm_accept=f"KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}")
     error = TimedOut(
         f"NOT_SERVING: the restore commands succeeded, but the service on {api.endpoint.label} is not up after "
         f"{timeout:.0f} s ({answer.status or answer.failure}). It may still be starting.",
@@ -311,11 +324,11 @@ def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: s
     return error
 
 
-def _operation(number: int, name: str) -> str:
+def _build_operation_name(number: int, name: str) -> str:
     return f"restore-{number + 1:02d}-{_UNSAFE.sub('-', name.lower())[:40]}"
 
 
-def _nothing_runs(operation: str, operations: Operations) -> None:
+def _require_not_running(operation: str, operations: DetachedOperations) -> None:
     earlier = operations.status(operation)
     if earlier is not None and earlier.running:
         raise Refused(
@@ -326,7 +339,7 @@ def _nothing_runs(operation: str, operations: Operations) -> None:
         )
 
 
-def _measure(path: str) -> tuple[int, set[str]]:
+def _hash_staged_backup(path: str) -> tuple[int, set[str]]:
     """Return the bytes of a staged backup, and the hashes that may identify it: of the file, and of the tree."""
     names = [""]
     if os.path.isdir(path):
@@ -334,17 +347,17 @@ def _measure(path: str) -> tuple[int, set[str]]:
         names = [os.path.relpath(file, path) for file in walked]
     entries = []
     for name in names:
-        digest, size = _hash(os.path.join(path, name) if name else path)
+        digest, size = _hash_file(os.path.join(path, name) if name else path)
         entries.append(FileEntry(name or os.path.basename(path), size, 0, digest))
-    tree = tree_digest(entries)
+    tree = compute_tree_digest(entries)
     hashes = {tree} if os.path.isdir(path) else {tree, entries[0].sha256}
     return sum(entry.size for entry in entries), hashes
 
 
-def _hash(path: str) -> tuple[str, int]:
+def _hash_file(path: str) -> tuple[str, int]:
     digest = hashlib.sha256()
     size = 0
-    for piece in pieces(path):
+    for piece in read_in_chunks(path):
         digest.update(piece)
         size += len(piece)
     return digest.hexdigest(), size

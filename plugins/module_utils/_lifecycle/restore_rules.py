@@ -18,9 +18,9 @@ from .._cluster.log_records import (
     BackupRecord,
     SealRecord,
 )
-from .._cluster.peer_results import Observations
-from .._store.backups.decryptability import Against, Evidence, opens
-from .._store.backups.node_compatibility import classify, copy_of_record, made_by_other_release
+from .._cluster.peer_results import PeerResults
+from .._store.backups.decryptability import DecryptionEvidence, DecryptionObstacle, judge_decryptability
+from .._store.backups.node_compatibility import classify_pair, describe_release_mismatch, read_recorded_sealing_facts
 
 #: Inventory roles of hosts that may hold a restored cluster.
 ROLES = ("dr", "rollback")
@@ -49,15 +49,15 @@ _MISTAKEN = (
 )
 
 
-def not_secrets(data: bytes) -> str:
+def describe_wrong_secrets_file(data: bytes) -> str:
     """Return what is wrong with a file that surely has no secrets, else "". Only the restore steps know its format."""
-    text = text_encoding.decode(data)
+    text = text_encoding.decode_text(data)
     if _SECRET.search(text):
         return ""
     return next((problem for pattern, problem in _MISTAKEN if re.search(pattern, text, re.MULTILINE)), "")
 
 
-def step_reasons(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
+def check_restore_steps(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
     """Return why the operator's steps cannot restore any backup."""
     reasons = Reasons()
     used = {name for step in steps for word in step["argv"] for name in PLACEHOLDER.findall(str(word))}
@@ -84,7 +84,7 @@ def step_reasons(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
 
 
 @dataclass(frozen=True)
-class Candidate:
+class RestoreCandidate:
     """A staged backup. ``sha256`` is the hash of the file, or the tree digest of the manifest for a directory."""
 
     id: str
@@ -98,7 +98,7 @@ class Candidate:
 
 
 @dataclass(frozen=True)
-class Host:
+class RestoreTarget:
     """The current state of the host that would be restored onto.
 
     ``nodes``: names of its cluster's nodes. ``distrusted``: its version is unknown because the certificate of its API
@@ -115,9 +115,9 @@ class Host:
     distrusted: bool = False
 
 
-def candidate_of(option: Mapping[str, Any]) -> Candidate:
+def read_candidate(option: Mapping[str, Any]) -> RestoreCandidate:
     """Return the candidate that an element of the module option ``candidates`` describes."""
-    return Candidate(
+    return RestoreCandidate(
         option["id"],
         option["path"],
         option["sha256"].lower(),
@@ -129,7 +129,7 @@ def candidate_of(option: Mapping[str, Any]) -> Candidate:
     )
 
 
-def host_reasons(host: Host, observations: Observations | None) -> list[Reason]:
+def check_restore_target(host: RestoreTarget, observations: PeerResults | None) -> list[Reason]:
     """Return why no backup can be restored onto this host.
 
     :param observations: reports of other hosts, from the action plugin; None if the module was called without it
@@ -148,7 +148,7 @@ def host_reasons(host: Host, observations: Observations | None) -> list[Reason]:
             f"the inventory declares {host.name} to be {host.role}, not one of {', '.join(ROLES)}",
             "Check the inventory groups, and that this is the host you mean.",
         )
-    reasons.extend(_cluster_reasons(host))
+    reasons.extend(_check_target_cluster(host))
     others = {
         report.fingerprint for report in observations.reports if report.party.name != host.name and report.fingerprint
     }
@@ -168,8 +168,8 @@ def host_reasons(host: Host, observations: Observations | None) -> list[Reason]:
     return reasons
 
 
-def candidate_reasons(
-    candidate: Candidate, host: Host, expected_version: str | None, cluster_id: str | None = None
+def check_candidate(
+    candidate: RestoreCandidate, host: RestoreTarget, expected_version: str | None, cluster_id: str | None = None
 ) -> list[Reason]:
     """Return the reasons against a candidate for this host. All are soft: a try on an empty node does no harm.
 
@@ -182,34 +182,38 @@ def candidate_reasons(
         message = (
             f"{candidate.id} is a backup of the cluster {candidate.cluster_id}, the event log belongs to {cluster_id}"
         )
-        reasons.append(_soft("FOREIGN_BACKUP", message))
+        reasons.append(_build_soft_reason("FOREIGN_BACKUP", message))
     if not candidate.verified:
-        reasons.append(_soft("UNVERIFIED", f"{candidate.id} was never verified on the store"))
+        reasons.append(_build_soft_reason("UNVERIFIED", f"{candidate.id} was never verified on the store"))
     if host.distrusted:
-        reasons.append(_soft("VERSION", "the version of this host is not known"))
+        reasons.append(_build_soft_reason("VERSION", "the version of this host is not known"))
     record: BackupRecord = {
-        "snapshot_started": _utc(candidate.snapshot_started),
+        "snapshot_started": _convert_to_utc(candidate.snapshot_started),
         "sealed_for": [
-            {**entry, "joined_at": _utc(entry.get("joined_at"))}
+            {**entry, "joined_at": _convert_to_utc(entry.get("joined_at"))}
             for entry in candidate.sealed_for
-            if names.alike(str(entry.get("node")), host.name)
+            if names.may_be_same_node(str(entry.get("node")), host.name)
         ],
         "version": candidate.version or expected_version,
     }
-    copy = copy_of_record(candidate.id, record)
+    copy = read_recorded_sealing_facts(candidate.id, record)
     if not copy.sealed_for:
-        evidence = Evidence(made_by=copy.version, node_runs=host.version or "")
-        if Against.MADE_BY_OTHER_RELEASE in opens(evidence).against:
-            reasons.append(_soft("VERSION", f"{candidate.id}: {made_by_other_release(host.name, evidence).message}"))
+        evidence = DecryptionEvidence(made_by=copy.version, node_runs=host.version or "")
+        if DecryptionObstacle.MADE_BY_OTHER_RELEASE in judge_decryptability(evidence).against:
+            reasons.append(
+                _build_soft_reason(
+                    "VERSION", f"{candidate.id}: {describe_release_mismatch(host.name, evidence).message}"
+                )
+            )
         message = f"{candidate.id} does not record a master key that is sealed for {host.name}"
-        return [*reasons, _soft("JOIN_UNKNOWN", message)]
-    pair = classify(copy, copy.sealed_for[-1].node, platform_id=host.serial or "", version=host.version or "")
+        return [*reasons, _build_soft_reason("JOIN_UNKNOWN", message)]
+    pair = classify_pair(copy, copy.sealed_for[-1].node, platform_id=host.serial or "", version=host.version or "")
     if pair.kind == "impossible":
-        reasons += [_soft(reason.code, f"{candidate.id}: {reason.message}") for reason in pair.reasons]
+        reasons += [_build_soft_reason(reason.code, f"{candidate.id}: {reason.message}") for reason in pair.reasons]
     return reasons
 
 
-def journal_reasons(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Reason]:
+def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Reason]:
     """Return the reasons against this restore, from the journal of an earlier one into the same cluster."""
     if journal is None:
         return []
@@ -229,7 +233,7 @@ def journal_reasons(journal: Mapping[str, Any] | None, ids: Sequence[str], steps
     return []
 
 
-def _cluster_reasons(host: Host) -> list[Reason]:
+def _check_target_cluster(host: RestoreTarget) -> list[Reason]:
     reasons = Reasons()
     if host.fingerprint is None or not host.nodes:
         return [Reason("NO_CLUSTER", f"no cluster responds on {host.name}", "Create it first (module cluster_create).")]
@@ -250,11 +254,11 @@ def _cluster_reasons(host: Host) -> list[Reason]:
     return reasons
 
 
-def _soft(code: str, message: str) -> Reason:
+def _build_soft_reason(code: str, message: str) -> Reason:
     return Reason(code, message, f"Choose another candidate, or accept {code} to try it anyway.", hard=False)
 
 
-def _utc(text: Any) -> str | None:
+def _convert_to_utc(text: Any) -> str | None:
     """Return a time in the UTC format of the store; None if it is not a time with a time zone."""
     try:
         moment = datetime.fromisoformat(str(text).replace("Z", "+00:00"))

@@ -17,8 +17,8 @@ import shlex
 import typing as t
 
 from .._base.filesystem import text_encoding
-from .._base.filesystem.atomic_write import remove, write_atomic
-from .._base.process.runner import Operations
+from .._base.filesystem.atomic_write import delete_file, write_atomic
+from .._base.process.runner import DetachedOperations
 from .._base.reasons import Reason, Reasons
 from .._cluster import local_node
 from .._store.bundle_rules import LARGEST, is_encrypted
@@ -35,74 +35,74 @@ _HOW_TO_CORRECT_THEM = "Put the decrypted secrets into it (docs/backups.md, 'Sit
 _VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
 
 
-def path(params: Params) -> str:
+def choose_secrets_path(params: Params) -> str:
     """Return what ``{secrets}`` stands for."""
     return local_node.LENT_SECRETS if params.get("secrets_content") else str(params["secrets_path"])
 
 
-def reasons(params: Params, entry: Params | None, host: str) -> list[Reason]:
+def check_restore_secrets(params: Params, entry: Params | None, host: str) -> list[Reason]:
     """Return why the remaining steps cannot use the secrets, if they need them.
 
     :param entry: the journal of this restore, if it has begun
     """
-    if not _are_used_by(params["steps"][int((entry or {}).get("done", 0)) :]):
+    if not _steps_use_secrets(params["steps"][int((entry or {}).get("done", 0)) :]):
         return []
     if params["secrets_content"]:
-        return _content_reasons(params["secrets_content"].encode(), "dsm_secrets_content", _HOW_TO_CORRECT_THEM)
-    where = f"{path(params)} on {host}"
+        return _check_secrets_content(params["secrets_content"].encode(), "dsm_secrets_content", _HOW_TO_CORRECT_THEM)
+    where = f"{choose_secrets_path(params)} on {host}"
     try:
-        data = _read(path(params))
-        mode = os.stat(path(params)).st_mode
+        data = _read_secrets_file(choose_secrets_path(params))
+        mode = os.stat(choose_secrets_path(params)).st_mode
     except OSError as error:
         return [Reason("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _HOW_TO_GET_THEM)]
     found = Reasons()
     if mode & 0o077:
-        remedy = f"Run chmod 600 {shlex.quote(path(params))} there."
+        remedy = f"Run chmod 600 {shlex.quote(choose_secrets_path(params))} there."
         found.add("SECRETS_EXPOSED", f"other users can access {where}", remedy)
-    return [*found, *_content_reasons(data, where, _HOW_TO_GET_THEM)]
+    return [*found, *_check_secrets_content(data, where, _HOW_TO_GET_THEM)]
 
 
 @contextlib.contextmanager
-def provided(params: Params, operations: Operations) -> t.Iterator[list[str]]:
+def provide_secrets(params: Params, operations: DetachedOperations) -> t.Iterator[list[str]]:
     """Have the secrets where the steps expect them. Yields their values, to hide them in the output of the steps.
 
     If a step still runs at the end, it may need them. The run that waits for it removes them, and so does a wipe.
     """
-    are_used = _are_used_by(params["steps"])
+    are_used = _steps_use_secrets(params["steps"])
     if are_used and params["secrets_content"]:
         os.makedirs(os.path.dirname(local_node.LENT_SECRETS), mode=0o700, exist_ok=True)
         write_atomic(local_node.LENT_SECRETS, params["secrets_content"].encode(), mode=0o600)
     try:
-        yield _values(path(params)) if are_used else []
+        yield _read_secret_values(choose_secrets_path(params)) if are_used else []
     finally:
         if not operations.running("restore"):
-            remove(local_node.LENT_SECRETS)
+            delete_file(local_node.LENT_SECRETS)
 
 
-def _are_used_by(steps: t.Iterable[Params]) -> bool:
+def _steps_use_secrets(steps: t.Iterable[Params]) -> bool:
     return any("{secrets}" in str(word) for step in steps for word in step["argv"])
 
 
-def _content_reasons(data: bytes, where: str, remedy: str) -> list[Reason]:
+def _check_secrets_content(data: bytes, where: str, remedy: str) -> list[Reason]:
     if not data.strip():
         return [Reason("SECRETS_MISSING", f"{where} is empty", remedy)]
     if is_encrypted(data):
         message = f"{where} is still encrypted"
         return [Reason("SECRETS_ENCRYPTED", message, f"{remedy} Accept this if a step decrypts it.", hard=False)]
-    if wrong := restore_rules.not_secrets(data):
+    if wrong := restore_rules.describe_wrong_secrets_file(data):
         message = f"{where} has no Kubernetes secrets: it {wrong}"
         return [Reason("SECRETS_INVALID", message, f"{remedy} Accept this if a step can read it.", hard=False)]
     return []
 
 
-def _values(file: str) -> list[str]:
+def _read_secret_values(file: str) -> list[str]:
     try:
-        return _VALUE.findall(text_encoding.decode(_read(file)))
+        return _VALUE.findall(text_encoding.decode_text(_read_secrets_file(file)))
     except OSError:
         # The steps that needed the file are done.
         return []
 
 
-def _read(file: str) -> bytes:
+def _read_secrets_file(file: str) -> bytes:
     with open(file, "rb") as stream:
         return stream.read(LARGEST)

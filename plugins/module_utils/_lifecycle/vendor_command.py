@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.errors import CommandFailed, DsmError
-from .._base.module import Shell, prefix_of
+from .._base.module import ModuleContext, read_prefix_length
 from .._base.process.runner import OperationResult
 from .._base.process.site_commands import SiteCommand
 from .._base.reasons import Reason
@@ -29,41 +29,41 @@ EXCLUDES = {
 }
 
 
-def create(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
+def build_create_command(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
     """Return the command that creates a cluster on this host. ``self_address`` has a prefix length."""
-    return _with(["sdkms-cluster", "create", f"--self={self_address}", "--config", config], extra_args)
+    return _append_arguments(["sdkms-cluster", "create", f"--self={self_address}", "--config", config], extra_args)
 
 
-def join(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
+def build_join_command(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
     """Return the command that joins this host to the cluster of ``peer``."""
-    return _with(["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}"], extra_args)
+    return _append_arguments(["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}"], extra_args)
 
 
-def remove(node: str, extra_args: t.Sequence[str]) -> list[str]:
+def build_remove_command(node: str, extra_args: t.Sequence[str]) -> list[str]:
     """Return the command that removes another node from the cluster of this host."""
-    return _with(["sdkms-cluster", "remove", "--node", node], extra_args)
+    return _append_arguments(["sdkms-cluster", "remove", "--node", node], extra_args)
 
 
-def reset(extra_args: t.Sequence[str]) -> list[str]:
+def build_reset_command(extra_args: t.Sequence[str]) -> list[str]:
     """Return the command that wipes this host."""
-    return _with(["sdkms-cluster", "reset", "--delete-data"], extra_args)
+    return _append_arguments(["sdkms-cluster", "reset", "--delete-data"], extra_args)
 
 
-def _with(command: list[str], extra_args: t.Sequence[str]) -> list[str]:
+def _append_arguments(command: list[str], extra_args: t.Sequence[str]) -> list[str]:
     return SiteCommand([*command, *extra_args], own=command)
 
 
-def filled(shell: Shell, words: t.Sequence[str], address: str = "") -> list[str]:
+def fill_placeholders(shell: ModuleContext, words: t.Sequence[str], address: str = "") -> list[str]:
     """Return arguments from ``dsm_appliance`` with the values of this host. ``address``: by default its first one."""
     if not any(map(appliance.PLACEHOLDER.search, words)):
         return list(words)
-    host = shell.host_identity()
+    host = shell.read_host_identity()
     address = next(filter(None, (address, *shell.params["expected_addresses"], *host.addresses)), "").partition("/")[0]
-    values = {"address": address, "prefix": str(prefix_of(shell.runner, address) or ""), "node": host.name}
+    values = {"address": address, "prefix": str(read_prefix_length(shell.runner, address) or ""), "node": host.name}
     return [appliance.PLACEHOLDER.sub(lambda found: values[found.group(1)], word) for word in words]
 
 
-def help_of(shell: Shell, *command: str) -> str:
+def read_command_help(shell: ModuleContext, *command: str) -> str:
     """Return the help of a command, or an empty text.
 
     Only for a host without a cluster: it is not known that the commands do nothing else when they get ``--help``.
@@ -76,38 +76,38 @@ def help_of(shell: Shell, *command: str) -> str:
     return done.stdout + done.stderr
 
 
-def argument_reasons(shell: Shell, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
+def check_required_arguments(shell: ModuleContext, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
     """Return a reason for each command that would lack an argument. Only for a host without a cluster.
 
     :param given: the further arguments of each command
     """
     reasons = []
     for name, words in given.items():
-        lacking = vendor_help.lacking(name, help_of(shell, name), words)
+        lacking = vendor_help.list_missing_options(name, read_command_help(shell, name), words)
         if lacking:
             message = f"by its help, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
             to_add = " ".join(option.word or str(option) for option in lacking)
-            remedy = f"Add {to_add} to {appliance.named(f'{name}_args')}."
+            remedy = f"Add {to_add} to {appliance.format_appliance_keys(f'{name}_args')}."
             reasons.append(Reason("ARGUMENT_MISSING", message, remedy, hard=False))
     return reasons
 
 
-def settings_hint(*keys: str) -> str:
+def format_settings_hint(*keys: str) -> str:
     """Return a sentence that names the keys which make a command fail if they are wrong."""
-    others = appliance.named("environment", "umask", "directory")
+    others = appliance.format_appliance_keys("environment", "umask", "directory")
     return (
-        f"If the command lacks an argument or asks a question, set {appliance.named(*keys)}. "
+        f"If the command lacks an argument or asks a question, set {appliance.format_appliance_keys(*keys)}. "
         f"If it works by hand, set {others}."
     )
 
 
-def run(shell: Shell, argv: t.Sequence[str], **options: t.Any) -> OperationResult:
+def run_vendor_command(shell: ModuleContext, argv: t.Sequence[str], **options: t.Any) -> OperationResult:
     """Start a command of this file as a detached operation, or attach to it. ``options``: of ``start_or_attach``."""
     options.setdefault("timeout", shell.params["timeout"])
     return shell.operations.start_or_attach(argv[1], argv, excludes=EXCLUDES[argv[1]], **options)
 
 
-def conflict_reasons(shell: Shell, name: str) -> list[Reason]:
+def check_conflicting_operations(shell: ModuleContext, name: str) -> list[Reason]:
     """Return reasons for the running operations on this host that exclude ``name``."""
     return [
         Reason("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
@@ -116,7 +116,9 @@ def conflict_reasons(shell: Shell, name: str) -> list[Reason]:
     ]
 
 
-def failed(name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any) -> CommandFailed:
+def build_command_error(
+    name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any
+) -> CommandFailed:
     """Return the error for a command that did not reach the wanted state. ``found`` describes the actual state."""
     output = ended.output_tail.strip()[-300:] or "no output"
     return CommandFailed(
@@ -129,7 +131,7 @@ def failed(name: str, ended: OperationResult, found: str, code: str, remedy: str
     )
 
 
-def warn_of_exit_code(shell: Shell, name: str, ended: OperationResult, found: str) -> None:
+def warn_of_exit_code(shell: ModuleContext, name: str, ended: OperationResult, found: str) -> None:
     """Warn about a bad exit code of a command that reached the wanted state anyway."""
     if ended.rc != 0:
         shell.warn(f"sdkms-cluster {name} ended with exit code {ended.rc}, but {found}.")

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The gate before clients: it compares the data on a node with the newest data that is known to exist. Pure.
+"""The last check before clients get a recovery: compares its data with the newest that is known to exist. Pure.
 
 It checks the choice of the backup, so it imports nothing that takes part in that choice.
 """
@@ -13,10 +13,10 @@ import math
 import typing as t
 
 from .._cluster.parsers import versions
-from .site import Backup, Cluster, Node, Site, Waiver
+from .site import Backup, Cluster, Node, Site, WaivedPeriod
 
 
-class Loss(t.NamedTuple):
+class UnapprovedLoss(t.NamedTuple):
     """What clients would lack, and no choice of a person covers."""
 
     seconds: float  # infinite if the times do not tell
@@ -25,23 +25,23 @@ class Loss(t.NamedTuple):
     left_to_try: tuple[Backup, ...]
 
 
-def find_unapproved_loss(recovery: Cluster, node: Node, waiver: Waiver, site: Site) -> Loss | None:
+def find_unapproved_loss(recovery: Cluster, node: Node, waiver: WaivedPeriod, site: Site) -> UnapprovedLoss | None:
     """Return the loss that a person has to accept before clients reach a recovery, or None if the gate is open."""
     lost = [backup for backup in list_newer_backups(recovery, site) if not waiver.covers(backup)]
     if not lost:
         return None
-    origin = site.origin_of(recovery)
-    newest = max(lost, key=lambda backup: (measure_gap(origin, backup), backup.number))
-    seconds = measure_gap(origin, newest)
+    origin = site.find_origin_backup(recovery)
+    newest = max(lost, key=lambda backup: (measure_backup_gap(origin, backup), backup.number))
+    seconds = measure_backup_gap(origin, newest)
     left_to_try = tuple(backup for backup in lost if _is_left_to_try(backup, node, site))
     if not left_to_try and seconds <= site.target_data_loss:
         return None
-    return Loss(seconds, origin, newest, left_to_try)
+    return UnapprovedLoss(seconds, origin, newest, left_to_try)
 
 
 def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
     """Return all backups and deliveries, in whatever state, that may have data that a recovery lacks."""
-    origin = site.origin_of(recovery)
+    origin = site.find_origin_backup(recovery)
     # The order of the store is that of time, and also holds where its clock has jumped.
     position = {backup.content: index for index, backup in enumerate(site.backups)}
     generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
@@ -65,7 +65,7 @@ def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
     return [backup for backup in known if is_newer(backup) and not is_its_own(backup)]
 
 
-def measure_gap(older: Backup, newer: Backup) -> float:
+def measure_backup_gap(older: Backup, newer: Backup) -> float:
     """Return the seconds between two backups. They are infinite if a time is missing, or contradicts their order."""
     if not older.taken or not newer.taken or newer.taken.latest < older.taken.latest:
         return math.inf
@@ -80,4 +80,4 @@ def _is_left_to_try(backup: Backup, node: Node, site: Site) -> bool:
         return False
     empty = [other for other in site.nodes.values() if not other.cluster]
     with_the_key = [other for other in (node, *empty) if other.seal_target.is_in(backup.may_open_on)]
-    return any(not versions.differ(backup.release, other.release) for other in with_the_key)
+    return any(not versions.releases_differ(backup.release, other.release) for other in with_the_key)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from . import planner
-from .facts.backup_requests import choice_of
+from .facts.backup_requests import parse_backup_choice
 from .observe.host_reports import Result
 from .plan_types import Goal, Plan, Step
 from .planner_input import PlannerInput
@@ -18,7 +18,7 @@ from .steps.registry import STEP_KINDS
 from .steps.store_steps import BACK_UP
 
 
-def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
+def build_goal(params: Result, site: Site, check_mode: bool) -> Goal:
     """Return the goal that the options ask for, with the steps that the run has carried out."""
     seen: PlannerInput = params["seen"]
     catalogue = seen["reports"]["backup_info"].get(seen["store"], {}).get("backups") or ()
@@ -28,14 +28,14 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         peer=params["peer"] or "",
         hosts=tuple(host for host in params["hosts"] if host not in params["also_dead"]),
         accept=frozenset(params["accept"]),
-        choice=choice_of(params["backup"], catalogue, site),
+        choice=parse_backup_choice(params["backup"], catalogue, site),
         rehearsal_ended=params["ended"],
         keep_cluster=params["keep"],
         may_restore=not (params["goal"] == "open" and params["keep"]),
         max_tries=params["tries"],
         inventory_is_outdated=params["replaced"],
         broken_node=params["broken"] or "",
-        prepared_after=_prepared_after(params, site),
+        prepared_after=_read_prepared_after(params, site),
         start_over=params["again"],
         accepted_by_person=bool(seen["people"]["accepted"].strip()),
         wanted_size=params["size"],
@@ -43,7 +43,7 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         dead_nodes=frozenset(params["also_dead"]),
         move_to=params["move"].get("target", ""),
         redirect_clients=params["move"].get("opens", True),
-        may_leave=_may_leave(params["move"], check_mode),
+        may_leave=_read_may_leave(params["move"], check_mode),
         only_checks=check_mode,
     )
     if goal.kind == "move" and check_mode and goal.may_leave is None:
@@ -51,26 +51,26 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         goal = goal._replace(accept=goal.accept | {"RETIRED_MEMBER"})
     if goal.kind == "declare":
         # Production is declared by any host of it that responds.
-        goal = goal._replace(host=goal.host or _first_with_quorum(params["hosts"], site), hosts=())
+        goal = goal._replace(host=goal.host or _choose_host_with_quorum(params["hosts"], site), hosts=())
     for fields in params["after"].get("done") or ():
-        goal = planner.after(goal, _step_from(fields))
+        goal = planner.advance_goal(goal, _deserialize_step(fields))
     return goal
 
 
-def _prepared_after(params: Result, site: Site) -> int:
+def _read_prepared_after(params: Result, site: Site) -> int:
     if "since" in params["after"]:
         return int(params["after"]["since"])
     return site.last_number if params["again"] else 0
 
 
-def _may_leave(move: Result, check_mode: bool) -> frozenset[str] | None:
+def _read_may_leave(move: Result, check_mode: bool) -> frozenset[str] | None:
     # Without a confirmation, check mode shows which hosts have to be confirmed.
     if "leaving" not in move or (check_mode and not move["leaving"]):
         return None
     return frozenset(move["leaving"])
 
 
-def _first_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
+def _choose_host_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
     """Return the first host whose cluster has a quorum, else the first one."""
     for host in hosts:
         cluster = site.cluster_on(host)
@@ -79,25 +79,25 @@ def _first_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
     return next(iter(hosts), "")
 
 
-def prepared_after(goal: Goal, planned: Plan, site: Site) -> int:
+def choose_preparation_threshold(goal: Goal, planned: Plan, site: Site) -> int:
     """Return that field of the next goal. A run that takes a backup wants that one, however late it arrives."""
     takes_a_backup = any(step.kind is BACK_UP for step in planned.steps)
     return goal.prepared_after or (site.last_number if takes_a_backup else 0)
 
 
-def progress(goal: Goal, planned: Plan, site: Site) -> dict[str, t.Any]:
-    """Return what :func:`goal_of` needs in the option ``after``, once the first step of a plan is done."""
-    done = [_fields_of(step) for step in (*goal.done, *planned.steps[:1])]
-    return {"done": done, "since": prepared_after(goal, planned, site)}
+def build_run_progress(goal: Goal, planned: Plan, site: Site) -> dict[str, t.Any]:
+    """Return what :func:`build_goal` needs in the option ``after``, once the first step of a plan is done."""
+    done = [_serialize_step(step) for step in (*goal.done, *planned.steps[:1])]
+    return {"done": done, "since": choose_preparation_threshold(goal, planned, site)}
 
 
-def _fields_of(step: Step) -> dict[str, t.Any]:
+def _serialize_step(step: Step) -> dict[str, t.Any]:
     """Return the fields that a step uses, as JSON can hold them."""
     fields = {**step._asdict(), "kind": step.kind.name, "nodes": sorted(step.nodes)}
     return {name: value for name, value in fields.items() if value}
 
 
-def _step_from(fields: Result) -> Step:
+def _deserialize_step(fields: Result) -> Step:
     typed: dict[str, t.Any] = {
         **fields,
         "kind": STEP_KINDS[fields["kind"]],

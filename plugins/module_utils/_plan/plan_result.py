@@ -2,37 +2,37 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The way through the planner: from the options of module ``plan`` to its result. Pure."""
+"""The entry to the planner: turns the options of module ``plan`` into its result. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from .._base.reasons import Reason
-from .._base.settings.variables import default_of
+from .._base.settings.variables import find_variable_default
 from . import plan_options
 from .execution import next_observation, node_lists
-from .execution.next_round import After, Chores, Position, next_round, recovery_serves
-from .execution.run_facts import Given, Run
-from .execution.task_arguments import task_arguments
+from .execution.next_round import AfterOptions, PendingChores, StepPosition, plan_next_round, recovery_serves_clients
+from .execution.run_facts import ObservedRun, RunSettings
+from .execution.task_arguments import build_task_arguments
 from .facts import last_copies
-from .facts.backup_requests import asked_for
-from .facts.command_hosts import silent_runners
-from .facts.host_states import state
-from .facts.readiness_facts import Inventory, Surroundings
-from .facts.site_facts import current_recovery, running_clusters
-from .facts.site_overview import overview
+from .facts.backup_requests import describe_requested_time
+from .facts.command_hosts import list_silent_command_hosts
+from .facts.host_states import build_host_state
+from .facts.readiness_facts import InventoryFacts, ProductionSurroundings
+from .facts.site_facts import find_current_recovery, list_running_clusters
+from .facts.site_overview import build_site_overview
 from .messages import kept_copies_report, move_wording, plan_wording
-from .messages.legacy_steps import as_released, released_name
-from .messages.plan_notes import about_accepting
-from .messages.plan_summary import for_the_summary
+from .messages.legacy_steps import build_legacy_step, name_legacy_step
+from .messages.plan_notes import warn_of_accepted_wipes
+from .messages.plan_summary import build_plan_summary
 from .observe.host_reports import Result
-from .observe.node_identities import Host
-from .observe.observed_backups import Times
-from .observe.observed_cluster import ThisRun
-from .observe.observed_site import observed
+from .observe.node_identities import InventoryHost
+from .observe.observed_backups import TimeSettings
+from .observe.observed_cluster import RunIdentity
+from .observe.observed_site import build_observed_site
 from .plan_types import Goal, Plan, Refusal, Step
-from .planner import expected_after, plan
+from .planner import build_plan, predict_site
 from .planner_input import HostInput, PlannerInput
 from .site import Site
 from .steps.recovery_steps import RESTORE
@@ -40,79 +40,88 @@ from .steps.recovery_steps import RESTORE
 Data = t.Dict[str, t.Any]
 
 
-def result_of_plan(params: Result, check_mode: bool) -> Data:
+def build_plan_result(params: Result, check_mode: bool) -> Data:
     """Observe and plan. Returns the values that the ``RETURN`` of the module describes."""
     seen: PlannerInput = params["seen"]
-    hosts = [_host(fields) for fields in seen["hosts"]]
-    times = Times(*seen["times"])
-    this_run = ThisRun(*seen["this_run"])
-    site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
+    hosts = [_read_inventory_host(fields) for fields in seen["hosts"]]
+    times = TimeSettings(*seen["times"])
+    this_run = RunIdentity(*seen["this_run"])
+    site = build_observed_site(
+        hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run
+    )
     site = site._replace(
         second_store=seen["second_store"],
         other_store_group=_name_other_store_group(seen),
         redirection_has_parts=seen["redirection_has_parts"],
         redirects_by_tasks=seen["redirects_by_tasks"],
-        silent_runners=silent_runners(seen["runners"], seen["reports"], seen["inventory"]["stores"]),
+        silent_runners=list_silent_command_hosts(seen["runners"], seen["reports"], seen["inventory"]["stores"]),
         unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen["unreadable"]),
         recovery_backup_problems=tuple(Reason.from_dict(reason) for reason in seen["recovery_backup_problems"]),
     )
-    goal = plan_options.goal_of(params, site, check_mode)
-    planned = plan(goal, site)
+    goal = plan_options.build_goal(params, site, check_mode)
+    planned = build_plan(goal, site)
 
     failures = [f"{host}: {result['msg']}" for host, result in seen["reports"]["silent"].items() if result.get("msg")]
-    planned = planned._replace(notes=(*planned.notes, *failures, *asked_for(params["backup"])))
+    planned = planned._replace(notes=(*planned.notes, *failures, *describe_requested_time(params["backup"])))
     if goal.is_failover and planned.steps:
         planned = planned._replace(notes=(*planned.notes, *seen["recovery_backup_notes"]))
-    run = Run(goal, site, hosts, seen["reports"], _given(params, check_mode))
-    planned = next_observation.with_impossible_tries(run, planned)
+    run = ObservedRun(goal, site, hosts, seen["reports"], _read_run_settings(params, check_mode))
+    planned = next_observation.refuse_impossible_probes(run, planned)
     shown = params["after"].get("shown") or []
-    surroundings = Surroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
-    around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
+    surroundings = ProductionSurroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
+    around = surroundings.as_result(InventoryFacts(**seen["inventory"]), params["after"].get("watched"))
     news = [note for note in planned.notes if note not in shown]
     was_served = bool(params["after"].get("served"))
-    is_served = was_served or recovery_serves(run, planned)
-    chores = Chores(around["watcher_is_behind"], bool(news), clients_have_come=is_served and not was_served)
+    is_served = was_served or recovery_serves_clients(run, planned)
+    chores = PendingChores(around["watcher_is_behind"], bool(news), clients_have_come=is_served and not was_served)
     attended = {"shown": [*shown, *planned.notes], "watched": around["watched"], "served": is_served}
-    after = After(
-        tries={**params["after"], "tried": sorted(run.given.tried.union(next_observation.tries(run, planned)))},
+    after = AfterOptions(
+        tries={
+            **params["after"],
+            "tried": sorted(run.given.tried.union(next_observation.list_due_probes(run, planned))),
+        },
         chores={**params["after"], **attended},
-        step={**plan_options.progress(goal, planned, site), **attended},
+        step={**plan_options.build_run_progress(goal, planned, site), **attended},
     )
-    position = Position(*params["after"].get("position") or ())
+    position = StepPosition(*params["after"].get("position") or ())
     return {
-        "steps": [as_released(step) for step in planned.steps],
-        "refusals": [_refusal(refusal, seen["today"]) for refusal in planned.refusals],
+        "steps": [build_legacy_step(step) for step in planned.steps],
+        "refusals": [_serialize_refusal(refusal, seen["today"]) for refusal in planned.refusals],
         "reached": not planned.steps and not planned.refusals,
-        "done": [released_name(step) for step in goal.done],
-        "members": sorted(_members_after(planned, goal, site)),
-        "state": _state(run, hosts) if goal.kind == "status" else {},
-        "around": {**around, **_as_seen(run, planned), **_to_remove(run, planned, seen["today"])},
+        "done": [name_legacy_step(step) for step in goal.done],
+        "members": sorted(_predict_members(planned, goal, site)),
+        "state": _build_status(run, hosts) if goal.kind == "status" else {},
+        "around": {
+            **around,
+            **_build_observed_values(run, planned),
+            **_list_files_to_remove(run, planned, seen["today"]),
+        },
         "previous": params["after"],
         "progress": after.step,
         "news": news,
-        "round": next_round(run, planned, chores, after, position),
-        **_for_people(run, planned),
-        **_for_tasks(run, planned),
+        "round": plan_next_round(run, planned, chores, after, position),
+        **_build_messages(run, planned),
+        **_build_task_values(run, planned),
     }
 
 
 def _name_other_store_group(seen: PlannerInput) -> str:
     """Return the group of the store that this run does not use."""
     uses_the_first = len(seen["inventory"]["stores"]) > 1
-    return seen["second_store"] if uses_the_first else str(default_of("dsm_store_group"))
+    return seen["second_store"] if uses_the_first else str(find_variable_default("dsm_store_group"))
 
 
-def _as_seen(run: Run, planned: Plan) -> Data:
+def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
     return {
-        "running": running_clusters(run.site),
+        "running": list_running_clusters(run.site),
         "clients_were_seen": not run.site.service_is_assumed,
         "service_was_silent": next_observation.service_was_silent(run, planned),
-        "firewalls": node_lists.firewalls_to_renew(run, planned),
-        "redirection": node_lists.of_trial(run),
+        "firewalls": node_lists.list_firewalls_to_renew(run, planned),
+        "redirection": node_lists.build_rehearsal_redirection(run),
     }
 
 
-def _to_remove(run: Run, planned: Plan, today: str) -> Data:
+def _list_files_to_remove(run: ObservedRun, planned: Plan, today: str) -> Data:
     """Return expired copies of databases, and SSH keys of the store, on the hosts that a run is about."""
     hosts = {run.subject(), *run.goal.hosts, *(step.host for step in planned.steps)}
     reports = run.reports["cluster_info"]
@@ -121,87 +130,93 @@ def _to_remove(run: Run, planned: Plan, today: str) -> Data:
         for host in sorted(hosts.intersection(reports))
         for path in reports[host].get("store_keys") or ()
     ]
-    return {"expired": kept_copies_report.expired(reports, hosts, today, run.site), "store_keys": store_keys}
+    return {
+        "expired": kept_copies_report.list_expired_copies(reports, hosts, today, run.site),
+        "store_keys": store_keys,
+    }
 
 
-def _for_people(run: Run, planned: Plan) -> Data:
-    answer = move_wording.answer(run.goal, run.site, planned)
-    summary = for_the_summary(run, planned, answer)
+def _build_messages(run: ObservedRun, planned: Plan) -> Data:
+    answer = move_wording.format_run_result(run.goal, run.site, planned)
+    summary = build_plan_summary(run, planned, answer)
     # A plan that waits for tries is not the one that the run follows.
-    is_followed = run.goal.kind not in ("status", "ship") and not next_observation.tries(run, planned)
+    is_followed = run.goal.kind not in ("status", "ship") and not next_observation.list_due_probes(run, planned)
     warnings = [planned.warning]
     if run.given.restore_needs_secrets:
         warnings.append(last_copies.warn_of_secrets(run.goal, planned, run.site))
     notes = [note for note in (*warnings, *planned.notes) if note]
-    wipes = about_accepting(planned)
+    wipes = warn_of_accepted_wipes(planned)
     is_a_move = bool(run.goal.hosts and planned.steps)
     return {
         "notes": notes,
         "restore_notes": summary.restore_notes,
         "refusal_notes": [note for note in (*warnings, *summary.restore_notes, *summary.notes, *wipes) if note],
-        "outline": plan_wording.lines(planned._replace(refusals=()), run.site) if is_a_move else notes,
+        "outline": plan_wording.format_plan(planned._replace(refusals=()), run.site) if is_a_move else notes,
         "alarm": summary.alarm,
         "warning": planned.warning,
-        "lines": plan_wording.lines(planned, run.site),
+        "lines": plan_wording.format_plan(planned, run.site),
         "answer": answer,
         "standing": list(summary.standing),
         "summary": summary._asdict() if is_followed else {},
     }
 
 
-def _for_tasks(run: Run, planned: Plan) -> Data:
+def _build_task_values(run: ObservedRun, planned: Plan) -> Data:
     can_go_on = bool(planned.steps) and not planned.refusals
     restore = next((step for step in planned.steps if step.kind is RESTORE), None)
     return {
-        "next": _next(run, planned) if can_go_on else {},
-        "ask": next_observation.asked_next(run, planned.steps) if can_go_on else {},
-        "tries": next_observation.tries(run, planned),
-        "joins": _arguments(run, next_observation.untried_join(run, planned)),
-        "restores": _arguments(run, restore),
+        "next": _build_next_step(run, planned) if can_go_on else {},
+        "ask": next_observation.plan_next_observation(run, planned.steps) if can_go_on else {},
+        "tries": next_observation.list_due_probes(run, planned),
+        "joins": _build_step_arguments(run, next_observation.find_unchecked_join(run, planned)),
+        "restores": _build_step_arguments(run, restore),
         "host": run.host(),
         "production": run.production(),
         "log": run.event_log(),
     }
 
 
-def _next(run: Run, planned: Plan) -> Data:
+def _build_next_step(run: ObservedRun, planned: Plan) -> Data:
     """Return the first step, with its title, and the codes that people have accepted for it."""
     step = planned.steps[0]
     summary = step.summary(run.site)
     return {
-        **_arguments(run, step),
+        **_build_step_arguments(run, step),
         "told": summary[0].upper() + summary[1:],
         "waived": sorted({refusal.code for refusal in planned.accepted if refusal.step == step}),
     }
 
 
-def _arguments(run: Run, step: Step | None) -> Data:
+def _build_step_arguments(run: ObservedRun, step: Step | None) -> Data:
     if not step:
         return {}
-    released = as_released(step)
-    arguments = task_arguments(run, step)
+    released = build_legacy_step(step)
+    arguments = build_task_arguments(run, step)
     return {**released, "what": arguments["backup_id"] or released["what"], **arguments}
 
 
-def _state(run: Run, hosts: t.Sequence[Host]) -> Data:
+def _build_status(run: ObservedRun, hosts: t.Sequence[InventoryHost]) -> Data:
     if not run.goal.host:
-        return overview(run.site, hosts, run.reports).as_result()
+        return build_site_overview(run.site, hosts, run.reports).as_result()
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
-    return {**state(run.goal, run.site, run.reports), **({"plain_secrets": plain_secrets} if are_of_production else {})}
+    return {
+        **build_host_state(run.goal, run.site, run.reports),
+        **({"plain_secrets": plain_secrets} if are_of_production else {}),
+    }
 
 
-def _members_after(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:
+def _predict_members(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:
     """Return the living members of the cluster that a plan is about, as they should be after it."""
     named = next((step.cluster for step in planned.steps if step.cluster in site.clusters), "")
-    site = expected_after(planned.steps, site)
-    cluster = site.clusters.get(named) or site.cluster_on(goal.host) or current_recovery(site)
+    site = predict_site(planned.steps, site)
+    cluster = site.clusters.get(named) or site.cluster_on(goal.host) or find_current_recovery(site)
     return cluster.up if cluster else frozenset()
 
 
-def _refusal(refusal: Refusal, today: str) -> Data:
+def _serialize_refusal(refusal: Refusal, today: str) -> Data:
     return {
-        **plan_wording.reason(refusal).as_dict(),
+        **plan_wording.build_refusal_reason(refusal).as_dict(),
         "about": refusal.about,
         "harm": refusal.risk or "",
         # What stays in a job template does not count tomorrow.
@@ -209,8 +224,8 @@ def _refusal(refusal: Refusal, today: str) -> Data:
     }
 
 
-def _host(fields: HostInput) -> Host:
-    return Host(
+def _read_inventory_host(fields: HostInput) -> InventoryHost:
+    return InventoryHost(
         name=fields["name"],
         node=fields["node"],
         address=fields["address"],
@@ -224,10 +239,10 @@ def _host(fields: HostInput) -> Host:
     )
 
 
-def _given(params: Result, check_mode: bool) -> Given:
+def _read_run_settings(params: Result, check_mode: bool) -> RunSettings:
     seen: PlannerInput = params["seen"]
     people = seen["people"]
-    return Given(
+    return RunSettings(
         store=seen["store"],
         attested_by=people["attested"],
         accepted_by=people["accepted"],

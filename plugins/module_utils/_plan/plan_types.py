@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What people want, the steps that lead there, and the reasons against them. Pure."""
+"""The types of the planner: a goal, the steps that lead there, the refusals against them, and the plan. Pure."""
 
 from __future__ import annotations
 
@@ -138,7 +138,7 @@ class Goal(t.NamedTuple):
         return self.last(kind, since) is not None
 
 
-class Observe(enum.Enum):
+class ObservationScope(enum.Enum):
     """What a run asks again right before a step. The step only begins if the new plan agrees."""
 
     NOTHING = enum.auto()
@@ -162,7 +162,7 @@ class StepKind:
     rules: tuple[Rule, ...]
     #: Variables that must be set, and files that its host must have
     needs: tuple[str, ...]
-    observe_before: Observe
+    observe_before: ObservationScope
     #: Returns the site as it should be after the step, so that a plan can look ahead.
     effect: t.Callable[[Step, Site], Site]
     #: Whether the store has other backups afterwards, or another view of them, so that it is read again
@@ -197,7 +197,7 @@ class Step(t.NamedTuple):
 
     def summary(self, site: Site) -> str:
         """Return the step in a few words."""
-        backup = site.backup_number(self.backup)
+        backup = site.find_numbered_backup(self.backup)
         readable = {
             "backup": (backup and backup.name) or self.backup or 0,
             "nodes": ", ".join(sorted(self.nodes)),
@@ -259,6 +259,6 @@ class Plan(t.NamedTuple):
     restore_notes: tuple[str, ...] = ()  # those of the notes that say which backup is restored, and what is lost
 
 
-def joined(names: t.Iterable[str]) -> str:
+def join_names(names: t.Iterable[str]) -> str:
     """Return names as an option takes them: sorted, with commas."""
     return ",".join(sorted(names))

@@ -12,12 +12,12 @@ from __future__ import annotations
 
 import typing as t
 
-from .facts.goal_facts import sides
-from .facts.newer_data import predict_refusal
-from .goals.registry import next_step
+from .facts.goal_facts import find_move_sides
+from .facts.newer_data import warn_of_newer_data
+from .goals.registry import choose_next_step
 from .messages import plan_notes
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
-from .rules.goal_rules import against_the_goal
+from .rules.goal_rules import check_goal
 from .rules.host_rules import is_the_right_host
 from .rules.join_rules import same_release
 from .rules.setup_rules import SETUP_RULES, is_set_up
@@ -35,22 +35,22 @@ _WITHOUT_STEPS = ("NODE_UNREADABLE", "NODE_IN_USE", "NAME_TAKEN", "NOT_A_RECOVER
 _CERTAIN_RULES = SETUP_RULES | {is_the_right_host, same_release}
 
 
-def plan(goal: Goal, site: Site) -> Plan:
+def build_plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
-    planned = _plan_of_move(goal, site) if goal.kind == "move" else _plan(goal, site)
+    planned = _plan_move(goal, site) if goal.kind == "move" else _plan_steps(goal, site)
     if _restores_before_it_stops(goal, planned):
         planned = planned._replace(refusals=())
     if not planned.refusals and _goes_in_a_circle(goal, planned):
         # Repeating the run does not help until a person has changed something.
         last = goal.done[-1]
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
-    warning = plan_notes.warning(goal, planned, site)
+    warning = plan_notes.choose_plan_warning(goal, planned, site)
     if goal.kind == "fail_over" and not planned.refusals and not site.production_with_quorum():
-        warning = f"{warning} {predict_refusal(goal, expected_after(planned.steps, site))}".strip()
+        warning = f"{warning} {warn_of_newer_data(goal, predict_site(planned.steps, site))}".strip()
     return planned._replace(warning=warning)
 
 
-def after(goal: Goal, step: Step) -> Goal:
+def advance_goal(goal: Goal, step: Step) -> Goal:
     """Return what is left of a goal after a step."""
     goal = goal._replace(done=(*goal.done, step))
     if step.kind is RESET:
@@ -66,7 +66,7 @@ def after(goal: Goal, step: Step) -> Goal:
     return goal
 
 
-def expected_after(steps: t.Iterable[Step], site: Site) -> Site:
+def predict_site(steps: t.Iterable[Step], site: Site) -> Site:
     """Return the site as it should be after these steps."""
     for step in steps:
         site = step.kind.effect(step, site)
@@ -90,15 +90,15 @@ def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:
     return following == last or wipes_its_work
 
 
-def _plan_of_move(goal: Goal, site: Site) -> Plan:
+def _plan_move(goal: Goal, site: Site) -> Plan:
     """Return the plan of the stages that people have allowed. A move does not begin if it could not end."""
-    planned = _plan(goal, site)
-    if planned.steps and sides(goal, site).are_equal:
+    planned = _plan_steps(goal, site)
+    if planned.steps and find_move_sides(goal, site).are_equal:
         # What speaks against later steps does not hold up those that end this dangerous state.
-        return _plan(goal, site, only_while_equal=True) if planned.refusals else planned
+        return _plan_steps(goal, site, only_while_equal=True) if planned.refusals else planned
     if goal.redirect_clients and goal.accepted_by_person:
         return planned
-    all_stages = _plan(goal._replace(redirect_clients=True, accepted_by_person=True), site)
+    all_stages = _plan_steps(goal._replace(redirect_clients=True, accepted_by_person=True), site)
     return planned._replace(
         # Once this run has begun, what speaks against a later stage does not stop the present one.
         refusals=planned.refusals if goal.done else all_stages.refusals,
@@ -106,26 +106,26 @@ def _plan_of_move(goal: Goal, site: Site) -> Plan:
     )
 
 
-def _plan(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
+def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
     """Return the plan of a goal.
 
     :param only_while_equal: end it as soon as the sites of a move no longer have as many members
     """
-    draft = _Draft(against_the_goal(goal, site), plan_notes.about_the_site(goal, site))
-    step = next_step(goal, site) if draft.has_steps(goal) else None
+    draft = _PlanDraft(check_goal(goal, site), plan_notes.list_site_notes(goal, site))
+    step = choose_next_step(goal, site) if draft.has_steps(goal) else None
     for _round in range(MOST_STEPS):
-        if not step or (only_while_equal and not sides(goal, site).are_equal):
+        if not step or (only_while_equal and not find_move_sides(goal, site).are_equal):
             break
         draft.consider(goal, step, site)
         site = step.kind.effect(step, site)
-        goal = after(goal, step)
-        following = next_step(goal, site)
+        goal = advance_goal(goal, step)
+        following = choose_next_step(goal, site)
         # A step that changes nothing comes again, and its rules have said why.
         step = None if following == step else following
     return draft.as_plan(goal.accept)
 
 
-class _Draft:
+class _PlanDraft:
     """A plan while it grows."""
 
     def __init__(self, against_the_goal: list[Refusal], notes: list[str]) -> None:
@@ -154,7 +154,7 @@ class _Draft:
             self._against_steps += [refusal._replace(step=step, wipes=wipes) for refusal in rule(goal, step, site)]
         if self._has_hard_refusal():
             return
-        notes = plan_notes.about_a_step(goal, step, site)
+        notes = plan_notes.list_step_notes(goal, step, site)
         self._notes += notes
         if step.kind is RESTORE:
             self._restore_notes = notes
@@ -175,7 +175,7 @@ class _Draft:
         refusals = [*self._against_the_goal, *against_steps]
         return Plan(
             steps=tuple(self._steps),
-            refusals=_each_once([refusal for refusal in refusals if not refusal.is_accepted(accept)]),
+            refusals=_drop_repeated_refusals([refusal for refusal in refusals if not refusal.is_accepted(accept)]),
             notes=tuple(self._notes),
             restore_notes=tuple(self._restore_notes),
             accepted=tuple(refusal for refusal in refusals if refusal.is_accepted(accept)),
@@ -188,7 +188,7 @@ class _Draft:
         return any(refusal.is_hard for refusal in self._against_steps)
 
 
-def _each_once(refusals: list[Refusal]) -> tuple[Refusal, ...]:
+def _drop_repeated_refusals(refusals: list[Refusal]) -> tuple[Refusal, ...]:
     """Return the first refusal with each token, in the place of the last one. One that is hard counts more."""
     backwards = {refusal.token: refusal for refusal in reversed(refusals)}
     backwards.update({refusal.token: refusal for refusal in reversed(refusals) if refusal.is_hard})

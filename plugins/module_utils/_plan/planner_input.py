@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import typing as t
 
-from .observe.host_reports import Reports, Result
+from .observe.host_reports import ModuleReports, Result
 
 #: The name of a variable, and a reason against its value
 VariableProblem = t.Tuple[str, Result]
 
 
 class HostInput(t.TypedDict):
-    """The fields of :class:`node_identities.Host`, with reasons as plain data."""
+    """The fields of :class:`node_identities.InventoryHost`, with reasons as plain data."""
 
     name: str
     node: str
@@ -43,7 +43,7 @@ class InventoryGroups(t.TypedDict):
 
 
 class InventoryInput(InventoryGroups):
-    """The fields of :class:`readiness_facts.Inventory`."""
+    """The fields of :class:`readiness_facts.InventoryFacts`."""
 
     destination_problems: list[Result]
     recovery_directories: list[str]
@@ -52,8 +52,8 @@ class InventoryInput(InventoryGroups):
     redirections: list[str]
 
 
-class People(t.TypedDict):
-    """Who stands for the decisions of a run, and where its hosts are. See :class:`run_facts.Given`."""
+class PeopleInput(t.TypedDict):
+    """Who stands for the decisions of a run, and where its hosts are. See :class:`run_facts.RunSettings`."""
 
     attested: str
     accepted: str
@@ -66,7 +66,7 @@ class PlannerInput(t.TypedDict):
     """What the hosts have reported, and what the controller has found in the variables. See :class:`site.Site`."""
 
     hosts: list[HostInput]
-    reports: Reports
+    reports: ModuleReports
     store: str
     second_store: str
     runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
@@ -78,9 +78,9 @@ class PlannerInput(t.TypedDict):
     recovery_backup_notes: list[str]
     today: str
     api_port: int
-    people: People
+    people: PeopleInput
     inventory: InventoryInput
     has_key: bool
     has_secrets: bool
-    times: tuple[str, str, float, float]  # see :class:`observed_backups.Times`
-    this_run: tuple[str, list[str]]  # see :class:`observed_cluster.ThisRun`
+    times: tuple[str, str, float, float]  # see :class:`observed_backups.TimeSettings`
+    this_run: tuple[str, list[str]]  # see :class:`observed_cluster.RunIdentity`

@@ -15,12 +15,12 @@ import math
 import typing as t
 
 from .._base.reasons import Reason
-from .._base.settings.variables import default_of
+from .._base.settings.variables import find_variable_default
 from .._cluster.parsers import versions
-from .._store.backups.backup_time import Taken
+from .._store.backups.backup_time import BackupTime
 from .._store.retention import pins
 from .facts.node_configs import NodeConfigs
-from .facts.replica_count import Copies
+from .facts.replica_count import ReplicaLayout
 
 NONE: frozenset[str] = frozenset()
 
@@ -57,7 +57,7 @@ UNKNOWN: t.Final = "unknown"
 
 #: The file that a cluster is created with
 CONFIG = "config.yaml"
-CONFIG_PATH: str = default_of("dsm_config_path")
+CONFIG_PATH: str = find_variable_default("dsm_config_path")
 #: The variable with the API key that reads and writes the canary
 CANARY = "dsm_api_key"
 #: In seconds: the default of dsm_target_data_loss and of dsm_backup_max_age
@@ -83,7 +83,7 @@ class SealTarget(t.NamedTuple):
         if self in targets:
             return True
         for other in targets:
-            if other.machine == self.machine and not versions.differ(other.release, self.release):
+            if other.machine == self.machine and not versions.releases_differ(other.release, self.release):
                 return True
         return False
 
@@ -144,7 +144,7 @@ class Backup(t.NamedTuple):
     content: str = ""  # its checksum
     key_rotations: int = 0  # how many rotations of the master key people had noted when it was taken
     size: int = 0  # bytes
-    taken: Taken | None = None
+    taken: BackupTime | None = None
     is_old: bool = False  # older than people want the newest backup to be
     expired: bool = False  # the retention policy does not need it
     name: str = ""  # its ID in the store
@@ -173,7 +173,7 @@ class Backup(t.NamedTuple):
 UNKNOWN_ORIGIN = Backup(number=0, cluster="")
 
 
-class Waiver(t.NamedTuple):
+class WaivedPeriod(t.NamedTuple):
     """The period whose backups a person has given up by choosing an older one. By default, it is empty."""
 
     since: float = -math.inf
@@ -210,14 +210,14 @@ class Cluster(t.NamedTuple):
     has_failed: bool = False  # its creation or its restore has failed, so that no restore can begin here
     changing: frozenset[str] = NONE  # members that are joining or leaving
     unrecorded: frozenset[str] = NONE  # members that the event log lacks
-    copies: Copies | None = None  # None if the database was not asked, or does not tell
+    copies: ReplicaLayout | None = None  # None if the database was not asked, or does not tell
     why: str = ""  # what was seen, unless it has a quorum
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
     listed: frozenset[str] = NONE  # nodes that its control plane lists, even without a majority
     backup_was_chosen: bool = False  # a person asked for its backup, and not for the newest one
     noted_origin: Backup = UNKNOWN_ORIGIN  # what the ID of its backup tells, also after a restore that has failed
     passed_over: tuple[Backup, ...] = ()  # the time of a newer one that was known then, and may be out of reach now
-    waiver: Waiver = Waiver()  # as its node has noted it
+    waiver: WaivedPeriod = WaivedPeriod()  # as its node has noted it
     restore_is_planned: bool = False  # a plan looks ahead, and no run has finished that restore
     is_old: bool = False  # it was created more than a day ago
     is_own: bool = False  # this very run has created it
@@ -266,7 +266,7 @@ class Cluster(t.NamedTuple):
         return self.has_quorum and node.name in self.members and node.cluster != self.name
 
 
-class Accepted(t.NamedTuple):
+class ProductionGeneration(t.NamedTuple):
     """A cluster that became production, as its own nodes or the event log say."""
 
     generation: int
@@ -278,13 +278,15 @@ class Store(t.NamedTuple):
     """The backup store."""
 
     backups: tuple[Backup, ...] = ()  # oldest first
-    accepted: tuple[Accepted, ...] = ()  # from its event log
+    accepted: tuple[ProductionGeneration, ...] = ()  # from its event log
     pruned: frozenset[str] = NONE  # contents that were deleted, and are not new if they arrive again
     problem: str = ""  # why nothing can be written, such as a full disk
     log_is_damaged: bool = False  # so that it takes no event
     cannot_list_backups: bool = False  # although its event log can be read
     production: str = ""  # the cluster that its event log has accepted last
-    recovery: Accepted | None = None  # one that its event log has as restored, and neither as accepted nor as cancelled
+    recovery: ProductionGeneration | None = (
+        None  # one that its event log has as restored, and neither as accepted nor as cancelled
+    )
     last_good_time: str = ""  # by which a person has chosen the backup of that recovery
 
     def knows(self, cluster: str) -> bool:
@@ -307,7 +309,7 @@ class Move(t.NamedTuple):
     redirected: bool = False  # a run has led clients to the wanted members
 
 
-class SilentRunner(t.NamedTuple):
+class SilentCommandHost(t.NamedTuple):
     """A host that does not respond, and is to run commands of the site or to send requests to DSM."""
 
     host: str
@@ -334,7 +336,7 @@ class Site(t.NamedTuple):
     other_store_group: str = ""
     staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
-    silent_runners: tuple[SilentRunner, ...] = ()
+    silent_runners: tuple[SilentCommandHost, ...] = ()
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
     unreadable: tuple[tuple[str, Reason], ...] = ()  # those of these variables that have a value, and why it is no use
     recovery_backup_problems: tuple[Reason, ...] = ()  # why the backup settings of a restored cluster would be refused
@@ -369,17 +371,17 @@ class Site(t.NamedTuple):
         """The number of the backup that arrived last, or 0."""
         return max((backup.number for backup in self.backups), default=0)
 
-    def backup_with(self, content: str) -> Backup | None:
+    def find_backup_with(self, content: str) -> Backup | None:
         """Return the backup with a content, if the store has it."""
         if not content:
             return None
         return next((backup for backup in self.backups if backup.content == content), None)
 
-    def origin_of(self, cluster: Cluster) -> Backup:
+    def find_origin_backup(self, cluster: Cluster) -> Backup:
         """Return the backup that a cluster has its data from, also if people have finished its restore by hand."""
-        return self.backup_with(cluster.restored or cluster.noted_origin.content) or cluster.noted_origin
+        return self.find_backup_with(cluster.restored or cluster.noted_origin.content) or cluster.noted_origin
 
-    def backup_number(self, number: int | None) -> Backup | None:
+    def find_numbered_backup(self, number: int | None) -> Backup | None:
         """Return the backup that a step names by its number."""
         return next((backup for backup in self.backups if backup.number == number), None)
 
@@ -402,9 +404,9 @@ class Site(t.NamedTuple):
         return f"{CONFIG} on {host}" in self.unset
 
     # -- production ---------------------------------------------------------------------------------------------------
-    def production(self) -> Accepted:
+    def production(self) -> ProductionGeneration:
         """Return the cluster that became production last. Its name is empty if nothing tells."""
-        return next(iter(self.accepted()), Accepted(0, ""))
+        return next(iter(self.accepted()), ProductionGeneration(0, ""))
 
     def production_cluster(self) -> Cluster | None:
         """Return production as its nodes describe it, or None if none of them responds."""
@@ -418,12 +420,12 @@ class Site(t.NamedTuple):
     def is_production(self, cluster: Cluster) -> bool:
         return cluster.name == self.production().cluster
 
-    def accepted(self) -> list[Accepted]:
+    def accepted(self) -> list[ProductionGeneration]:
         """Return all clusters that ever became production, as far as anything that responds can tell, newest first."""
         found = self._with_a_generation() or self._in_use_on_the_first_day() or self._maker_of_the_last_backup()
         return sorted(found, key=lambda accepted: -accepted.generation)
 
-    def _with_a_generation(self) -> list[Accepted]:
+    def _with_a_generation(self) -> list[ProductionGeneration]:
         """Return the clusters that the event log or their own nodes give a generation. The nodes count more."""
         found = {accepted.cluster: accepted for accepted in self.store.accepted} if self.store else {}
         for cluster in self.clusters.values():
@@ -433,18 +435,18 @@ class Site(t.NamedTuple):
             # Without a quorum nobody can list the members, and the event log is better than nothing.
             if not cluster.has_quorum and cluster.name in found:
                 members = found[cluster.name].members
-            found[cluster.name] = Accepted(cluster.generation, cluster.name, members)
+            found[cluster.name] = ProductionGeneration(cluster.generation, cluster.name, members)
         return list(found.values())
 
-    def _in_use_on_the_first_day(self) -> list[Accepted]:
+    def _in_use_on_the_first_day(self) -> list[ProductionGeneration]:
         """Return the only cluster that clients use and that this collection did not create."""
         found = [cluster for cluster in self.clusters.values() if not cluster.purpose]
         if self.service:
             found = [cluster for cluster in found if self.service & cluster.up]
         if len(found) != 1:
             return []
-        return [Accepted(1, found[0].name, found[0].permanent_members)]
+        return [ProductionGeneration(1, found[0].name, found[0].permanent_members)]
 
-    def _maker_of_the_last_backup(self) -> list[Accepted]:
+    def _maker_of_the_last_backup(self) -> list[ProductionGeneration]:
         """Return the cluster of the last backup. If only modules shipped it, production was never recorded."""
-        return [Accepted(1, backup.cluster) for backup in self.backups[-1:]]
+        return [ProductionGeneration(1, backup.cluster) for backup in self.backups[-1:]]

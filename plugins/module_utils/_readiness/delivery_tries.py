@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.output.playbook_commands import command
-from .._report.formatting import when
-from .readiness_types import AT_RISK, FAILED, OBSERVED, UNTRIED, WORKED, Fact, Result, Situation
+from .._base.output.playbook_commands import format_command
+from .._report.formatting import format_time
+from .readiness_types import AT_RISK, FAILED, OBSERVED, UNTRIED, WORKED, ReadinessFact, ReadinessInput, Result
 
 DELIVERY, PULL = "delivery", "pull"
 #: The playbooks that try
@@ -23,7 +23,7 @@ _VARIABLES = {DELIVERY: "dsm_recovery_backup", PULL: "dsm_recovery_sources"}
 _WAYS = {DELIVERY: "the delivery of a restored cluster's backups", PULL: "the pull of a restored cluster's backups"}
 
 
-class Try(t.NamedTuple):
+class DeliveryTry(t.NamedTuple):
     """One try of a ``way``, at a ``place`` such as ``user@host:directory``."""
 
     way: str
@@ -53,36 +53,36 @@ class Try(t.NamedTuple):
         return f"{self.message[0].upper()}{self.message[1:]}."
 
     @property
-    def way_on(self) -> str:
+    def remedy_with_retry(self) -> str:
         """The remedy, and the command that tries again."""
-        return f"{self.remedy}. Then: {command(CHECK_SETUP)}"
+        return f"{self.remedy}. Then: {format_command(CHECK_SETUP)}"
 
 
-def recorded(drills: t.Iterable[Result]) -> list[Try]:
+def list_recorded_tries(drills: t.Iterable[Result]) -> list[DeliveryTry]:
     """Return the tries in these records, oldest first. Records of earlier releases have none."""
     entries = (entry for drill in drills for entry in drill.get("tries") or ())
-    tries = [Try(*(str(entry.get(name) or "") for name in Try._fields)) for entry in entries]
+    tries = [DeliveryTry(*(str(entry.get(name) or "") for name in DeliveryTry._fields)) for entry in entries]
     return [one for one in tries if one.way in _WAYS]
 
 
-def added(drill: Result, tries: t.Iterable[Try]) -> dict[str, t.Any]:
+def add_tries(drill: Result, tries: t.Iterable[DeliveryTry]) -> dict[str, t.Any]:
     """Return a record with more tries. Its result is about the keys, and stays as it is."""
     entries = [{**one._asdict(), "message": one.message} for one in tries]
     return {**drill, "tries": [*(drill.get("tries") or ()), *entries]}
 
 
-def select_news(tries: t.Iterable[Try], earlier: t.Sequence[Try]) -> list[Try]:
+def select_changed_tries(tries: t.Iterable[DeliveryTry], earlier: t.Sequence[DeliveryTry]) -> list[DeliveryTry]:
     """Return the tries that have another outcome than the one that counts so far."""
 
-    def is_news(new: Try) -> bool:
-        old = find_decisive(earlier, new.way, new.place)
-        now = find_decisive([*earlier, new], new.way, new.place)
+    def is_news(new: DeliveryTry) -> bool:
+        old = find_decisive_try(earlier, new.way, new.place)
+        now = find_decisive_try([*earlier, new], new.way, new.place)
         return not old or not now or (old.place, old.result, old.why) != (now.place, now.result, now.why)
 
     return list(filter(is_news, tries))
 
 
-def find_decisive(tries: t.Sequence[Try], way: str, place: str) -> Try | None:
+def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> DeliveryTry | None:
     """Return the try that counts for a place. A run that could not try changes nothing about an earlier result.
 
     A restored cluster has one destination, so a failure counts until the next one was tried, too.
@@ -96,22 +96,24 @@ def find_decisive(tries: t.Sequence[Try], way: str, place: str) -> Try | None:
     return next(reversed(with_result or here), None)
 
 
-def list_places(known: Situation) -> list[tuple[str, str]]:
+def list_delivery_places(known: ReadinessInput) -> list[tuple[str, str]]:
     """Return each way with its place: as the inventory has them, or else as they were last tried."""
     around = known.surroundings
     if "recovery_destination" in around:
         return [(DELIVERY, around["recovery_destination"]), *((PULL, place) for place in around["recovery_pulls"])]
-    last = {DELIVERY: "", **{one.way: one.place for one in recorded(known.drills)}}
+    last = {DELIVERY: "", **{one.way: one.place for one in list_recorded_tries(known.drills)}}
     return list(last.items())
 
 
-def facts(known: Situation) -> list[Fact]:
+def build_delivery_facts(known: ReadinessInput) -> list[ReadinessFact]:
     """Return a fact for each way whose last try has failed."""
-    tries = recorded(known.drills)
-    decisive = (find_decisive(tries, way, place) for way, place in list_places(known))
+    tries = list_recorded_tries(known.drills)
+    decisive = (find_decisive_try(tries, way, place) for way, place in list_delivery_places(known))
     found = []
     for one in decisive:
         if one and one.result == FAILED:
-            message = f"{one.message}. That was tried on {when(one.at)}"
-            found.append(Fact(one.code, _VARIABLES[one.way], AT_RISK, OBSERVED, message, one.way_on, one.at))
+            message = f"{one.message}. That was tried on {format_time(one.at)}"
+            found.append(
+                ReadinessFact(one.code, _VARIABLES[one.way], AT_RISK, OBSERVED, message, one.remedy_with_retry, one.at)
+            )
     return found

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reports what the planner says about the DR nodes of a cluster, how that is known, and until when. Pure."""
+"""Builds the readiness facts about DR nodes: whether each can restore a backup, and how that is known. Pure."""
 
 from __future__ import annotations
 
@@ -10,17 +10,22 @@ import re
 import shlex
 import typing as t
 
-from .._base.output.playbook_commands import command, is_placeholder, prepare, rehearse
+from .._base.output.playbook_commands import (
+    format_command,
+    format_prepare_command,
+    format_rehearse_command,
+    is_name_placeholder,
+)
 from .._base.parsers.cron import CronError
-from .._base.parsers.cron import parse as parse_schedule
-from .._base.parsers.json_documents import utc_seconds, utc_text
+from .._base.parsers.cron import parse_cron_schedule as parse_schedule
+from .._base.parsers.json_documents import format_utc_time, parse_utc_time
 from .._cluster.parsers import versions
 from .._plan.facts import host_states
-from .._plan.facts.backup_choice import PassedOver, best, passed_over, surely_opens
-from .._plan.facts.backup_requests import utc
+from .._plan.facts.backup_choice import SkippedBackup, choose_best_backup, list_skipped_backups, surely_decrypts
+from .._plan.facts.backup_requests import parse_zoned_time
 from .._plan.site import Backup, Node, Site
-from .._report.formatting import when
-from .._store.backups.backup_time import Taken
+from .._report.formatting import format_time
+from .._store.backups.backup_time import BackupTime
 from .readiness_types import (
     AT_RISK,
     ATTESTED,
@@ -30,23 +35,23 @@ from .readiness_types import (
     ORDER,
     PROVED,
     UNKNOWN,
-    Fact,
+    ReadinessFact,
+    ReadinessInput,
     Result,
-    Situation,
-    StandBy,
+    StandbyHost,
 )
 
 #: Seconds for which the result of a drill or the statement of a person counts.
 PROOF_LASTS = 90 * 86400
 
 
-class Candidate(t.NamedTuple):
+class DrNodeCandidate(t.NamedTuple):
     """A DR node, the backup that a recovery there takes, and newer ones that are skipped."""
 
-    host: StandBy
+    host: StandbyHost
     node: Node
     backup: Backup | None
-    skipped: tuple[PassedOver, ...]
+    skipped: tuple[SkippedBackup, ...]
 
     @property
     def refusals(self) -> list[Result]:
@@ -64,7 +69,7 @@ class Candidate(t.NamedTuple):
         return not any(map(_is_hard, self.refusals))
 
     @property
-    def unfit(self) -> list[PassedOver]:
+    def unfit(self) -> list[SkippedBackup]:
         """Newer good backups that the node does not open. A damaged or suspect one says nothing about the node."""
         return [skipped for skipped in self.skipped if skipped.code != "DAMAGED" and not skipped.backup.suspect]
 
@@ -81,33 +86,35 @@ class Candidate(t.NamedTuple):
     @property
     def how_to_prepare(self) -> str:
         """What makes the node fit for new backups. A preparation does not change its release."""
-        again = prepare(self.host.name)
+        again = format_prepare_command(self.host.name)
         newest = next(iter(self.unfit), None)
-        if newest and newest.code == "VERSION" and versions.differ(newest.backup.release, self.node.release):
+        if newest and newest.code == "VERSION" and versions.releases_differ(newest.backup.release, self.node.release):
             return f"Install DSM {newest.backup.release} on {self.host.name}, unless it has that by now. Then: {again}"
         return again
 
-    def rank(self, known: Situation) -> tuple[bool, int, bool, bool, float, bool]:
+    def rank(self, known: ReadinessInput) -> tuple[bool, int, bool, bool, float, bool]:
         """Return a key that is highest for the best node: by data loss, whether it responds and is free, backup age."""
         if self.backup is None or not self.usable:
             return False, 0, False, False, 0.0, False
-        taken = self.backup.taken or Taken.at(0.0)
-        state = -ORDER.index(known.state_of_loss(taken.age(known.now)))
+        taken = self.backup.taken or BackupTime.at(0.0)
+        state = -ORDER.index(known.rate_data_loss(taken.age(known.now)))
         is_free = not self.refusals and not self.host.state.get("wipe")
-        return True, state, bool(self.host.state), is_free, taken.latest, surely_opens(self.backup, self.node)
+        return True, state, bool(self.host.state), is_free, taken.latest, surely_decrypts(self.backup, self.node)
 
 
-def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
+def build_candidate(known: ReadinessInput, host: StandbyHost, site: Site) -> DrNodeCandidate:
     """Return a DR node with the backup that a recovery there takes.
 
     If the host does not report its machine or release, those of its last sealed copy of the master key count.
     """
     copies = (sealed for backup in reversed(known.backups) for sealed in backup.get("sealed_for") or ())
-    last: Result = next((sealed for sealed in copies if sealed["node"] == host.name), known.event_log.left(host.name))
+    last: Result = next(
+        (sealed for sealed in copies if sealed["node"] == host.name), known.event_log.find_last_removal(host.name)
+    )
     machine, release = (str(host.state.get(key) or last.get(key) or "") for key in ("platform_id", "version"))
     node = Node(host.name, machine or host.name, release)
-    backup = best(site, node)
-    return Candidate(host, node, backup, tuple(passed_over(site, node, backup.number if backup else 0)))
+    backup = choose_best_backup(site, node)
+    return DrNodeCandidate(host, node, backup, tuple(list_skipped_backups(site, node, backup.number if backup else 0)))
 
 
 #: Kinds of nodes that ``fail_over`` can use although they need attention -> playbook that helps.
@@ -119,7 +126,7 @@ _OCCUPIED = {
 }
 
 
-def refusal_facts(candidates: t.Sequence[Candidate]) -> list[Fact]:
+def build_refusal_facts(candidates: t.Sequence[DrNodeCandidate]) -> list[ReadinessFact]:
     """Return a fact for each refusal of a failover.
 
     One that rules a node out is only a risk while another one takes over.
@@ -133,12 +140,14 @@ def refusal_facts(candidates: t.Sequence[Candidate]) -> list[Fact]:
             nodes.setdefault(refusal, []).append(dr_node.host.name)
     found = []
     for (code, why, remedy, hard), names in nodes.items():
-        message = f"a failover to {' or '.join(names)} {_obstacle(code, why, hard)}"
-        found.append(Fact(code, names[0], BAD if hard and not has_other else AT_RISK, OBSERVED, message, remedy))
+        message = f"a failover to {' or '.join(names)} {_describe_refusal(code, why, hard)}"
+        found.append(
+            ReadinessFact(code, names[0], BAD if hard and not has_other else AT_RISK, OBSERVED, message, remedy)
+        )
     return found
 
 
-def _obstacle(code: str, why: str, hard: bool) -> str:
+def _describe_refusal(code: str, why: str, hard: bool) -> str:
     """Return the end of a sentence about a refused failover. The part before the colon can be the headline."""
     variable = re.match(r"dsm_\w+", why)
     if code == "TEMPLATE_MISSING" and variable:
@@ -153,7 +162,7 @@ def _is_hard(reason: Result) -> bool:
     return reason.get("hard") is not False and not reason.get("harm")
 
 
-def facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
+def build_dr_node_facts(known: ReadinessInput, dr_node: DrNodeCandidate, worst: str) -> list[ReadinessFact]:
     """Return the facts about whether a DR node could be used; ``worst`` is the state of a fact that rules it out."""
     name = dr_node.host.name
     state = dr_node.host.state
@@ -161,15 +170,17 @@ def facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
     if not state:
         message = f"{name} does not respond: {dr_node.host.silence or 'no answer'}. This report relies on the event log"
         remedy = f"Start {name}, or check the network and SSH: ansible -i inventory -m ping {shlex.quote(name)}"
-        found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, remedy))
+        found.append(ReadinessFact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, remedy))
     elif state["kind"] in _OCCUPIED:
-        remedy = state.get("wipe") or command(_OCCUPIED[state["kind"]], dsm_confirm=name)
-        found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))
-    found += _config_facts(known, dr_node)
-    return found + _secrets_facts(known, dr_node) + _opening_facts(known, dr_node, worst)
+        remedy = state.get("wipe") or format_command(_OCCUPIED[state["kind"]], dsm_confirm=name)
+        found.append(
+            ReadinessFact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy)
+        )
+    found += _build_config_facts(known, dr_node)
+    return found + _build_secrets_facts(known, dr_node) + _build_decryption_facts(known, dr_node, worst)
 
 
-def _config_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
+def _build_config_facts(known: ReadinessInput, dr_node: DrNodeCandidate) -> list[ReadinessFact]:
     """Return a fact if the config.yaml of a recovery is outdated. People can say that their own is meant to differ."""
     name = dr_node.host.name
     reason = dr_node.host.state.get("recovery_config")
@@ -177,24 +188,24 @@ def _config_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
         return []
     code = str(reason["code"])
     meant = f"the config.yaml for a recovery on {name} is meant to differ from production's"
-    attested = _confirmed(known, code, name, meant, ()) if reason["by_hand"] else None
-    return [attested or Fact(code, name, AT_RISK, OBSERVED, str(reason["message"]), str(reason["remedy"]))]
+    attested = _find_confirmed_fact(known, code, name, meant, ()) if reason["by_hand"] else None
+    return [attested or ReadinessFact(code, name, AT_RISK, OBSERVED, str(reason["message"]), str(reason["remedy"]))]
 
 
-def _secrets_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
+def _build_secrets_facts(known: ReadinessInput, dr_node: DrNodeCandidate) -> list[ReadinessFact]:
     """Return a fact if production's decrypted Kubernetes secrets lie on the node. With a backup, they open all keys."""
     name = dr_node.host.name
     path = dr_node.host.state.get("plain_secrets")
     if not path:
         return []
-    attested = _confirmed(known, "SECRETS_EXPOSED", name, f"{name} may keep the Kubernetes secrets", ())
+    attested = _find_confirmed_fact(known, "SECRETS_EXPOSED", name, f"{name} may keep the Kubernetes secrets", ())
     message = f"the Kubernetes secrets of production lie unprotected on {name}: with a backup, they decrypt all keys"
     delete = shlex.join(["ssh", name, "sudo", "rm", shlex.quote(path)])
     remedy = f"Put them into a vault as dsm_secrets_content, rehearse, and then delete them there: {delete}"
-    return [attested or Fact("SECRETS_EXPOSED", name, AT_RISK, OBSERVED, message, remedy)]
+    return [attested or ReadinessFact("SECRETS_EXPOSED", name, AT_RISK, OBSERVED, message, remedy)]
 
 
-def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
+def _build_decryption_facts(known: ReadinessInput, dr_node: DrNodeCandidate, worst: str) -> list[ReadinessFact]:
     """Return the facts about the backups that the node opens, and whether it will open the next ones."""
     name = dr_node.host.name
     skipped = dr_node.unfit
@@ -203,45 +214,49 @@ def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fac
         first = skipped[-1] if skipped else None
         message = f"{name} has nothing to restore, because the store has no intact backup"
         if first is not None:
-            message = f"{name} cannot decrypt any backup since {when(first.backup.taken_text)}: {first.why}"
+            message = f"{name} cannot decrypt any backup since {format_time(first.backup.taken_text)}: {first.why}"
         since = first.backup.taken_text if first else None
         # A node that only opens golden backups can still be used, but has to be prepared again and again.
         state = AT_RISK if dr_node.backup and first and first.code == "KEY_DID_NOT_OPEN" else worst
-        return [Fact("STALE", name, state, OBSERVED, message, again, since or None)]
+        return [ReadinessFact("STALE", name, state, OBSERVED, message, again, since or None)]
     if why := dr_node.host.state.get("unprepared"):
         message = f"{name} has to be prepared again: {why}"
         then = f"{name} might not be able to decrypt the next scheduled backup"
-        return [Fact("STALE_SOON", name, AT_RISK, OBSERVED, message, again, None, _next_backup(known), then)]
-    return [_key_fact(known, dr_node, dr_node.backup), *_identity_facts(known, dr_node)]
+        return [
+            ReadinessFact(
+                "STALE_SOON", name, AT_RISK, OBSERVED, message, again, None, _find_next_backup_time(known), then
+            )
+        ]
+    return [_build_master_key_fact(known, dr_node, dr_node.backup), *_build_identity_facts(known, dr_node)]
 
 
-def _key_fact(known: Situation, dr_node: Candidate, backup: Backup) -> Fact:
+def _build_master_key_fact(known: ReadinessInput, dr_node: DrNodeCandidate, backup: Backup) -> ReadinessFact:
     """Return the fact about whether the node opens backups that DSM makes after the node has left, which only a drill
     shows.
     """
     name = dr_node.host.name
-    joined = _joined(known, dr_node.host.name)
+    joined = _read_join_time(known, dr_node.host.name)
     golden = known.event_log.find_golden_backups(name)
-    proofs = _proofs(known, name, golden)
-    sure = _confirmed(known, "MASTER_KEY", name, f"{name} can decrypt scheduled backups", proofs)
+    proofs = _list_proof_times(known, name, golden)
+    sure = _find_confirmed_fact(known, "MASTER_KEY", name, f"{name} can decrypt scheduled backups", proofs)
     if sure is not None:
         return sure
     if dr_node.node.seal_target.is_in(backup.sealed_for):
         message = f"{backup.name} was taken while {name} was a member"
-        return Fact("MASTER_KEY", name, GOOD, OBSERVED, message, "", joined or None)
-    last = f"since {when(max(proofs), clock=False)}" if proofs else "yet"
+        return ReadinessFact("MASTER_KEY", name, GOOD, OBSERVED, message, "", joined or None)
+    last = f"since {format_time(max(proofs), clock=False)}" if proofs else "yet"
     why = f"no rehearsal has restored a scheduled backup there {last}"
     message = f"{name} might not be able to decrypt new backups: {why}"
-    return Fact("MASTER_KEY", name, AT_RISK, UNKNOWN, message, rehearse(name), joined or None)
+    return ReadinessFact("MASTER_KEY", name, AT_RISK, UNKNOWN, message, format_rehearse_command(name), joined or None)
 
 
-def _identity_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
+def _build_identity_facts(known: ReadinessInput, dr_node: DrNodeCandidate) -> list[ReadinessFact]:
     """Return the facts about the machine and release that the master key is sealed for, if the node does not report its
     own.
     """
     name = dr_node.host.name
     state = dr_node.host.state
-    record = known.event_log.joined(name)
+    record = known.event_log.find_last_join(name)
     found = []
     for code, key, what, remedy in (
         ("NODE_RELEASE", "version", "runs DSM", "Set dsm_version_argv to a command that prints the release."),
@@ -254,17 +269,22 @@ def _identity_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
     ):
         sealed = str(record.get(key) or "(unknown)")
         if state and not state.get(key):
-            sure = _confirmed(known, code, name, f"{name} {what} {sealed}", _proofs(known, name, ()))
+            sure = _find_confirmed_fact(
+                known, code, name, f"{name} {what} {sealed}", _list_proof_times(known, name, ())
+            )
             question = f"it is not known whether {name} still {what} {sealed}, as when it joined"
-            found.append(sure or Fact(code, name, AT_RISK, UNKNOWN, question, remedy, _joined(known, name) or None))
+            found.append(
+                sure
+                or ReadinessFact(code, name, AT_RISK, UNKNOWN, question, remedy, _read_join_time(known, name) or None)
+            )
     return found
 
 
-def _joined(known: Situation, name: str) -> str:
-    return str(known.event_log.joined(name).get("joined_at") or "")
+def _read_join_time(known: ReadinessInput, name: str) -> str:
+    return str(known.event_log.find_last_join(name).get("joined_at") or "")
 
 
-def _proofs(known: Situation, name: str, but: t.Container[str]) -> list[str]:
+def _list_proof_times(known: ReadinessInput, name: str, but: t.Container[str]) -> list[str]:
     """Return when the node has opened a backup since it joined last, except for the backups in ``but``."""
     opened = known.event_log.find_backups_opened_since_join(name)
     return [
@@ -274,29 +294,33 @@ def _proofs(known: Situation, name: str, but: t.Container[str]) -> list[str]:
     ]
 
 
-def _confirmed(known: Situation, code: str, name: str, message: str, proofs: t.Sequence[str]) -> Fact | None:
+def _find_confirmed_fact(
+    known: ReadinessInput, code: str, name: str, message: str, proofs: t.Sequence[str]
+) -> ReadinessFact | None:
     """Return the fact from the last drill or statement of a person since the join; None if none is recent."""
-    moments = [(utc_seconds(proved_at), PROVED, "proved by a restore") for proved_at in proofs]
-    joined = _joined(known, name)
+    moments = [(parse_utc_time(proved_at), PROVED, "proved by a restore") for proved_at in proofs]
+    joined = _read_join_time(known, name)
     for statement in known.attested:
-        stated_at = utc(str(statement.get("at") or ""))
-        is_signed = not is_placeholder(str(statement.get("by")))
+        stated_at = parse_zoned_time(str(statement.get("at") or ""))
+        is_signed = not is_name_placeholder(str(statement.get("by")))
         if (statement.get("code"), statement.get("subject")) == (code, name) and stated_at is not None and is_signed:
             moments.append((stated_at.timestamp(), ATTESTED, f"attested by {statement.get('by')}"))
-    begun = utc_seconds(joined) if joined else 0.0
+    begun = parse_utc_time(joined) if joined else 0.0
     counting = [moment for moment in moments if begun <= moment[0] <= known.now < moment[0] + PROOF_LASTS]
     if not counting:
         return None
     at, source, who = max(counting)
     then = f"the proof that {message} expires"
-    with_proof = f"{message} ({who}, {utc_text(at)[:10]})"
-    return Fact(code, name, GOOD, source, with_proof, "", utc_text(at), utc_text(at + PROOF_LASTS), then)
+    with_proof = f"{message} ({who}, {format_utc_time(at)[:10]})"
+    return ReadinessFact(
+        code, name, GOOD, source, with_proof, "", format_utc_time(at), format_utc_time(at + PROOF_LASTS), then
+    )
 
 
-def _next_backup(known: Situation) -> str | None:
+def _find_next_backup_time(known: ReadinessInput) -> str | None:
     """Return the time of the next scheduled backup, None if the schedule is not known."""
-    moment = utc(utc_text(known.now))
+    moment = parse_zoned_time(format_utc_time(known.now))
     try:
-        return utc_text(parse_schedule(known.schedule).next_after(t.cast(t.Any, moment)).timestamp())
+        return format_utc_time(parse_schedule(known.schedule).find_next_firing(t.cast(t.Any, moment)).timestamp())
     except CronError:
         return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads and writes the drills of a cluster: one file each in ``drills/`` of its directory in the store."""
+"""Reads and writes the records of rehearsals and recoveries: one file each in a cluster's ``drills/``."""
 
 from __future__ import annotations
 
@@ -12,68 +12,73 @@ import typing as t
 
 from .._base.errors import DsmError
 from .._base.filesystem.disk import make_directory, read_bytes, write_to_store
-from .._base.parsers.json_documents import Invalid, canonical, load
+from .._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, parse_json_object
 from .._store.store import ClusterStore
 
 
-def _directory(store: ClusterStore) -> str:
+def _build_drills_path(store: ClusterStore) -> str:
     return os.path.join(store.path, "drills")
 
 
-def name_of(drill_id: str) -> str:
+def build_file_name(drill_id: str) -> str:
     """Convert the id of a drill to a file name."""
     return re.sub(r"[^A-Za-z0-9._-]+", "-", drill_id).lstrip(".-")[:100] or "drill"
 
 
-def backup(store: ClusterStore, backup_id: str) -> dict[str, t.Any]:
+def read_backup_summary(store: ClusterStore, backup_id: str) -> dict[str, t.Any]:
     """Describe the backup that a drill restores. Raises ``Refused`` or ``Unreadable``."""
-    manifest = store.published(backup_id)
+    manifest = store.require_manifest(backup_id)
     # A backup that was fetched again is as old as its first copy.
     first_number = f"{store.entry(backup_id).first[0]:08d}"
     first_copy = next((name for name in store.backup_names() if name.startswith(first_number)), backup_id)
     return {"id": manifest.id, "taken_at": store.entry(first_copy).taken.text, "bytes": manifest.bytes}
 
 
-def understood(data: bytes, drill_id: str) -> dict[str, t.Any] | None:
+def parse_drill(data: bytes, drill_id: str) -> dict[str, t.Any] | None:
     """Parse the file of a drill; None if this release does not understand it."""
     try:
-        value = load(data, drill_id)
-    except Invalid:
+        value = parse_json_object(data, drill_id)
+    except InvalidDocumentError:
         return None
     return value if (value.get("format"), value.get("kind"), value.get("id")) == (1, "drill", drill_id) else None
 
 
-def read(store: ClusterStore, drill_id: str) -> dict[str, t.Any] | None:
+def read_drill(store: ClusterStore, drill_id: str) -> dict[str, t.Any] | None:
     """Read a drill; None if there is none, or this release does not understand it."""
     try:
-        return understood(read_bytes(os.path.join(_directory(store), f"{drill_id}.json")), drill_id)
+        return parse_drill(read_bytes(os.path.join(_build_drills_path(store), f"{drill_id}.json")), drill_id)
     except (OSError, DsmError):
         return None
 
 
-def read_all(store: ClusterStore) -> list[dict[str, t.Any]]:
+def read_drills(store: ClusterStore) -> list[dict[str, t.Any]]:
     """Read all drills, oldest first."""
     try:
-        names = os.listdir(_directory(store))
+        names = os.listdir(_build_drills_path(store))
     except FileNotFoundError:
         return []
-    found = [read(store, name[: -len(".json")]) for name in names if name.endswith(".json")]
+    found = [read_drill(store, name[: -len(".json")]) for name in names if name.endswith(".json")]
     return sorted(filter(None, found), key=lambda drill: (str(drill["began"]), str(drill["id"])))
 
 
-def write(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:
+def write_drill(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:
     """Replace a drill as a whole. Raises ``Refused`` or OSError."""
-    make_directory(_directory(store))
-    write_to_store(os.path.join(_directory(store), f"{drill['id']}.json"), canonical(dict(drill)) + b"\n")
+    make_directory(_build_drills_path(store))
+    write_to_store(
+        os.path.join(_build_drills_path(store), f"{drill['id']}.json"), encode_canonical_json(dict(drill)) + b"\n"
+    )
 
 
-def adopt(store: ClusterStore, name: str, data: bytes) -> None:
-    """Copy a drill from another store, unless the record in this store is as complete. Raises as :func:`write`."""
-    theirs = understood(data, name[: -len(".json")])
-    if theirs is not None and _progress(theirs) > _progress(read(store, theirs["id"]) or {}):
-        write(store, theirs)
+def adopt_drill(store: ClusterStore, name: str, data: bytes) -> None:
+    """Copy a drill from another store, unless the record in this store is as complete.
+
+    Raises as :func:`write_drill`.
+    """
+    theirs = parse_drill(data, name[: -len(".json")])
+    if theirs is not None and _measure_progress(theirs) > _measure_progress(read_drill(store, theirs["id"]) or {}):
+        write_drill(store, theirs)
 
 
-def _progress(drill: t.Mapping[str, t.Any]) -> tuple[str, int, bool, int, int]:
+def _measure_progress(drill: t.Mapping[str, t.Any]) -> tuple[str, int, bool, int, int]:
     until_the_keys = str(drill.get("ended") or ""), len(drill.get("steps") or ())
     return (*until_the_keys, bool(drill.get("served")), len(drill.get("runs") or ()), len(drill.get("tries") or ()))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the record of a drill or of a recovery, step by step. Pure.
+"""Builds the record of a rehearsal or of a recovery (a drill), step by step. Pure.
 
 The record is correct even if the run dies: until the end, it says that the run was aborted at the last step.
 """
@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.parsers.json_documents import utc_seconds, utc_text
-from .._report.formatting import duration, when
+from .._base.parsers.json_documents import format_utc_time, parse_utc_time
+from .._report.formatting import format_seconds, format_time
 from .._report.heading import is_rehearsal, is_restored_unchecked
-from .._store.backups.freshness import age, is_in_the_future
+from .._store.backups.freshness import compute_age, is_in_the_future
 from .._store.ledger.events import Event
-from .recovery_time import against_target
+from .recovery_time import compare_with_target
 
 Drill = t.Mapping[str, t.Any]
 
@@ -44,7 +44,7 @@ _CLOCK_WENT_BACK = "the clock of the store went back during this step"
 _CHANGES = {"datacenter": "data centre", "version": "release"}
 
 
-def begin(drill_id: str, scenario: str, now: float, earlier: Drill | None, **facts: t.Any) -> dict[str, t.Any]:
+def begin_record(drill_id: str, scenario: str, now: float, earlier: Drill | None, **facts: t.Any) -> dict[str, t.Any]:
     """Begin a new record, or continue that of an earlier run.
 
     :param facts: ``cluster``, ``node``, ``operator``, ``job``, ``versions``, ``nodes``, ``objects``, ``targets`` (of
@@ -54,11 +54,11 @@ def begin(drill_id: str, scenario: str, now: float, earlier: Drill | None, **fac
         drill = {**earlier, "result": ABORTED, "ended": None, "steps": [dict(entry) for entry in earlier["steps"]]}
         if drill["steps"]:
             last = drill["steps"][-1]
-            pause = now - utc_seconds(last["began"]) - last["seconds"]
-            drill["steps"].append(_step(PAUSE, now - max(0.0, pause), "people", max(0.0, pause), "ok"))
-        return _summarised(drill)
+            pause = now - parse_utc_time(last["began"]) - last["seconds"]
+            drill["steps"].append(_build_step(PAUSE, now - max(0.0, pause), "people", max(0.0, pause), "ok"))
+        return _add_summary(drill)
     loss, time = facts["targets"]
-    return _summarised(
+    return _add_summary(
         {
             "format": 1,
             "kind": "drill",
@@ -66,7 +66,7 @@ def begin(drill_id: str, scenario: str, now: float, earlier: Drill | None, **fac
             "scenario": scenario,
             "result": ABORTED,
             "sentence": "",
-            "began": utc_text(now),
+            "began": format_utc_time(now),
             "ended": None,
             "operator": facts["operator"],
             "job": facts["job"],
@@ -89,28 +89,28 @@ def begin(drill_id: str, scenario: str, now: float, earlier: Drill | None, **fac
     )
 
 
-def step(drill: Drill, name: str, now: float, backup: Drill | None = None, message: str = "") -> dict[str, t.Any]:
+def begin_step(drill: Drill, name: str, now: float, backup: Drill | None = None, message: str = "") -> dict[str, t.Any]:
     """End the previous step and begin the next one.
 
     :param backup: the backup that is restored, once it is known
     :param message: why the previous step failed, if another attempt follows
     """
-    found = _closed(drill, now, "failed" if message else "ok", message)
+    found = _close_step(drill, now, "failed" if message else "ok", message)
     if backup is not None:
         found["backup"] = dict(backup)
         if backup["taken_at"]:
-            lost = age(utc_seconds(backup["taken_at"]), utc_seconds(found["began"]))
-            found["data_loss"] = against_target(lost, found["data_loss"]["target"])
-    found["steps"].append(_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
-    return _summarised(found)
+            lost = compute_age(parse_utc_time(backup["taken_at"]), parse_utc_time(found["began"]))
+            found["data_loss"] = compare_with_target(lost, found["data_loss"]["target"])
+    found["steps"].append(_build_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
+    return _add_summary(found)
 
 
-def fail(drill: Drill, now: float, message: str) -> dict[str, t.Any]:
+def fail_step(drill: Drill, now: float, message: str) -> dict[str, t.Any]:
     """Return the record with its current step failed."""
-    return _summarised(_closed(drill, now, "failed", message or "no reason was given"))
+    return _add_summary(_close_step(drill, now, "failed", message or "no reason was given"))
 
 
-def end(
+def end_record(
     drill: Drill,
     now: float,
     *,
@@ -128,38 +128,38 @@ def end(
     :param objects: security objects in the restored cluster that the app of the canary sees
     :param version: DSM release of the node, which may be known only once it has a cluster
     """
-    failed_step = _failed(drill)
+    failed_step = _find_failed_step(drill)
     if failed_step and failed_step["message"] != _RUNNING:
         # That step has recorded the cause. The cleaning up that followed it did not fail.
         problem = ""
-    record = _closed(drill, now, "failed" if problem else "ok", problem)
-    record["differences"] = differences(record["nodes_before"], nodes) if nodes else []
-    all_steps_succeeded = not _failed(record) and not problem
+    record = _close_step(drill, now, "failed" if problem else "ok", problem)
+    record["differences"] = list_production_changes(record["nodes_before"], nodes) if nodes else []
+    all_steps_succeeded = not _find_failed_step(record) and not problem
     passed = all_steps_succeeded and bool(proved) and not record["differences"]
 
-    unproved = [*not_proved, *_not_measured(record, production_was_compared=bool(nodes))]
+    unproved = [*not_proved, *_list_unmeasured_claims(record, production_was_compared=bool(nodes))]
     if not proved:
         was_refused = problem and not record["steps"]
         unproved.insert(0, f"nothing was proved: {problem if was_refused else 'no canary keys were checked'}")
     proofs = list(proved)
     if objects is not None:
-        proofs.append(_counted(objects, record["objects_before"]))
+        proofs.append(_describe_object_count(objects, record["objects_before"]))
     record.update(
         result=PASSED if passed else FAILED,
-        ended=utc_text(now),
+        ended=format_utc_time(now),
         proved=proofs,
         objects=objects,
         versions={**record["versions"], "node": version or record["versions"].get("node", "")},
         not_proved=unproved,
         nodes_after=list(nodes),
     )
-    seconds = _recovery_seconds(record["steps"])
+    seconds = _sum_recovery_seconds(record["steps"])
     if seconds is not None:
-        record["recovery_time"] = against_target(seconds, record["recovery_time"]["target"])
-    return _summarised(record)
+        record["recovery_time"] = compare_with_target(seconds, record["recovery_time"]["target"])
+    return _add_summary(record)
 
 
-def with_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
+def add_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
     """Return the record of a recovery with who has made its cluster production, if the event log has that."""
     restored = None
     for event in events:
@@ -171,7 +171,7 @@ def with_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
     return dict(drill)
 
 
-def _not_measured(drill: Drill, production_was_compared: bool) -> list[str]:
+def _list_unmeasured_claims(drill: Drill, production_was_compared: bool) -> list[str]:
     """Return what a drill does not prove because it could not be measured."""
     unproved = []
     if drill["nodes_before"] and not production_was_compared:
@@ -188,7 +188,7 @@ def _clock_went_back(steps: t.Sequence[Drill]) -> bool:
     return any(entry["message"] == _CLOCK_WENT_BACK for entry in steps)
 
 
-def _recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
+def _sum_recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
     """Return the time until the keys were last proved, without waiting for people; None if that is unknown."""
     proofs = [index for index, entry in enumerate(steps) if entry["name"] == LAST and entry["result"] == "ok"]
     if not proofs or _clock_went_back(steps):
@@ -198,7 +198,7 @@ def _recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
     return round(seconds)
 
 
-def nodes_of(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:
+def build_production_snapshot(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:
     """Return the data of production that is compared: nodes with their data centre, release and ``config.yaml``.
 
     :param configs: results of module ``stat`` for that file, in a loop over inventory hosts
@@ -217,7 +217,7 @@ def nodes_of(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, 
     ]
 
 
-def differences(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str]:
+def list_production_changes(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str]:
     """Return how production changed, in sentences."""
     old = {node["name"]: node for node in before}
     new = {node["name"]: node for node in after}
@@ -234,16 +234,18 @@ def differences(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str
     return found
 
 
-def _counted(objects: int, before: int | None) -> str:
+def _describe_object_count(objects: int, before: int | None) -> str:
     """Return a sentence about how many security objects were restored, and how many production had before."""
     sentence = f"the canary app sees {objects} security objects"
     return sentence if before is None else f"{sentence}; production had {before}"
 
 
-def _step(name: str, now: float, spent_on: str, seconds: float, result: str, message: str = "") -> dict[str, t.Any]:
+def _build_step(
+    name: str, now: float, spent_on: str, seconds: float, result: str, message: str = ""
+) -> dict[str, t.Any]:
     return {
         "name": name,
-        "began": utc_text(now),
+        "began": format_utc_time(now),
         "seconds": round(seconds, 1),
         "spent_on": spent_on,
         "result": result,
@@ -251,18 +253,18 @@ def _step(name: str, now: float, spent_on: str, seconds: float, result: str, mes
     }
 
 
-def _closed(drill: Drill, now: float, result: str, message: str) -> dict[str, t.Any]:
+def _close_step(drill: Drill, now: float, result: str, message: str) -> dict[str, t.Any]:
     """Return a copy of the record with its open step ended. A step that already failed stays failed."""
     found = {**drill, "steps": [dict(entry) for entry in drill["steps"]]}
     last = found["steps"][-1] if found["steps"] else None
     if last is not None and last["message"] == _RUNNING:
-        began = utc_seconds(last["began"])
+        began = parse_utc_time(last["began"])
         message = message or (_CLOCK_WENT_BACK if is_in_the_future(began, now) else "")
         last.update(seconds=round(max(0.0, now - began), 1), result=result, message=message)
     return found
 
 
-def _failed(drill: Drill) -> Drill | None:
+def _find_failed_step(drill: Drill) -> Drill | None:
     """Return the first step that failed and did not succeed in a later attempt."""
     steps = drill["steps"]
     for number, attempt in enumerate(steps):
@@ -276,17 +278,17 @@ def _failed(drill: Drill) -> Drill | None:
     return None
 
 
-def _summarised(drill: dict[str, t.Any]) -> dict[str, t.Any]:
+def _add_summary(drill: dict[str, t.Any]) -> dict[str, t.Any]:
     """Return a copy of the record with the totals of the time spent, and a sentence about the result."""
     spent = dict.fromkeys(SPENT, 0.0)
     for entry in drill["steps"]:
         spent[entry["spent_on"]] = round(spent[entry["spent_on"]] + entry["seconds"], 1)
-    failed = _failed(drill)
+    failed = _find_failed_step(drill)
     where = drill["node"]
-    taken = when(drill["backup"]["taken_at"])
+    taken = format_time(drill["backup"]["taken_at"])
     if drill["result"] == PASSED:
         seconds = drill["recovery_time"]["seconds"]
-        took = "an unknown time" if seconds is None else duration(seconds)
+        took = "an unknown time" if seconds is None else format_seconds(seconds)
         sentence = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
         if not is_rehearsal(drill):
             sentence = f"Restored on {where}: the backup of {taken}, in {took}. Its keys work."

@@ -12,12 +12,12 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from .._base.parsers.json_documents import utc_text
+from .._base.parsers.json_documents import format_utc_time
 from .._cluster.parsers import versions
-from .._report.formatting import when
+from .._report.formatting import format_time
 from .._report.heading import is_rehearsal
 from . import delivery_tries, redirection
-from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, Result, Situation, StandBy
+from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, ReadinessInput, Result, StandbyHost
 
 #: No run can try it without the disaster.
 UNTRIABLE = "untriable"
@@ -32,7 +32,7 @@ _REHEARSED = {
 _NOT_REHEARSED = "No rehearsal there has come this far."
 
 
-class Need(t.NamedTuple):
+class FailoverNeed(t.NamedTuple):
     """One thing that a failover needs."""
 
     what: str
@@ -43,176 +43,178 @@ class Need(t.NamedTuple):
     headline: str = ""
 
 
-def list_needs(known: Situation) -> list[Need]:
+def list_failover_needs(known: ReadinessInput) -> list[FailoverNeed]:
     """Return what a failover needs."""
     dr_nodes = [host for host in known.standby if host.role == "dr"]
     return [
-        _store(known),
-        *(need for host in dr_nodes for need in (_login(known, host), *_rehearsed(known, host))),
-        Need("Switching production off", UNTRIABLE, "A person does that, and says so."),
-        _redirection(known),
-        *_backup_commands(known),
-        *_ways_of_backups(known),
-        *(need for host in known.standby if host.role == "spare" for need in _spare(known, host)),
-        _join(known, dr_nodes),
+        _assess_store(known),
+        *(need for host in dr_nodes for need in (_assess_login(known, host), *_assess_rehearsed_steps(known, host))),
+        FailoverNeed("Switching production off", UNTRIABLE, "A person does that, and says so."),
+        _assess_redirection(known),
+        *_assess_backup_commands(known),
+        *_assess_backup_transfers(known),
+        *(need for host in known.standby if host.role == "spare" for need in _assess_spare_node(known, host)),
+        _assess_join(known, dr_nodes),
     ]
 
 
-def _store(known: Situation) -> Need:
+def _assess_store(known: ReadinessInput) -> FailoverNeed:
     what = "SSH and sudo on the store, and its disk"
-    for reason in (reason for host in known.standby for reason in _refusals(host)):
+    for reason in (reason for host in known.standby for reason in _list_refusals(host)):
         if reason["code"] == "STORE_UNREADABLE":
             # This report comes from the second store.
-            return Need(what, FAILED, str(reason["message"]))
+            return FailoverNeed(what, FAILED, str(reason["message"]))
     if known.unwritable:
-        return Need(what, FAILED, f"It cannot be written, because {known.unwritable}.")
-    return Need(what, WORKED, "This run has used them.", utc_text(known.now))
+        return FailoverNeed(what, FAILED, f"It cannot be written, because {known.unwritable}.")
+    return FailoverNeed(what, WORKED, "This run has used them.", format_utc_time(known.now))
 
 
-def _refusals(host: StandBy) -> list[Result]:
+def _list_refusals(host: StandbyHost) -> list[Result]:
     """Return why the planner would refuse a failover to a host."""
     return list((host.state.get("lost") or {}).get("reasons") or ())
 
 
-def _login(known: Situation, host: StandBy) -> Need:
+def _assess_login(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"SSH and sudo on {host.name}"
     if host.state:
-        return Need(what, WORKED, "This run has used them.", utc_text(known.now))
+        return FailoverNeed(what, WORKED, "This run has used them.", format_utc_time(known.now))
     # Without the inventory, nobody has asked.
     result = FAILED if known.inventory else UNTRIED
-    return Need(what, result, f"No response: {host.silence or 'unknown why'}", _last_success(known, host, "copy"))
+    return FailoverNeed(
+        what, result, f"No response: {host.silence or 'unknown why'}", _find_last_success(known, host, "copy")
+    )
 
 
-def _rehearsed(known: Situation, host: StandBy) -> t.Iterator[Need]:
+def _assess_rehearsed_steps(known: ReadinessInput, host: StandbyHost) -> t.Iterator[FailoverNeed]:
     # No cluster is created before the isolation holds, so even a creation that fails shows that.
-    isolated_at = max((str(attempt["began"]) for attempt in _attempts(known, host, "create")), default=None)
+    isolated_at = max((str(attempt["began"]) for attempt in _list_attempts(known, host, "create")), default=None)
     note = "In a rehearsal." if isolated_at else _NOT_REHEARSED
-    yield Need(f"Isolating {host.name}", WORKED if isolated_at else UNTRIED, note, isolated_at)
+    yield FailoverNeed(f"Isolating {host.name}", WORKED if isolated_at else UNTRIED, note, isolated_at)
     needs_secrets = known.production.get("server_mode") == "Software"
     for step, what in _REHEARSED.items():
         if step == "prove" and needs_secrets:
-            yield _step(known, host, step, f"The Kubernetes secrets on {host.name}")
-        yield _step(known, host, step, what.format(node=host.name))
+            yield _assess_step(known, host, step, f"The Kubernetes secrets on {host.name}")
+        yield _assess_step(known, host, step, what.format(node=host.name))
 
 
-def _step(known: Situation, host: StandBy, step: str, what: str) -> Need:
-    attempts = _attempts(known, host, step)
+def _assess_step(known: ReadinessInput, host: StandbyHost, step: str, what: str) -> FailoverNeed:
+    attempts = _list_attempts(known, host, step)
     if not attempts:
-        return Need(what, UNTRIED, _NOT_REHEARSED)
-    worked_at = _last_success(known, host, step)
+        return FailoverNeed(what, UNTRIED, _NOT_REHEARSED)
+    worked_at = _find_last_success(known, host, step)
     if attempts[-1]["result"] == "ok":
-        return Need(what, WORKED, "In a rehearsal.", worked_at)
+        return FailoverNeed(what, WORKED, "In a rehearsal.", worked_at)
     why = textwrap.shorten(str(attempts[-1].get("message") or "no reason was given"), 200)
-    return Need(what, FAILED, f"At the step '{step}' of a rehearsal: {why}", worked_at)
+    return FailoverNeed(what, FAILED, f"At the step '{step}' of a rehearsal: {why}", worked_at)
 
 
-def _attempts(known: Situation, host: StandBy, step: str) -> list[Result]:
+def _list_attempts(known: ReadinessInput, host: StandbyHost, step: str) -> list[Result]:
     """Return each time that a rehearsal has run a step on a node, oldest first."""
     rehearsals = (drill for drill in known.drills if drill.get("node") == host.name and is_rehearsal(drill))
     steps = (entry for drill in rehearsals for entry in drill.get("steps") or ())
     return [entry for entry in steps if entry.get("name") == step and entry.get("result")]
 
 
-def _last_success(known: Situation, host: StandBy, step: str) -> str | None:
-    return max((str(one["began"]) for one in _attempts(known, host, step) if one["result"] == "ok"), default=None)
+def _find_last_success(known: ReadinessInput, host: StandbyHost, step: str) -> str | None:
+    return max((str(one["began"]) for one in _list_attempts(known, host, step) if one["result"] == "ok"), default=None)
 
 
-def _redirection(known: Situation) -> Need:
+def _assess_redirection(known: ReadinessInput) -> FailoverNeed:
     what = "The redirection of clients"
     checksums = known.surroundings.get("redirections", ())
-    facts = [fact for fact in redirection.facts(known.drills, checksums) if fact.source != UNKNOWN]
+    facts = [fact for fact in redirection.build_redirection_facts(known.drills, checksums) if fact.source != UNKNOWN]
     if not facts:
         note = (
             "No rehearsal has tried the present steps. It tries task files, but no command, and nothing that people do."
         )
-        return Need(what, UNTRIED, note, None, "the redirection of clients")
+        return FailoverNeed(what, UNTRIED, note, None, "the redirection of clients")
     tries = (drill.get("redirection") or {} for drill in known.drills)
     worked_at = max((str(one["tried_at"]) for one in tries if one and not one["problem"]), default=None)
     if wrong := [fact for fact in facts if fact.state != GOOD]:
-        return Need(what, FAILED, wrong[0].message, worked_at)
-    return Need(what, WORKED, "Its task files, without moving a client.", worked_at)
+        return FailoverNeed(what, FAILED, wrong[0].message, worked_at)
+    return FailoverNeed(what, WORKED, "Its task files, without moving a client.", worked_at)
 
 
-def _backup_commands(known: Situation) -> t.Iterator[Need]:
+def _assess_backup_commands(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
     note = "A rehearsal must make no backups. configure_backup runs the same command in production."
-    yield Need("Applying config.yaml in a restored cluster", UNTRIABLE, note)
+    yield FailoverNeed("Applying config.yaml in a restored cluster", UNTRIABLE, note)
     what = "The command that starts a backup"
     started = (backup for backup in known.event_log.list_backups() if backup.get("snapshot_source") == "observed")
     if last := max((str(backup.get("snapshot_started") or "") for backup in started), default=""):
-        yield Need(what, WORKED, "In production, and the backup has arrived.", last)
+        yield FailoverNeed(what, WORKED, "In production, and the backup has arrived.", last)
     else:
-        yield Need(what, UNTRIED, "The store has no backup that a run has started.")
+        yield FailoverNeed(what, UNTRIED, "The store has no backup that a run has started.")
 
 
-def _ways_of_backups(known: Situation) -> t.Iterator[Need]:
-    tries = delivery_tries.recorded(known.drills)
-    places = delivery_tries.list_places(known)
+def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
+    tries = delivery_tries.list_recorded_tries(known.drills)
+    places = delivery_tries.list_delivery_places(known)
     for way, place in places:
-        yield _tried_way(tries, way, place)
+        yield _assess_tried_transfer(tries, way, place)
     note = "The node of a rehearsal is isolated, so the login is tried from the store."
-    yield Need("The network from a restored cluster to that destination", UNTRIABLE, note)
+    yield FailoverNeed("The network from a restored cluster to that destination", UNTRIABLE, note)
     directories = known.surroundings.get("recovery_directories") or ()
     for path in directories:
         what = f"The store's directory {path}"
         if path in known.missing_directories:
-            yield Need(what, FAILED, "It is missing.")
+            yield FailoverNeed(what, FAILED, "It is missing.")
         else:
-            yield Need(what, WORKED, "This run has found it.", utc_text(known.now))
+            yield FailoverNeed(what, WORKED, "This run has found it.", format_utc_time(known.now))
     if not directories and all(way != delivery_tries.PULL for way, _place in places):
         note = "No run has recorded a try. check_setup lists a bucket, and ship_backups reads every source."
-        yield Need("The store's pull from dsm_recovery_sources", UNTRIED, note)
+        yield FailoverNeed("The store's pull from dsm_recovery_sources", UNTRIED, note)
 
 
-def _tried_way(tries: t.Sequence[delivery_tries.Try], way: str, place: str) -> Need:
+def _assess_tried_transfer(tries: t.Sequence[delivery_tries.DeliveryTry], way: str, place: str) -> FailoverNeed:
     if way == delivery_tries.DELIVERY:
         what = f"The delivery to {place or 'dsm_recovery_backup'}"
         headline = "the delivery to dsm_recovery_backup"
     else:
         what, headline = f"The store's pull from {place}", "the pull from dsm_recovery_sources"
-    decisive = delivery_tries.find_decisive(tries, way, place)
+    decisive = delivery_tries.find_decisive_try(tries, way, place)
     if not decisive:
-        return Need(what, UNTRIED, "No rehearsal has recorded a try.", None, headline)
+        return FailoverNeed(what, UNTRIED, "No rehearsal has recorded a try.", None, headline)
     worked = [one.at for one in tries if (one.way, one.place, one.result) == (way, place, WORKED)]
     note = decisive.why or f"Tried by the playbook {decisive.by}."
-    return Need(what, decisive.result, note, max(worked, default=None), headline)
+    return FailoverNeed(what, decisive.result, note, max(worked, default=None), headline)
 
 
-def _spare(known: Situation, host: StandBy) -> t.Iterator[Need]:
-    yield _login(known, host)
+def _assess_spare_node(known: ReadinessInput, host: StandbyHost) -> t.Iterator[FailoverNeed]:
+    yield _assess_login(known, host)
     if host.state:
-        yield _serial(known, host)
-        yield _release(known, host)
+        yield _assess_serial_number(known, host)
+        yield _assess_release(known, host)
 
 
-def _serial(known: Situation, host: StandBy) -> Need:
+def _assess_serial_number(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"The serial number of {host.name}"
-    for reason in _refusals(host):
+    for reason in _list_refusals(host):
         if reason["code"] in ("SERIAL_MISMATCH", "SERIAL_UNREADABLE"):
-            return Need(what, FAILED, str(reason["message"]))
+            return FailoverNeed(what, FAILED, str(reason["message"]))
     serial = host.state.get("platform_id")
     if not serial:
-        return Need(what, UNTRIED, "It reports none. Install dmidecode there.")
-    return Need(what, WORKED, f"It is {serial}.", utc_text(known.now))
+        return FailoverNeed(what, UNTRIED, "It reports none. Install dmidecode there.")
+    return FailoverNeed(what, WORKED, f"It is {serial}.", format_utc_time(known.now))
 
 
-def _release(known: Situation, host: StandBy) -> Need:
+def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"The DSM release of {host.name}"
     release = str(host.state.get("version") or "")
     if not release:
         note = "It is unknown, because dsm_version_argv is not set or prints none. Another release cannot join."
-        return Need(what, UNTRIED, note, None, "the release of spare nodes (dsm_version_argv)")
+        return FailoverNeed(what, UNTRIED, note, None, "the release of spare nodes (dsm_version_argv)")
     wanted = str(known.production.get("version") or known.event_log.version)
     if not wanted:
-        return Need(what, UNTRIED, f"It is {release}, and that of production is unknown.")
-    if versions.differ(release, wanted):
-        return Need(what, FAILED, f"It is {release}, and production runs {wanted}.")
-    return Need(what, WORKED, f"It is {release}, as in production.", utc_text(known.now))
+        return FailoverNeed(what, UNTRIED, f"It is {release}, and that of production is unknown.")
+    if versions.releases_differ(release, wanted):
+        return FailoverNeed(what, FAILED, f"It is {release}, and production runs {wanted}.")
+    return FailoverNeed(what, WORKED, f"It is {release}, as in production.", format_utc_time(known.now))
 
 
-def _join(known: Situation, dr_nodes: t.Iterable[StandBy]) -> Need:
-    joins = (str(known.event_log.joined(host.name).get("joined_at") or "") for host in dr_nodes)
+def _assess_join(known: ReadinessInput, dr_nodes: t.Iterable[StandbyHost]) -> FailoverNeed:
+    joins = (str(known.event_log.find_last_join(host.name).get("joined_at") or "") for host in dr_nodes)
     last = max(joins, default="")
     note = "A rehearsal has one node." + (
-        f" A DR node last joined production on {when(last, clock=False)}." if last else ""
+        f" A DR node last joined production on {format_time(last, clock=False)}." if last else ""
     )
-    return Need("Joining the other nodes to a restored cluster", UNTRIABLE, note)
+    return FailoverNeed("Joining the other nodes to a restored cluster", UNTRIABLE, note)

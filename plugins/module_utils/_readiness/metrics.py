@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.parsers.json_documents import utc_seconds
+from .._base.parsers.json_documents import parse_utc_time
 from .._report.heading import DEFAULT_DATA_LOSS
 from .._store import metrics_text
 
@@ -32,12 +32,14 @@ HELP = {
 _LEVELS = {"ready": 0, "at_risk": 1, "not_ready": 2}
 
 
-def render(reports: t.Iterable[Report]) -> str:
+def format_readiness_metrics(reports: t.Iterable[Report]) -> str:
     """Return the text for all clusters."""
-    return metrics_text.gauges(PREFIX, HELP, {report["cluster"]["id"]: _values(report) for report in reports})
+    return metrics_text.format_gauges(
+        PREFIX, HELP, {report["cluster"]["id"]: _build_metric_values(report) for report in reports}
+    )
 
 
-def _values(report: Report) -> dict[str, float]:
+def _build_metric_values(report: Report) -> dict[str, float]:
     """Return the values of a report; unknown ones are left out, never zero."""
     passed = [drill["began"] for drill in report["drills"] if drill["result"] == "passed"]
     moments = {
@@ -52,6 +54,6 @@ def _values(report: Report) -> dict[str, float]:
         "recovery_time_high_seconds": report["recovery_time"]["high"],
         "recovery_time_target_seconds": report["recovery_time"]["target"],
     }
-    found = {name: utc_seconds(moment) for name, moment in moments.items() if moment is not None}
+    found = {name: parse_utc_time(moment) for name, moment in moments.items() if moment is not None}
     found.update({name: float(number) for name, number in numbers.items() if number is not None})
     return {"level": _LEVELS[report["verdict"]], **found}

@@ -2,45 +2,48 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists what has followed production after a failover or a move, and what is left until it is protected again. Pure."""
+"""Lists what is done after a failover or a move, and what is left until production is protected again. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
-from .._base.output.playbook_commands import command, rehearse
+from .._base.output.playbook_commands import format_command, format_rehearse_command
 from .._cluster.event_log import EventLog
 from .._plan.facts.replica_count import ENOUGH
-from .readiness_types import AT_RISK, GOOD, OBSERVED, Fact, Situation
+from .readiness_types import AT_RISK, GOOD, OBSERVED, ReadinessFact, ReadinessInput
 
 _DELIVER_AT_HOME = (
     "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. Put "
-    f"that delivery host into dsm_backup_sources in place of the present one. Then: {command('configure_backup')}. "
+    "that delivery host into dsm_backup_sources in place of the present one. Then: "
+    f"{format_command('configure_backup')}. "
     "Or, to go on delivering there, give dsm_recovery_backup and dsm_recovery_sources another directory."
 )
 
 
-def changed_at(log: EventLog) -> str:
+def find_production_change_time(log: EventLog) -> str:
     """Return when production was last replaced or moved (UTC), or an empty text."""
     record = log.generation(log.production)
     was_replaced = bool(record.get("backup") or record.get("since"))
     return max(str(record.get("moved_at") or ""), str(record.get("accepted_at") or "") if was_replaced else "")
 
 
-def _capitalised(text: str) -> str:
+def _capitalise(text: str) -> str:
     return text[:1].upper() + text[1:]
 
 
-class Protection:
+class ProtectionChecklist:
     """The facts about what has to follow production. Each is good, or has the command that ends it."""
 
-    def __init__(self, known: Situation) -> None:
+    def __init__(self, known: ReadinessInput) -> None:
         self._known = known
         self._around = known.surroundings
         self._log = known.event_log
-        self._since = changed_at(self._log)
+        self._since = find_production_change_time(self._log)
 
-    def facts(self, dr_node: str, about_dr_nodes: t.Sequence[Fact], about_kit: t.Sequence[Fact]) -> list[Fact]:
+    def facts(
+        self, dr_node: str, about_dr_nodes: t.Sequence[ReadinessFact], about_kit: t.Sequence[ReadinessFact]
+    ) -> list[ReadinessFact]:
         """Return the list in the order in which people work through it.
 
         :param dr_node: the node on which a recovery would run, empty if there is none
@@ -68,21 +71,21 @@ class Protection:
             self._rehearsal(dr_node),
         ]
 
-    def _former_production(self) -> t.Iterator[Fact]:
+    def _former_production(self) -> t.Iterator[ReadinessFact]:
         if hosts := ", ".join(self._around["unsaved"]):
             message = f"the former production has no last backup: only {hosts} have what clients wrote there last"
-            yield self._left("LAST_BACKUP", message, command("save_former_production"))
+            yield self._left("LAST_BACKUP", message, format_command("save_former_production"))
 
-    def _size(self) -> t.Iterator[Fact]:
+    def _size(self) -> t.Iterator[ReadinessFact]:
         if (size := len(self._around["members"])) < ENOUGH:
             message = f"production has {size} of {ENOUGH} nodes: it stops if one of them fails"
-            yield self._left("TOO_FEW_NODES", message, command("expand_cluster"))
+            yield self._left("TOO_FEW_NODES", message, format_command("expand_cluster"))
 
-    def _inventory(self) -> Fact:
+    def _inventory(self) -> ReadinessFact:
         members = ", ".join(self._around["members"])
         if set(self._around["listed"]) == set(self._around["members"]):
             return self._done("INVENTORY", "the inventory has the members of production")
-        remedy = f"Change the groups yourself, or in an inventory that discover wrote: {command('discover')}"
+        remedy = f"Change the groups yourself, or in an inventory that discover wrote: {format_command('discover')}"
         return self._left("INVENTORY", f"the inventory is outdated: dsm_nodes has to be {members}", remedy)
 
     def _delivers_as_the_recovery(self) -> bool:
@@ -91,35 +94,35 @@ class Protection:
         is_shared = any(reason["code"] == "DIRECTORY_REUSED" for reason in self._around.get("destination_problems", ()))
         return bool(record.get("backup") and record.get("moved_at")) and is_shared
 
-    def _destination(self) -> Fact:
+    def _destination(self) -> ReadinessFact:
         if self._delivers_as_the_recovery():
             message = "production has moved, and dsm_backup still has the destination of the recovery"
             return self._left("BACKUP_DESTINATION", message, _DELIVER_AT_HOME)
         if self._around["is_configured"]:
             return self._done("BACKUP_DESTINATION", "the destination of the backups is set for these nodes")
         if remedy := self._around.get("to_enable_backups"):
-            return self._left("BACKUP_DESTINATION", "production makes no backups", _capitalised(remedy))
+            return self._left("BACKUP_DESTINATION", "production makes no backups", _capitalise(remedy))
         message = "the destination of the backups was not set for these nodes: DSM delivers where it did before"
-        remedy = f"Check dsm_backup, then: {command('configure_backup')}"
+        remedy = f"Check dsm_backup, then: {format_command('configure_backup')}"
         return self._left("BACKUP_DESTINATION", message, remedy)
 
-    def _shipping(self) -> Fact:
+    def _shipping(self) -> ReadinessFact:
         shipped = (backup for backup in self._log.backups.values() if backup["verdict"] == "ok")
         own = (backup for backup in shipped if backup.get("fingerprint") == self._log.production)
         if any(backup["recorded_at"] >= self._since for backup in own):
             return self._done("SHIPPING", "backups of production reach the store")
         message = "no backup has reached the store since production changed"
-        return self._left("SHIPPING", message, command("ship_backups", dsm_backup_now="true"))
+        return self._left("SHIPPING", message, format_command("ship_backups", dsm_backup_now="true"))
 
-    def _watchers(self) -> t.Iterator[Fact]:
+    def _watchers(self) -> t.Iterator[ReadinessFact]:
         for host, nodes in self._around.get("watchers", {}).items():
             if set(nodes) == set(self._around["members"]):
                 yield self._done("WATCHER", f"the watcher on {host} asks the members of production")
             else:
                 message = f"the watcher on {host} asks other nodes than those of production: {', '.join(nodes)}"
-                yield self._left("WATCHER", message, command("quorum_watch"))
+                yield self._left("WATCHER", message, format_command("quorum_watch"))
 
-    def _labels(self) -> t.Iterator[Fact]:
+    def _labels(self) -> t.Iterator[ReadinessFact]:
         """Yield whether the nodes have the labels for read-only mode. Their lack counts if the inventory has some."""
         labels = self._around["labels"]
         wanted = self._around["datacenters"]
@@ -127,43 +130,45 @@ class Protection:
             yield self._done("LABELS", "the nodes have the data centre labels that read-only mode needs")
         elif all(wanted.values()):
             message = "the nodes lack data centre labels: without a majority, read-only mode does not work"
-            yield self._left("LABELS", message, command("label_datacenters"))
+            yield self._left("LABELS", message, format_command("label_datacenters"))
 
-    def _store(self) -> t.Iterator[Fact]:
+    def _store(self) -> t.Iterator[ReadinessFact]:
         stores: t.Mapping[str, str] = self._around["stores"]
         places = {*self._around["labels"].values(), *self._around["datacenters"].values()} - {""}
         elsewhere = [name for name, place in stores.items() if place not in places]
         if stores and not elsewhere:
             (name, place), *_others = stores.items()
             message = f"the store is in the same data centre as production: if {place} is lost, so are all backups"
-            remedy = f"Add a host at another site to dsm_second_store, then: {command('replicate_backups')}"
-            yield Fact("SAME_DATACENTER", name, AT_RISK, OBSERVED, message, remedy)
+            remedy = f"Add a host at another site to dsm_second_store, then: {format_command('replicate_backups')}"
+            yield ReadinessFact("SAME_DATACENTER", name, AT_RISK, OBSERVED, message, remedy)
         elif known := [name for name in elsewhere if stores[name] and places]:
             yield self._done("SAME_DATACENTER", f"the store on {known[0]} is not where production is")
 
-    def _next_destination(self) -> t.Iterator[Fact]:
+    def _next_destination(self) -> t.Iterator[ReadinessFact]:
         """Yield what is wrong with the place to which the next restored cluster would deliver its backups."""
         # Until the inventory has followed production, its variables are about the recovery that has happened.
         if self._since and (self._inventory().state != GOOD or self._delivers_as_the_recovery()):
             return
         for reason in self._around.get("destination_problems", ()):
-            remedy = f"{_capitalised(reason['remedy'])}."
-            yield Fact(reason["code"], "dsm_recovery_backup", AT_RISK, OBSERVED, reason["message"], remedy)
+            remedy = f"{_capitalise(reason['remedy'])}."
+            yield ReadinessFact(reason["code"], "dsm_recovery_backup", AT_RISK, OBSERVED, reason["message"], remedy)
         for path in self._known.missing_directories:
             message = f"the store lacks the directory to which a restored cluster would deliver: {path}"
             remedy = "Create it there, for the account that dsm_recovery_backup names."
-            yield Fact("SOURCE_UNREADABLE", "dsm_recovery_sources", AT_RISK, OBSERVED, message, remedy)
+            yield ReadinessFact("SOURCE_UNREADABLE", "dsm_recovery_sources", AT_RISK, OBSERVED, message, remedy)
 
-    def _rehearsal(self, dr_node: str) -> Fact:
+    def _rehearsal(self, dr_node: str) -> ReadinessFact:
         # The record of a real recovery has another ID.
         rehearsals = (drill for drill in self._known.drills if str(drill["id"]).startswith("drill"))
         if any(drill.get("result") == "passed" and str(drill["began"]) >= self._since for drill in rehearsals):
             return self._done("REHEARSAL", "a rehearsal has passed since production changed")
-        remedy = rehearse(dr_node) if dr_node else f"Once a DR node is prepared: {command('rehearse')}"
+        remedy = (
+            format_rehearse_command(dr_node) if dr_node else f"Once a DR node is prepared: {format_command('rehearse')}"
+        )
         return self._left("REHEARSAL", "no rehearsal has passed since production changed", remedy)
 
-    def _done(self, code: str, message: str) -> Fact:
-        return Fact(code, self._known.cluster_id, GOOD, OBSERVED, message)
+    def _done(self, code: str, message: str) -> ReadinessFact:
+        return ReadinessFact(code, self._known.cluster_id, GOOD, OBSERVED, message)
 
-    def _left(self, code: str, message: str, remedy: str) -> Fact:
-        return Fact(code, self._known.cluster_id, AT_RISK, OBSERVED, message, remedy, self._since)
+    def _left(self, code: str, message: str, remedy: str) -> ReadinessFact:
+        return ReadinessFact(code, self._known.cluster_id, AT_RISK, OBSERVED, message, remedy, self._since)

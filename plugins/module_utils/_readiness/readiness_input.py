@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Collects what the store and this run know about each cluster, as input for :mod:`readiness_verdict`."""
+"""Collects what the store and this run know about each cluster, and returns a readiness report for each."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ from dataclasses import replace
 
 from .._base.errors import Refused
 from .._base.filesystem import disk
-from .._base.output.playbook_commands import prepare
+from .._base.output.playbook_commands import format_prepare_command
 from .._base.parsers import cron
 from .._cluster.event_log import EventLog
 from .._store.backups import freshness
 from .._store.ledger import ledger_state
-from .._store.store import ClusterStore, identities
-from .._store.store_info import info
+from .._store.store import ClusterStore, read_store_identities
+from .._store.store_info import read_store_info
 from . import drill_files, recovery_kits
-from .readiness_types import VERDICTS, Situation, StandBy
-from .readiness_verdict import judge
+from .readiness_types import VERDICTS, ReadinessInput, StandbyHost
+from .readiness_verdict import judge_readiness
 
 
-def reports(
-    root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: Situation
+def build_readiness_reports(
+    root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: ReadinessInput
 ) -> list[dict[str, t.Any]]:
     """Return a report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
 
@@ -35,9 +35,11 @@ def reports(
     if cluster_id or fingerprint:
         stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
     else:
-        stores = [ClusterStore(root, identity) for identity in identities(root).values()]
+        stores = [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
     if not stores:
-        raise Refused(f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {prepare()}")
+        raise Refused(
+            f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {format_prepare_command()}"
+        )
     found = []
     now = time.time()
     # Of two clocks the later one counts, so that no backup looks younger than it is.
@@ -45,12 +47,12 @@ def reports(
     recovery_directories = seen.surroundings.get("recovery_directories") or ()
     for store in stores:
         chain = store.ledger.chain()
-        folded = ledger_state.fold(chain.events).as_dict()
+        folded = ledger_state.fold_events(chain.events).as_dict()
         log = EventLog(folded)
         looked = bool(seen.production or seen.standby)
-        own = looked and (len(stores) == 1 or _is_about(store, log, seen))
+        own = looked and (len(stores) == 1 or _is_queried_cluster(store, log, seen))
         known = replace(
-            seen if own else _not_queried(log, seen),
+            seen if own else _build_unqueried_input(log, seen),
             now=now + behind,
             behind=behind,
             cluster_id=store.identity.cluster_id,
@@ -60,24 +62,26 @@ def reports(
                 "head": chain.head.hash if chain.head else "",
                 "problems": [{"code": problem.code, "message": problem.message} for problem in chain.problems],
             },
-            backups=info(root, store.identity.cluster_id, "", require=require)["backups"],
-            drills=drill_files.read_all(store),
-            recovery_kit=recovery_kits.newest(store),
+            backups=read_store_info(root, store.identity.cluster_id, "", require=require)["backups"],
+            drills=drill_files.read_drills(store),
+            recovery_kit=recovery_kits.find_newest_kit_time(store),
             missing_directories=[path for path in recovery_directories if not os.path.isdir(path)],
             store_path=root,
-            unwritable=disk.unwritable(store.root),
+            unwritable=disk.check_directory_writable(store.root),
         )
-        if known.schedule and (published := freshness.latest(store.entries())):
-            late = freshness.problems(published, now=known.now, schedule=cron.parse(known.schedule), grace=known.grace)
+        if known.schedule and (published := freshness.list_newest_manifests(store.entries())):
+            late = freshness.check_freshness(
+                published, now=known.now, schedule=cron.parse_cron_schedule(known.schedule), grace=known.grace
+            )
             # The clock is judged with and without a schedule.
             known = replace(known, late=[problem for problem in late if problem.code != "CLOCK_SKEW"])
-        found.append(judge(known))
+        found.append(judge_readiness(known))
     return sorted(
         found, key=lambda report: (-list(VERDICTS.values()).index(report["verdict"]), report["cluster"]["id"])
     )
 
 
-def _is_about(store: ClusterStore, log: EventLog, seen: Situation) -> bool:
+def _is_queried_cluster(store: ClusterStore, log: EventLog, seen: ReadinessInput) -> bool:
     """Return whether this run queried this cluster, if the store has several."""
     fingerprint = seen.production.get("fingerprint")
     if fingerprint:
@@ -85,12 +89,12 @@ def _is_about(store: ClusterStore, log: EventLog, seen: Situation) -> bool:
     return any(host.name in log.joins for host in seen.standby)
 
 
-def _not_queried(log: EventLog, seen: Situation) -> Situation:
+def _build_unqueried_input(log: EventLog, seen: ReadinessInput) -> ReadinessInput:
     """Return what is known about a cluster that this run did not query: the targets, and the DR nodes in the event
     log."""
     silence = "this inventory does not have it"
     members = {str(member.get("name")) for member in log.accepted_members}
     prepared = [name for name, removal in log.removals.items() if removal.get("kind") == "set_aside"]
-    nodes = [StandBy(name, "dr", silence=silence) for name in prepared if name not in members]
-    targets = Situation(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
+    nodes = [StandbyHost(name, "dr", silence=silence) for name in prepared if name not in members]
+    targets = ReadinessInput(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
     return replace(targets, standby=nodes, silence=silence, inventory=False)

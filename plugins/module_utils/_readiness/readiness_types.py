@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from .._base.parsers.json_documents import Problem
+from .._base.parsers.json_documents import DocumentProblem
 from .._cluster.event_log import EventLog
 from .._cluster.log_records import (
     FoldedLog,
@@ -27,19 +27,19 @@ WORKED, FAILED, UNTRIED = "worked", "failed", "untried"
 ORDER = tuple(VERDICTS)
 
 
-class StandBy(t.NamedTuple):
+class StandbyHost(t.NamedTuple):
     """A host that is not a member of production, such as a DR node or a spare."""
 
     name: str
     role: str
     datacenter: str = ""
-    #: result of :func:`node_state.node_state`; empty if the host did not respond, and ``silence`` says why
+    #: what role ``node_state`` found; empty if the host did not respond, and ``silence`` says why
     state: Result = {}
     silence: str = ""
 
 
 @dataclass(frozen=True)
-class Situation:
+class ReadinessInput:
     """All that is known about one cluster, with times as UTC text, except for ``now`` (s).
 
     :param folded: the state that the events amount to; ``log`` has the number of ``events``, ``head`` and ``problems``
@@ -64,11 +64,11 @@ class Situation:
     folded: FoldedLog = field(default_factory=FoldedLog)
     log: Result = field(default_factory=dict)
     backups: t.Sequence[Result] = ()
-    standby: t.Sequence[StandBy] = ()
+    standby: t.Sequence[StandbyHost] = ()
     production: Result = field(default_factory=dict)
     silence: str = ""
     drills: t.Sequence[Result] = ()
-    late: t.Sequence[Problem] = ()
+    late: t.Sequence[DocumentProblem] = ()
     missing: t.Mapping[str, str] = field(default_factory=dict)
     attested: t.Sequence[Result] = ()
     rotated_at: str = ""
@@ -95,14 +95,14 @@ class Situation:
         """Time whose data may be lost (s)."""
         return self.data_loss_target or DEFAULT_DATA_LOSS
 
-    def state_of_loss(self, seconds: float) -> str:
+    def rate_data_loss(self, seconds: float) -> str:
         """Return the state for a data loss. Up to twice the allowed time is only a risk: the next backup ends it."""
         if seconds <= self.allowed_loss:
             return GOOD
         return AT_RISK if seconds <= 2 * self.allowed_loss else BAD
 
 
-class Fact(t.NamedTuple):
+class ReadinessFact(t.NamedTuple):
     """One fact that the verdict depends on; ``until`` is when a good fact turns bad if nothing is done."""
 
     code: str

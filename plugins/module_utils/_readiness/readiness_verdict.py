@@ -12,22 +12,41 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from .._base.output.playbook_commands import CHECK_BACKUP_JOB, YOUR_NAME, command, option, prepare, rehearse
-from .._base.parsers.json_documents import utc_seconds, utc_text
-from .._plan.facts.backup_choice import certainty, newest_first, why_not_on
-from .._plan.facts.backup_requests import rotation_problems
-from .._plan.observe.observed_backups import Times
-from .._plan.observe.observed_site import remembered
+from .._base.output.playbook_commands import (
+    CHECK_BACKUP_JOB,
+    YOUR_NAME,
+    format_command,
+    format_extra_var,
+    format_prepare_command,
+    format_rehearse_command,
+)
+from .._base.parsers.json_documents import format_utc_time, parse_utc_time
+from .._plan.facts.backup_choice import find_restore_obstacle, list_backups_newest_first, rate_decryption_certainty
+from .._plan.facts.backup_requests import check_rotation_time
+from .._plan.observe.observed_backups import TimeSettings
+from .._plan.observe.observed_site import build_site_from_store
 from .._plan.site import Backup, Site
-from .._report.formatting import between, count, duration, when
-from .._store.ad_hoc_commands import on_store
-from .._store.backups.backup_time import Taken
-from .._store.backups.freshness import age, is_in_the_future
+from .._report.formatting import format_count, format_duration_range, format_seconds, format_time
+from .._store.ad_hoc_commands import format_store_command
+from .._store.backups.backup_time import BackupTime
+from .._store.backups.freshness import compute_age, is_in_the_future
 from .._store.backups.suspects import END_THE_DOUBT
 from . import delivery_tries, dr_nodes, failover_needs, redirection
-from .protection import Protection, changed_at
-from .readiness_types import AT_RISK, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, VERDICTS, Fact, Result, Situation
-from .recovery_time import against_target, estimate
+from .protection import ProtectionChecklist, find_production_change_time
+from .readiness_types import (
+    AT_RISK,
+    BAD,
+    GOOD,
+    OBSERVED,
+    ORDER,
+    PROVED,
+    UNKNOWN,
+    VERDICTS,
+    ReadinessFact,
+    ReadinessInput,
+    Result,
+)
+from .recovery_time import compare_with_target, estimate_recovery_time
 
 #: Maximum age of a recovery kit in days if no other one is set.
 KIT_DAYS = 31
@@ -37,47 +56,50 @@ ENOUGH_NODES = 3
 LISTED = 100
 
 
-def judge(known: Situation) -> dict[str, t.Any]:
+def judge_readiness(known: ReadinessInput) -> dict[str, t.Any]:
     """Return the readiness report of a cluster."""
-    times = Times(known.rotated_at, utc_text(known.now), known.allowed_loss)
-    site = remembered(known.folded, known.backups, times)
+    times = TimeSettings(known.rotated_at, format_utc_time(known.now), known.allowed_loss)
+    site = build_site_from_store(known.folded, known.backups, times)
     promised = _assume_present_release(site, known)
-    candidates = [dr_nodes.candidate(known, host, promised) for host in known.standby if host.role == "dr"]
-    best = _best(known, candidates)
+    candidates = [dr_nodes.build_candidate(known, host, promised) for host in known.standby if host.role == "dr"]
+    best = _choose_dr_node(known, candidates)
     backup = best.backup if best else None
     taken = backup.taken if backup else None
-    lost = _data_loss(known, taken)
-    recovery = _recovery_time(known, backup)
-    facts, protection = _facts(known, candidates, best, lost, recovery)
+    lost = _compute_data_loss(known, taken)
+    recovery = _build_recovery_estimate(known, backup)
+    facts, protection = _collect_facts(known, candidates, best, lost, recovery)
     verdict = VERDICTS[facts[0].state]
     not_checked = {stored["id"]: str(stored.get("not_checked") or "") for stored in known.backups}
     return {
         "format": 1,
         "kind": "readiness",
-        "made_at": utc_text(known.now),
+        "made_at": format_utc_time(known.now),
         "cluster": {"id": known.cluster_id, "name": known.name},
         "verdict": verdict,
-        "sentence": _sentence(verdict, facts, best, lost, recovery),
+        "sentence": _describe_verdict(verdict, facts, best, lost, recovery),
         "recovery": {
             "backup": backup.name if backup else None,
             "node": best.host.name if best else None,
             "taken_at": taken.text if taken else None,
             "not_checked": not_checked.get(backup.name, "") if backup else "",
         },
-        "data_loss": against_target(lost, known.data_loss_target),
+        "data_loss": compare_with_target(lost, known.data_loss_target),
         "recovery_time": recovery,
-        "facts": [_without(fact._asdict(), "then") for fact in facts],
+        "facts": [_omit_key(fact._asdict(), "then") for fact in facts],
         "protection": [{"message": fact.message, "remedy": fact.remedy} for fact in protection],
-        "needs": [need._asdict() for need in failover_needs.list_needs(known)],
-        "next": _ahead(known, facts),
-        "nodes": _nodes(known),
-        "backups": [_listed(stored, candidates, not_checked) for stored in newest_first(site)[:LISTED][::-1]],
-        "drills": [_without(drill, "steps") for drill in known.drills],
+        "needs": [need._asdict() for need in failover_needs.list_failover_needs(known)],
+        "next": _list_upcoming_problems(known, facts),
+        "nodes": _list_nodes(known),
+        "backups": [
+            _build_backup_entry(stored, candidates, not_checked)
+            for stored in list_backups_newest_first(site)[:LISTED][::-1]
+        ],
+        "drills": [_omit_key(drill, "steps") for drill in known.drills],
         "log": {"events": int(known.log.get("events") or 0), "head": str(known.log.get("head") or "")},
     }
 
 
-def _assume_present_release(site: Site, known: Situation) -> Site:
+def _assume_present_release(site: Site, known: ReadinessInput) -> Site:
     """Return the site with production's release for its backups of an unknown one, unless they have opened.
 
     They may be from after an upgrade. A failover tries them, but a report must not promise them.
@@ -92,61 +114,63 @@ def _assume_present_release(site: Site, known: Situation) -> Site:
     return site._replace(store=site.store and site.store._replace(backups=tuple(map(assume, site.backups))))
 
 
-def _best(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -> dr_nodes.Candidate | None:
+def _choose_dr_node(
+    known: ReadinessInput, candidates: t.Sequence[dr_nodes.DrNodeCandidate]
+) -> dr_nodes.DrNodeCandidate | None:
     """Return the DR node that a recovery would use; None if each one opens no backup or is ruled out."""
     able = [dr_node for dr_node in candidates if dr_node.can_recover]
     return max(able, key=lambda dr_node: dr_node.rank(known), default=None)
 
 
-def _data_loss(known: Situation, taken: Taken | None) -> int | None:
+def _compute_data_loss(known: ReadinessInput, taken: BackupTime | None) -> int | None:
     """Return the seconds of data that a recovery from a backup of this time loses; None if that is unknown."""
-    if taken is None or _from_the_future(known):
+    if taken is None or _find_future_backup_time(known):
         return None
-    return age(taken.earliest, known.now)
+    return compute_age(taken.earliest, known.now)
 
 
-def _facts(
-    known: Situation,
-    candidates: t.Sequence[dr_nodes.Candidate],
-    best: dr_nodes.Candidate | None,
+def _collect_facts(
+    known: ReadinessInput,
+    candidates: t.Sequence[dr_nodes.DrNodeCandidate],
+    best: dr_nodes.DrNodeCandidate | None,
     lost: int | None,
     recovery: Result,
-) -> tuple[list[Fact], list[Fact]]:
+) -> tuple[list[ReadinessFact], list[ReadinessFact]]:
     """Return the facts of the verdict, worst first, and the list of what protects production after a change."""
     # A node that opens a backup is named even if it is ruled out: the fact about its refusal says why.
     opening = best or next((dr_node for dr_node in candidates if dr_node.backup), None)
-    no_recovery = [] if opening else [_no_recovery(known, candidates)]
-    kit = _kit_facts(known)
-    protection = Protection(known).facts(opening.host.name if opening else "", no_recovery, kit)
+    no_recovery = [] if opening else [_build_no_recovery_fact(known, candidates)]
+    kit = _build_kit_facts(known)
+    protection = ProtectionChecklist(known).facts(opening.host.name if opening else "", no_recovery, kit)
     # While one node can open the newest backup, a problem of another node is only a risk.
     worst = AT_RISK if any(dr_node.can_recover_newest for dr_node in candidates) else BAD
 
     facts = [
-        *_clock_facts(known),
-        *dr_nodes.refusal_facts(candidates),
+        *_build_clock_facts(known),
+        *dr_nodes.build_refusal_facts(candidates),
         *no_recovery,
-        *_suspect_facts(opening),
-        *_backup_facts(known, best, lost),
+        *_build_suspect_facts(opening),
+        *_build_backup_facts(known, best, lost),
     ]
     for dr_node in candidates:
-        facts += dr_nodes.facts(known, dr_node, worst)
+        facts += dr_nodes.build_dr_node_facts(known, dr_node, worst)
     facts += [
-        *_recovery_facts(known, recovery, opening),
-        *_drill_facts(known),
-        *redirection.facts(known.drills, known.surroundings.get("redirections", ())),
-        *delivery_tries.facts(known),
-        *_site_facts(known),
-        *_spare_facts(known, best),
+        *_build_recovery_time_facts(known, recovery, opening),
+        *_build_rehearsal_facts(known),
+        *redirection.build_redirection_facts(known.drills, known.surroundings.get("redirections", ())),
+        *delivery_tries.build_delivery_facts(known),
+        *_build_site_facts(known),
+        *_build_spare_facts(known, best),
         *kit,
     ]
     # Among facts of the same state, what is left to do after a change comes first, in its own order.
     left_to_do = [fact for fact in protection if fact.state != GOOD]
     others = [fact for fact in facts if fact not in left_to_do]
     worst_first = sorted(left_to_do + others, key=lambda fact: -ORDER.index(fact.state))
-    return _after_the_store(known, worst_first), protection
+    return _prepend_store_fact(known, worst_first), protection
 
 
-def _after_the_store(known: Situation, facts: list[Fact]) -> list[Fact]:
+def _prepend_store_fact(known: ReadinessInput, facts: list[ReadinessFact]) -> list[ReadinessFact]:
     """Return the facts, led by a store that cannot be written: no remedy that ships or records works before that.
 
     :param facts: worst first
@@ -157,10 +181,10 @@ def _after_the_store(known: Situation, facts: list[Fact]) -> list[Fact]:
     message = f"the store cannot be written, because {known.unwritable}: no new backup arrives in {known.store_path}"
     remedy = f"Repair its disk before anything else. On the store, see dmesg, the owner of that directory, and: {look}"
     state = BAD if facts[0].state == BAD else AT_RISK
-    return [Fact("STORE_UNWRITABLE", known.cluster_id, state, OBSERVED, message, remedy), *facts]
+    return [ReadinessFact("STORE_UNWRITABLE", known.cluster_id, state, OBSERVED, message, remedy), *facts]
 
 
-def _without(fields: Result, key: str) -> dict[str, t.Any]:
+def _omit_key(fields: Result, key: str) -> dict[str, t.Any]:
     """Return a copy of a mapping without one key."""
     return {name: value for name, value in fields.items() if name != key}
 
@@ -168,66 +192,73 @@ def _without(fields: Result, key: str) -> dict[str, t.Any]:
 # -- backups ----------------------------------------------------------------------------------------------------------
 
 
-def _from_the_future(known: Situation) -> str:
+def _find_future_backup_time(known: ReadinessInput) -> str:
     """Return when the last backup was published if the clock has not reached that time, so that ages are unknown."""
     last = max((str(backup.get("published_at") or "") for backup in known.backups), default="")
-    return last if last and is_in_the_future(utc_seconds(last), known.now) else ""
+    return last if last and is_in_the_future(parse_utc_time(last), known.now) else ""
 
 
-def _clock_facts(known: Situation) -> list[Fact]:
+def _build_clock_facts(known: ReadinessInput) -> list[ReadinessFact]:
     """Return a fact if the clock of the store is behind, which makes old backups look new."""
-    if published := _from_the_future(known):
+    if published := _find_future_backup_time(known):
         message = (
             "the clock of the store is behind, or was ahead, so the data loss is unknown: it is "
-            f"{when(utc_text(known.now))}, and a backup was stored on {when(published)}"
+            f"{format_time(format_utc_time(known.now))}, and a backup was stored on {format_time(published)}"
         )
     elif known.behind:
-        message = f"the clock of the store is {duration(known.behind)} behind that of the controller"
+        message = f"the clock of the store is {format_seconds(known.behind)} behind that of the controller"
     else:
         return []
-    remedy = f"Correct the clock (timedatectl set-ntp true), then: {command('ship_backups')}"
-    return [Fact("CLOCK_SKEW", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
+    remedy = f"Correct the clock (timedatectl set-ntp true), then: {format_command('ship_backups')}"
+    return [ReadinessFact("CLOCK_SKEW", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
 
 
-def _how_to_get_a_backup(known: Situation) -> str:
+def _choose_backup_remedy(known: ReadinessInput) -> str:
     """Return the remedy for backups that are too old. Shipping only helps if one waits, or may."""
     if known.surroundings.get("has_shipped_all"):
         return CHECK_BACKUP_JOB
-    return command("ship_backups")
+    return format_command("ship_backups")
 
 
-def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int | None) -> list[Fact]:
+def _build_backup_facts(
+    known: ReadinessInput, best: dr_nodes.DrNodeCandidate | None, lost: int | None
+) -> list[ReadinessFact]:
     """Return facts about how much data a recovery would lose now, and about problems of the newest backup."""
-    ship = _how_to_get_a_backup(known)
+    ship = _choose_backup_remedy(known)
     found = [
-        Fact(problem.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {problem.message}", ship)
+        ReadinessFact(problem.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {problem.message}", ship)
         for problem in known.late
     ]
     if best is None or best.backup is None:
         return found
     name = best.backup.name
-    found += _integrity_facts(next(backup for backup in known.backups if backup["id"] == name))
+    found += _build_integrity_facts(next(backup for backup in known.backups if backup["id"] == name))
     taken = best.backup.taken
-    if _from_the_future(known):
+    if _find_future_backup_time(known):
         return found
     if taken is None or lost is None:
-        return [*found, Fact("DATA_LOSS", name, AT_RISK, UNKNOWN, f"the age of the backup is unknown: {name}", ship)]
+        return [
+            *found,
+            ReadinessFact("DATA_LOSS", name, AT_RISK, UNKNOWN, f"the age of the backup is unknown: {name}", ship),
+        ]
 
     limit = known.allowed_loss
-    state = known.state_of_loss(lost)
-    message = f"a recovery would lose {duration(lost)} of data: {name} is the newest backup for {best.host.name}"
-    then = f"without a new backup, a recovery would lose more than {duration(limit)} of data"
+    state = known.rate_data_loss(lost)
+    message = f"a recovery would lose {format_seconds(lost)} of data: {name} is the newest backup for {best.host.name}"
+    then = f"without a new backup, a recovery would lose more than {format_seconds(limit)} of data"
     if state == GOOD:
-        loss = Fact("DATA_LOSS", name, GOOD, OBSERVED, message, "", taken.text, utc_text(taken.earliest + limit), then)
+        loss = ReadinessFact(
+            "DATA_LOSS", name, GOOD, OBSERVED, message, "", taken.text, format_utc_time(taken.earliest + limit), then
+        )
     else:
-        message += f", and the target is {duration(limit)}"
+        message += f", and the target is {format_seconds(limit)}"
         # A new backup only helps if the node can open it.
         remedy = best.how_to_prepare if best.unfit else ship
-        loss = Fact("DATA_LOSS", name, state, OBSERVED, message, remedy, taken.text, None, then)
+        loss = ReadinessFact("DATA_LOSS", name, state, OBSERVED, message, remedy, taken.text, None, then)
     return [loss, *found]
 
 
-def _suspect_facts(dr_node: dr_nodes.Candidate | None) -> list[Fact]:
+def _build_suspect_facts(dr_node: dr_nodes.DrNodeCandidate | None) -> list[ReadinessFact]:
     """Return a fact if a recovery would skip newer backups because they are suspect."""
     if dr_node is None:
         return []
@@ -235,38 +266,43 @@ def _suspect_facts(dr_node: dr_nodes.Candidate | None) -> list[Fact]:
     if not suspects:
         return []
     newest = suspects[0]
-    message = f"a recovery would skip {count(len(suspects), 'suspect backup')}: {newest.name}, because {newest.suspect}"
-    prove = f"{rehearse(dr_node.host.name)} {option('dsm_backup_id', newest.name)}"
+    message = (
+        f"a recovery would skip {format_count(len(suspects), 'suspect backup')}: {newest.name}, "
+        f"because {newest.suspect}"
+    )
+    prove = f"{format_rehearse_command(dr_node.host.name)} {format_extra_var('dsm_backup_id', newest.name)}"
     remedy = f"Check the delivery host for an intruder. If the backup is good, rehearse it: {prove}"
     if newest.is_in_doubt:
         remedy = END_THE_DOUBT
-    return [Fact("SUSPECT", newest.name, AT_RISK, OBSERVED, message, remedy, newest.taken_text or None)]
+    return [ReadinessFact("SUSPECT", newest.name, AT_RISK, OBSERVED, message, remedy, newest.taken_text or None)]
 
 
-def _integrity_facts(backup: Result) -> list[Fact]:
+def _build_integrity_facts(backup: Result) -> list[ReadinessFact]:
     """Return facts if the backup that a recovery takes was never verified, or lacks a required part."""
     name = backup["id"]
     found = []
     if not backup.get("verified"):
         message = f"the backup that a recovery would use was never verified: {name}"
-        found.append(Fact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, command("verify_backups")))
+        found.append(ReadinessFact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, format_command("verify_backups")))
     if backup.get("complete") is False and backup.get("verdict") != "failed":
         lacks = "; ".join(str(reason["message"]) for reason in backup.get("reasons") or ()) or name
         message = f"a part is missing: {lacks}"
-        found.append(Fact("INCOMPLETE", name, AT_RISK, OBSERVED, message, command("escrow_parts")))
+        found.append(ReadinessFact("INCOMPLETE", name, AT_RISK, OBSERVED, message, format_command("escrow_parts")))
     return found
 
 
-def _no_recovery(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -> Fact:
+def _build_no_recovery_fact(known: ReadinessInput, candidates: t.Sequence[dr_nodes.DrNodeCandidate]) -> ReadinessFact:
     """Return the fact that no backup can be restored on any node, with the cause."""
     good = [backup for backup in known.backups if backup.get("published") and backup.get("verdict") != "failed"]
     if not good:
-        return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no intact backup is stored", command("ship_backups"))
+        return ReadinessFact(
+            "NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no intact backup is stored", format_command("ship_backups")
+        )
     if candidates:
         remedy = candidates[0].how_to_prepare
-        return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", remedy)
+        return ReadinessFact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", remedy)
     message = "no DR node: if this site is lost, no other host can decrypt its backups"
-    remedy = f"Add an empty host to dsm_dr_nodes, then: {prepare()}"
+    remedy = f"Add an empty host to dsm_dr_nodes, then: {format_prepare_command()}"
     log = known.event_log
     current = log.generation(log.production)
     former = sorted(
@@ -275,33 +311,34 @@ def _no_recovery(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -
     if former and current.get("accepted_at"):
         nodes = ", ".join(str(member["name"]) for member in log.members())
         host = former[0].name
-        since = f"{when(current['accepted_at'], clock=False)} (approved by {current.get('accepted_by')})"
+        since = f"{format_time(current['accepted_at'], clock=False)} (approved by {current.get('accepted_by')})"
         message = f"production has run on {nodes} since {since}, with {message}"
         remedy = (
             f"Add {host} to dsm_dr_nodes{'' if former[0].state else ' once it is repaired'}. "
-            f"This wipes and prepares it: {prepare(host)} {option('dsm_attested_by', YOUR_NAME)}. "
-            f"The way home: {command('fail_back', '--check')}"
+            "This wipes and prepares it: "
+            f"{format_prepare_command(host)} {format_extra_var('dsm_attested_by', YOUR_NAME)}. "
+            f"The way home: {format_command('fail_back', '--check')}"
         )
-    return Fact("NO_DR_NODE", known.cluster_id, BAD, OBSERVED, message, remedy)
+    return ReadinessFact("NO_DR_NODE", known.cluster_id, BAD, OBSERVED, message, remedy)
 
 
-def _listed(
-    backup: Backup, candidates: t.Sequence[dr_nodes.Candidate], not_checked: t.Mapping[str, str]
+def _build_backup_entry(
+    backup: Backup, candidates: t.Sequence[dr_nodes.DrNodeCandidate], not_checked: t.Mapping[str, str]
 ) -> dict[str, t.Any]:
     """Return a backup as the report lists it: how sure it is that each DR node opens it, or why it does not."""
-    obstacles = {dr_node.host.name: why_not_on(backup, dr_node.node) for dr_node in candidates}
+    obstacles = {dr_node.host.name: find_restore_obstacle(backup, dr_node.node) for dr_node in candidates}
     return {
         "id": backup.name,
         "taken_at": backup.taken_text or None,
         "bytes": backup.size,
         "verified": backup.verified,
         "not_checked": not_checked.get(backup.name, ""),
-        "pairs": {dr_node.host.name: certainty(backup, dr_node.node) for dr_node in candidates},
+        "pairs": {dr_node.host.name: rate_decryption_certainty(backup, dr_node.node) for dr_node in candidates},
         "why": {name: obstacle.why if obstacle else "" for name, obstacle in obstacles.items()},
     }
 
 
-def _nodes(known: Situation) -> list[dict[str, t.Any]]:
+def _list_nodes(known: ReadinessInput) -> list[dict[str, t.Any]]:
     """Return the nodes of production as they are now, or else as last recorded, then the DR nodes and spares."""
     live = known.production.get("nodes")
     members = [
@@ -331,8 +368,10 @@ def _nodes(known: Situation) -> list[dict[str, t.Any]]:
 # -- drills, recovery time, site and recovery kit ---------------------------------------------------------------------
 
 
-def _recovery_time(known: Situation, backup: Backup | None) -> dict[str, t.Any]:
-    low, high, based_on = redirection.add_ttl(estimate(known.drills, backup.size if backup else 0), known.drills)
+def _build_recovery_estimate(known: ReadinessInput, backup: Backup | None) -> dict[str, t.Any]:
+    low, high, based_on = redirection.add_ttl(
+        estimate_recovery_time(known.drills, backup.size if backup else 0), known.drills
+    )
     target = known.recovery_time_target
     met = None if high is None or target is None else high <= target
     return {"low": low, "high": high, "target": target, "met": met, "based_on": based_on}
@@ -341,20 +380,22 @@ def _recovery_time(known: Situation, backup: Backup | None) -> dict[str, t.Any]:
 _TOO_SLOW = "Shorten what takes longest (see the timeline of a rehearsal), or correct dsm_target_recovery_time."
 
 
-def _recovery_facts(known: Situation, recovery: Result, best: dr_nodes.Candidate | None) -> list[Fact]:
-    remedy = rehearse(best.host.name) if best else "Rehearse as soon as a DR node is prepared."
+def _build_recovery_time_facts(
+    known: ReadinessInput, recovery: Result, best: dr_nodes.DrNodeCandidate | None
+) -> list[ReadinessFact]:
+    remedy = format_rehearse_command(best.host.name) if best else "Rehearse as soon as a DR node is prepared."
     if recovery["low"] is None:
         message = "the recovery time is unknown: no rehearsal has passed yet"
-        return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, UNKNOWN, message, remedy)]
-    takes = f"a recovery takes {between(recovery['low'], recovery['high'])}"
+        return [ReadinessFact("RECOVERY_TIME", known.cluster_id, AT_RISK, UNKNOWN, message, remedy)]
+    takes = f"a recovery takes {format_duration_range(recovery['low'], recovery['high'])}"
     if recovery["met"] is False:
-        message = f"{takes}, and the target is {duration(recovery['target'])}"
+        message = f"{takes}, and the target is {format_seconds(recovery['target'])}"
         remedy = _TOO_SLOW + redirection.advise_on_ttl(known.drills)
-        return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, PROVED, message, remedy)]
-    return [Fact("RECOVERY_TIME", known.cluster_id, GOOD, PROVED, takes)]
+        return [ReadinessFact("RECOVERY_TIME", known.cluster_id, AT_RISK, PROVED, message, remedy)]
+    return [ReadinessFact("RECOVERY_TIME", known.cluster_id, GOOD, PROVED, takes)]
 
 
-def _drill_facts(known: Situation) -> list[Fact]:
+def _build_rehearsal_facts(known: ReadinessInput) -> list[ReadinessFact]:
     """Return a fact for each DR node whose last drill did not pass."""
     last = {
         str(record.get("node")): record for record in sorted(known.drills, key=lambda drill: str(drill.get("began")))
@@ -365,38 +406,52 @@ def _drill_facts(known: Situation) -> list[Fact]:
         running = "" if drill.get("ended") else " It may still be running."
         if drill.get("result") != "passed":
             message = f"the last rehearsal or recovery on {node} did not pass: {drill.get('sentence')}{running}"
-            found.append(Fact("DRILL_FAILED", node, AT_RISK, PROVED, message, rehearse(node), drill.get("began")))
+            found.append(
+                ReadinessFact(
+                    "DRILL_FAILED", node, AT_RISK, PROVED, message, format_rehearse_command(node), drill.get("began")
+                )
+            )
     return found
 
 
-def _site_facts(known: Situation) -> list[Fact]:
+def _build_site_facts(known: ReadinessInput) -> list[ReadinessFact]:
     """Return the facts about production, missing commands of the vendor, and the event log."""
     found = []
-    if down := [node["name"] for node in _nodes(known) if node["alive"] is False]:
+    if down := [node["name"] for node in _list_nodes(known) if node["alive"] is False]:
         message = f"production is running without {', '.join(down)}"
-        found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, OBSERVED, message, command("cluster_status")))
+        found.append(
+            ReadinessFact("PRODUCTION", known.cluster_id, AT_RISK, OBSERVED, message, format_command("cluster_status"))
+        )
     elif known.production:
         message = f"production responds and runs DSM {known.production.get('version') or '(unknown)'}"
-        found.append(Fact("PRODUCTION", known.cluster_id, GOOD, OBSERVED, message, "", utc_text(known.now)))
+        found.append(
+            ReadinessFact("PRODUCTION", known.cluster_id, GOOD, OBSERVED, message, "", format_utc_time(known.now))
+        )
     else:
         seen = known.event_log.observed_at
         why = known.silence or "no member was asked"
         message = f"production could not be checked from here: {why}. This report relies on the event log"
-        found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, command("cluster_status"), seen))
+        found.append(
+            ReadinessFact(
+                "PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, format_command("cluster_status"), seen
+            )
+        )
     for name, article in known.missing.items():
         message = f"{name} is not set, and a recovery stops without it"
-        found.append(Fact("TEMPLATE_MISSING", name, BAD, OBSERVED, message, f"Take the command from {article}"))
-    for reason in rotation_problems(known.rotated_at):
-        found.append(Fact(reason.code, known.cluster_id, AT_RISK, UNKNOWN, reason.message, reason.remedy))
+        found.append(
+            ReadinessFact("TEMPLATE_MISSING", name, BAD, OBSERVED, message, f"Take the command from {article}")
+        )
+    for reason in check_rotation_time(known.rotated_at):
+        found.append(ReadinessFact(reason.code, known.cluster_id, AT_RISK, UNKNOWN, reason.message, reason.remedy))
     for problem in known.log.get("problems") or ():
         message = f"the event log is damaged, so later events do not count: {problem['message']}"
-        repair = on_store("ledger", state="repaired", store=known.store_path, cluster_id=known.cluster_id)
-        remedy = f"Repair it: {repair}. Then: {command('verify_backups')}"
-        found.append(Fact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
+        repair = format_store_command("ledger", state="repaired", store=known.store_path, cluster_id=known.cluster_id)
+        remedy = f"Repair it: {repair}. Then: {format_command('verify_backups')}"
+        found.append(ReadinessFact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     return found
 
 
-def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact]:
+def _build_spare_facts(known: ReadinessInput, best: dr_nodes.DrNodeCandidate | None) -> list[ReadinessFact]:
     """Return a fact if too few nodes could join a restored cluster. What is wrong with a DR node has its own facts."""
     refused = ((best.host.state.get("lost") or {}).get("joins") or {}) if best else {}
     problems = {}
@@ -412,16 +467,20 @@ def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact
     if not known.inventory or number >= ENOUGH_NODES:
         return []
     few = f"too few standby nodes: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
-    add = f"{count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
+    add = f"{format_count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
     remedy = f"Add {add}"
     if remedies:
         sentences = (text[:1].upper() + text[1:] for text in dict.fromkeys(remedies))
         remedy = f"{'. '.join(sentences)}. Or add {add}"
 
-    return [Fact("TOO_FEW_SPARES", known.cluster_id, AT_RISK, OBSERVED, "; ".join([few, *problems.values()]), remedy)]
+    return [
+        ReadinessFact(
+            "TOO_FEW_SPARES", known.cluster_id, AT_RISK, OBSERVED, "; ".join([few, *problems.values()]), remedy
+        )
+    ]
 
 
-def _kit_facts(known: Situation) -> list[Fact]:
+def _build_kit_facts(known: ReadinessInput) -> list[ReadinessFact]:
     """Return the facts about the recovery kit; a missing one only counts if there ever was one or a maximum age is
     set."""
     built = known.recovery_kit
@@ -431,42 +490,60 @@ def _kit_facts(known: Situation) -> list[Fact]:
     days = days or KIT_DAYS
     late = f"older than {days} days"
     until = (built or 0) + days * 86400
-    remedy = command("build_recovery_kit")
+    remedy = format_command("build_recovery_kit")
     if not built:
         message = "there is no recovery kit, and without one a recovery needs AWX or this controller"
-        return [Fact("NO_RECOVERY_KIT", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
-    changed = changed_at(known.event_log)
-    outdated = changed and utc_seconds(changed) > built
+        return [ReadinessFact("NO_RECOVERY_KIT", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
+    changed = find_production_change_time(known.event_log)
+    outdated = changed and parse_utc_time(changed) > built
     if outdated or known.now > until:
         why = "from before production changed" if outdated else late
-        message = f"the recovery kit is {why}: it was built on {utc_text(built)[:10]}"
-        return [Fact("RECOVERY_KIT_OLD", known.cluster_id, AT_RISK, OBSERVED, message, remedy, utc_text(built))]
-    built_on = f"the recovery kit was built on {utc_text(built)[:10]}"
+        message = f"the recovery kit is {why}: it was built on {format_utc_time(built)[:10]}"
+        return [
+            ReadinessFact(
+                "RECOVERY_KIT_OLD", known.cluster_id, AT_RISK, OBSERVED, message, remedy, format_utc_time(built)
+            )
+        ]
+    built_on = f"the recovery kit was built on {format_utc_time(built)[:10]}"
     then = f"the recovery kit is {late}"
     return [
-        Fact("RECOVERY_KIT", known.cluster_id, GOOD, OBSERVED, built_on, "", utc_text(built), utc_text(until), then)
+        ReadinessFact(
+            "RECOVERY_KIT",
+            known.cluster_id,
+            GOOD,
+            OBSERVED,
+            built_on,
+            "",
+            format_utc_time(built),
+            format_utc_time(until),
+            then,
+        )
     ]
 
 
 # -- summary ----------------------------------------------------------------------------------------------------------
 
 
-def _sentence(
-    verdict: str, facts: t.Sequence[Fact], best: dr_nodes.Candidate | None, lost: int | None, recovery: Result
+def _describe_verdict(
+    verdict: str,
+    facts: t.Sequence[ReadinessFact],
+    best: dr_nodes.DrNodeCandidate | None,
+    lost: int | None,
+    recovery: Result,
 ) -> str:
     """Return the verdict with its main reason, the first of ``facts`` without the details after its colon."""
     wrong = [fact for fact in facts if fact.state != GOOD]
     if not wrong and best is not None:
-        time = f" in {between(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
-        return f"Ready: a backup can be restored on {best.host.name}{time}, losing {duration(lost)} of data."
-    more = f" (and {count(len(wrong) - 1, 'more finding')})" if len(wrong) > 1 else ""
+        time = f" in {format_duration_range(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
+        return f"Ready: a backup can be restored on {best.host.name}{time}, losing {format_seconds(lost)} of data."
+    more = f" (and {format_count(len(wrong) - 1, 'more finding')})" if len(wrong) > 1 else ""
     reason = wrong[0].message.partition(": ")[0].rstrip(".")
     return f"{'At risk' if verdict == 'at_risk' else 'Not ready'}: {reason}{more}."
 
 
-def _ahead(known: Situation, facts: t.Sequence[Fact]) -> list[dict[str, str]]:
+def _list_upcoming_problems(known: ReadinessInput, facts: t.Sequence[ReadinessFact]) -> list[dict[str, str]]:
     """Return when each good fact turns bad if nothing is done, in the order of time."""
     found = {
-        (fact.until, fact.then) for fact in facts if fact.until and fact.then and utc_seconds(fact.until) > known.now
+        (fact.until, fact.then) for fact in facts if fact.until and fact.then and parse_utc_time(fact.until) > known.now
     }
     return [{"at": at, "message": message} for at, message in sorted(found)]

@@ -9,33 +9,33 @@ from __future__ import annotations
 import os
 import re
 
-from .._base.parsers.json_documents import utc_seconds
+from .._base.parsers.json_documents import parse_utc_time
 from .._store.store import ClusterStore
 
 #: An archive only counts if it has a checksum file, which is written last.
 _NAME = re.compile(r"recovery-kit-(\d{4}-\d\d-\d\d)-[0-9a-f]+\.tar\.gz\.sha256")
 
 
-def newest(store: ClusterStore) -> float | None:
+def find_newest_kit_time(store: ClusterStore) -> float | None:
     """Build time of the newest kit in seconds since the epoch; 0 if no kit is left, None if there never was one."""
     directory = os.path.join(store.path, "recovery-kits")
     try:
         names = set(os.listdir(directory))
     except FileNotFoundError:
         return None
-    return max((_built(directory, name) for name in names if name[: -len(".sha256")] in names), default=0.0)
+    return max((_read_build_time(directory, name) for name in names if name[: -len(".sha256")] in names), default=0.0)
 
 
-def _built(directory: str, name: str) -> float:
+def _read_build_time(directory: str, name: str) -> float:
     """Return when a kit was built: the time of its file, or the day in its name if it was copied on another day."""
-    day = _day(name)
+    day = _parse_build_day(name)
     written = os.lstat(os.path.join(directory, name)).st_mtime
     return written if day <= written < day + 86400 else day
 
 
-def _day(name: str) -> float:
+def _parse_build_day(name: str) -> float:
     found = _NAME.fullmatch(name)
     try:
-        return utc_seconds(f"{found[1]}T00:00:00Z") if found else 0.0
+        return parse_utc_time(f"{found[1]}T00:00:00Z") if found else 0.0
     except ValueError:
         return 0.0

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""How long a recovery takes, from drills that passed. Pure."""
+"""Estimates how long a recovery takes, from the rehearsals and recoveries that have passed. Pure."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ BY_SIZE = frozenset(("copy", "restore"))
 MARGIN = 1.25
 
 
-def estimate(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | None, str]:
+def estimate_recovery_time(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | None, str]:
     """Estimate the least and the most time (s) for a backup of ``size`` bytes, and say what the estimate is based on.
 
     The time that is spent waiting for people does not count.
@@ -31,20 +31,20 @@ def estimate(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | No
     measured = sorted(measured, key=lambda drill: str(drill["began"]))[-COUNTED:]
     if not measured:
         return None, None, "no rehearsal has passed yet"
-    times = [_scaled(drill, size) for drill in measured]
-    last = formatting.when(measured[-1]["began"], clock=False)
+    times = [_scale_recovery_time(drill, size) for drill in measured]
+    last = formatting.format_time(measured[-1]["began"], clock=False)
     basis = f"{len(measured)} restores, the last on {last}" if len(measured) > 1 else f"one restore on {last}"
-    scaled = f", scaled to a backup of {formatting.size(size)}" if size else ""
+    scaled = f", scaled to a backup of {formatting.format_size(size)}" if size else ""
     return int(min(times)), int(max(times) * MARGIN), basis + scaled
 
 
-def against_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
+def compare_with_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
     """Return a time with its target, and whether the target is met (None: unknown)."""
     met = None if seconds is None or target is None else seconds <= target
     return {"seconds": seconds, "target": target, "met": met}
 
 
-def _scaled(drill: Drill, size: int) -> float:
+def _scale_recovery_time(drill: Drill, size: int) -> float:
     """Return what the recovery of a drill would take with a backup of another size."""
     then = int((drill.get("backup") or {}).get("bytes") or 0)
     by_size = sum(float(step["seconds"]) for step in drill.get("steps") or () if step["name"] in BY_SIZE)

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.output.playbook_commands import rehearse
-from .._base.parsers.json_documents import utc_text
-from .._report.formatting import duration, when
-from .readiness_types import AT_RISK, GOOD, PROVED, UNKNOWN, Fact, Result
+from .._base.output.playbook_commands import format_rehearse_command
+from .._base.parsers.json_documents import format_utc_time
+from .._report.formatting import format_seconds, format_time
+from .readiness_types import AT_RISK, GOOD, PROVED, UNKNOWN, ReadinessFact, Result
 
 #: The least and the most time of a recovery (s), and what they are based on
 Estimate = t.Tuple[t.Optional[int], t.Optional[int], str]
@@ -22,19 +22,19 @@ _NO_TRY = "that clients can be redirected: the last rehearsal had no task file, 
 _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed since the last rehearsal"
 
 
-def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
+def record_redirection_try(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
     """Return the record of a rehearsal with that try. Its result is about the keys, and stays as it is.
 
-    :param findings: as :class:`site_task_files.Findings` with the ``checksums`` of the steps, or empty
+    :param findings: as :class:`site_task_files.RedirectFindings` with the ``checksums`` of the steps, or empty
     """
     problem = " ".join(problem.split()).rstrip(".")
-    untried = [_not_tried(claim) for claim in findings.get("untried") or ()]
+    untried = [_describe_untried_claim(claim) for claim in findings.get("untried") or ()]
     proved = [claim for claim in drill["proved"] if claim != _WORKED]
     not_proved = [claim for claim in drill["not_proved"] if not claim.startswith(_FAILED) and claim not in untried]
     return {
         **drill,
         "redirection": {
-            "tried_at": utc_text(now),
+            "tried_at": format_utc_time(now),
             "problem": problem,
             "warnings": list(findings.get("warnings") or ()),
             "untried": untried,
@@ -46,23 +46,23 @@ def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str
     }
 
 
-def facts(drills: t.Sequence[Result], checksums: t.Collection[str] = ()) -> list[Fact]:
+def build_redirection_facts(drills: t.Sequence[Result], checksums: t.Collection[str] = ()) -> list[ReadinessFact]:
     """Return the facts about the last try of the present steps. Only a failure lowers the verdict.
 
     :param drills: oldest first
     :param checksums: of the steps in the inventory; empty if they are unknown
     """
-    passed = _passed_rehearsals(drills)
+    passed = _list_passed_rehearsals(drills)
     if not passed:
         return []
     relevant = [drill for drill in passed if _has_tried(drill, checksums, is_last=drill is passed[-1])]
     if not relevant:
         claim = _CHANGED if passed[-1].get("redirection") else _NO_TRY
-        return [Fact("REDIRECTION", str(passed[-1]["node"]), GOOD, UNKNOWN, _not_tried(claim))]
+        return [ReadinessFact("REDIRECTION", str(passed[-1]["node"]), GOOD, UNKNOWN, _describe_untried_claim(claim))]
     last, node = relevant[-1]["redirection"], str(relevant[-1]["node"])
     left_open = [*last.get("warnings", ()), *last.get("untried", ())]
     verdict = _judge_try(passed[: passed.index(relevant[-1]) + 1])
-    return [verdict, *(Fact("REDIRECTION", node, GOOD, UNKNOWN, message) for message in left_open)]
+    return [verdict, *(ReadinessFact("REDIRECTION", node, GOOD, UNKNOWN, message) for message in left_open)]
 
 
 def _has_tried(drill: Result, checksums: t.Collection[str], is_last: bool) -> bool:
@@ -73,51 +73,57 @@ def _has_tried(drill: Result, checksums: t.Collection[str], is_last: bool) -> bo
     return not recorded.isdisjoint(checksums) if recorded and checksums else is_last
 
 
-def _not_tried(claim: str) -> str:
+def _describe_untried_claim(claim: str) -> str:
     return f"Not tried: {claim}"
 
 
-def _judge_try(passed: t.Sequence[Result]) -> Fact:
+def _judge_try(passed: t.Sequence[Result]) -> ReadinessFact:
     last, node = passed[-1]["redirection"], str(passed[-1]["node"])
     at = last["tried_at"]
     if not last["problem"]:
-        message = f"the redirection last worked on {when(at)}, when it was tried without moving a client"
-        return Fact("REDIRECTION", node, GOOD, PROVED, message, "", at)
-    worked = _working_tries(passed)
-    before = f"It last worked on {when(worked[-1]['tried_at'])}" if worked else "It has never worked in a rehearsal"
-    message = f"the redirection failed when it was tried on {when(at)}: {last['problem']}. {before}"
-    return Fact("REDIRECTION", node, AT_RISK, PROVED, message, f"Repair that, then: {rehearse(node)}", at)
+        message = f"the redirection last worked on {format_time(at)}, when it was tried without moving a client"
+        return ReadinessFact("REDIRECTION", node, GOOD, PROVED, message, "", at)
+    worked = _list_working_tries(passed)
+    before = (
+        f"It last worked on {format_time(worked[-1]['tried_at'])}" if worked else "It has never worked in a rehearsal"
+    )
+    message = f"the redirection failed when it was tried on {format_time(at)}: {last['problem']}. {before}"
+    return ReadinessFact(
+        "REDIRECTION", node, AT_RISK, PROVED, message, f"Repair that, then: {format_rehearse_command(node)}", at
+    )
 
 
-def _ttl(drills: t.Sequence[Result]) -> int:
+def _read_ttl(drills: t.Sequence[Result]) -> int:
     """Return for how long clients may keep the old address (s). A try that has failed may not have seen that."""
-    passed = _passed_rehearsals(drills)
+    passed = _list_passed_rehearsals(drills)
     if not passed or not passed[-1].get("redirection"):
         return 0
-    tries = [*_working_tries(passed)[-1:], passed[-1]["redirection"]]
+    tries = [*_list_working_tries(passed)[-1:], passed[-1]["redirection"]]
     return max(int(one.get("ttl", 0)) for one in tries)
 
 
 def add_ttl(estimate: Estimate, drills: t.Sequence[Result]) -> Estimate:
     """Return an estimate of the recovery time whose upper end is when the last client has followed."""
     low, high, based_on = estimate
-    seconds = _ttl(drills)
+    seconds = _read_ttl(drills)
     if high is None or not seconds:
         return estimate
-    return low, high + seconds, f"{based_on}, plus {duration(seconds)} for the TTL of the service name"
+    return low, high + seconds, f"{based_on}, plus {format_seconds(seconds)} for the TTL of the service name"
 
 
 def advise_on_ttl(drills: t.Sequence[Result]) -> str:
     """Return how to shorten a recovery by its TTL, with a blank before it, or an empty text."""
-    seconds = _ttl(drills)
-    return f" The TTL of the service name adds {duration(seconds)}: lower it, and rehearse again." if seconds else ""
+    seconds = _read_ttl(drills)
+    return (
+        f" The TTL of the service name adds {format_seconds(seconds)}: lower it, and rehearse again." if seconds else ""
+    )
 
 
-def _passed_rehearsals(drills: t.Sequence[Result]) -> list[Result]:
+def _list_passed_rehearsals(drills: t.Sequence[Result]) -> list[Result]:
     return [drill for drill in drills if drill.get("result") == "passed" and not _is_recovery(drill)]
 
 
-def _working_tries(passed: t.Sequence[Result]) -> list[Result]:
+def _list_working_tries(passed: t.Sequence[Result]) -> list[Result]:
     tries = [drill["redirection"] for drill in passed if drill.get("redirection")]
     return [one for one in tries if not one["problem"]]
 

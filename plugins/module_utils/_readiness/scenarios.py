@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads what a rehearsal or a recovery is for, as people write it. Pure."""
+"""Parses and checks ``dsm_scenario``, the kind of disaster that a rehearsal or a recovery is for. Pure."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from .._base.reasons import Reason, Reasons
 from .drill_record import SCENARIOS
 
 
-def understood(given: t.Any) -> str:
+def parse_scenario(given: t.Any) -> str:
     """Return a scenario as records have it, such as ``region_lost`` for ``Region lost``. Empty if it is not set."""
     return re.sub(r"[\s-]+", "_", str(given or "").strip().lower())
 
 
-def problems(given: t.Any) -> list[Reason]:
+def check_scenario(given: t.Any) -> list[Reason]:
     """Return why a scenario is not understood."""
-    if understood(given) in ("", *SCENARIOS):
+    if parse_scenario(given) in ("", *SCENARIOS):
         return []
     return Reasons.of(
         "SCENARIO_UNKNOWN",

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""How long a recovery took until clients were served, and whose time that was. Pure.
+"""Records how long a recovery took until clients were served, and what that time was spent on. Pure.
 
 A recovery may take several runs. Each adds its own time to the record, and the time between them is nobody's.
 """
@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.parsers.json_documents import utc_seconds, utc_text
-from .._report.formatting import duration
+from .._base.parsers.json_documents import format_utc_time, parse_utc_time
+from .._report.formatting import format_seconds
 
 Drill = t.Mapping[str, t.Any]
 Data = t.Dict[str, t.Any]
@@ -29,26 +29,26 @@ class RunTime(t.TypedDict):
     site: float
 
 
-def with_run(drill: Drill, run: RunTime, now: float) -> Data:
+def record_run_time(drill: Drill, run: RunTime, now: float) -> Data:
     """Return the record with the time of a run, in place of what that run has reported before."""
     if drill.get("served"):
         return dict(drill)
     others = [other for other in drill.get("runs", ()) if other["id"] != run["id"]]
     seconds = max(0.0, run["seconds"])
-    this_run = _entry(run["id"], utc_text(now - seconds), seconds, run["vendor"], run["site"])
+    this_run = _build_run_entry(run["id"], format_utc_time(now - seconds), seconds, run["vendor"], run["site"])
     return {**drill, "runs": [*others, this_run]}
 
 
-def with_runs_from_steps(drill: Drill) -> Data:
+def derive_runs_from_steps(drill: Drill) -> Data:
     """Return a record that has steps and no runs, as earlier releases wrote it, with these steps as its first run."""
     if "runs" in drill or not drill["steps"]:
         return dict(drill)
     spent = drill["spent"]
     vendor = spent["vendor"] + spent["waiting"]
-    return {**drill, "runs": [_entry("steps", drill["began"], vendor + spent["own"], vendor, site=0.0)]}
+    return {**drill, "runs": [_build_run_entry("steps", drill["began"], vendor + spent["own"], vendor, site=0.0)]}
 
 
-def served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[str] = ()) -> Data:
+def record_clients_served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[str] = ()) -> Data:
     """Return the record of a recovery that clients use. Only the first time counts.
 
     :param is_complete: whether the run that led them there has reported its time up to now
@@ -60,9 +60,9 @@ def served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[st
     seconds = round(sum(run["seconds"] for run in runs))
     vendor = round(sum(run["vendor"] for run in runs))
     site = round(sum(run["site"] for run in runs))
-    began = min((utc_seconds(run["began"]) for run in runs), default=now)
+    began = min((parse_utc_time(run["began"]) for run in runs), default=now)
     found = {
-        "at": utc_text(now),
+        "at": format_utc_time(now),
         "complete": is_complete,
         "seconds": seconds,
         "vendor": vendor,
@@ -73,20 +73,20 @@ def served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[st
     settled = {f"that {claim}" for claim in proved}
     return {
         **drill,
-        "served": {**found, "sentence": _sentence(found)},
+        "served": {**found, "sentence": _describe_time_to_serve(found)},
         "proved": [*drill["proved"], *proved],
         "not_proved": [claim for claim in drill["not_proved"] if claim not in settled],
     }
 
 
-def _entry(run_id: str, began: str, seconds: float, vendor: float, site: float) -> Data:
+def _build_run_entry(run_id: str, began: str, seconds: float, vendor: float, site: float) -> Data:
     times = {"seconds": seconds, "vendor": vendor, "site": site}
     return {"id": run_id, "began": began, **{name: round(value, 1) for name, value in times.items()}}
 
 
-def _sentence(times: Drill) -> str:
-    took = duration(times["seconds"]) if times["complete"] else f"at least {duration(times['seconds'])}"
-    shares = f"DSM {duration(times['vendor'])}, your commands {duration(times['site'])}"
-    shares += f", the playbook {duration(times['own'])}"
-    pause = f", plus {duration(times['between_runs'])} between runs" if times["between_runs"] else ""
+def _describe_time_to_serve(times: Drill) -> str:
+    took = format_seconds(times["seconds"]) if times["complete"] else f"at least {format_seconds(times['seconds'])}"
+    shares = f"DSM {format_seconds(times['vendor'])}, your commands {format_seconds(times['site'])}"
+    shares += f", the playbook {format_seconds(times['own'])}"
+    pause = f", plus {format_seconds(times['between_runs'])} between runs" if times["between_runs"] else ""
     return f"Clients were served after {took} ({shares}){pause}."

@@ -8,50 +8,54 @@ from __future__ import annotations
 
 import typing as t
 
-from .._report.formatting import between, duration, when
+from .._report.formatting import format_duration_range, format_seconds, format_time
 from .._report.heading import DEFAULT_DATA_LOSS, describe_completeness
 from .readiness_types import UNTRIED
 
 Report = t.Mapping[str, t.Any]
 
 
-def line(report: Report) -> str:
+def format_verdict_line(report: Report) -> str:
     """Return cluster, verdict and the reason for it, in one line."""
     return f"{report['cluster']['name'] or report['cluster']['id']}: {report['sentence']}"
 
 
-def lines(reports: t.Sequence[Report]) -> list[str]:
+def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
     """Return the first report with its problems, remedies and next change, followed by the verdicts of the others."""
     first = reports[0]
     found = first["recovery"]
     loss = first["data_loss"]
     time = first["recovery_time"]
-    where = f" Recovery on {found['node']} from the backup of {when(found['taken_at'])}." if found["node"] else ""
-    printed = [line({**first, "sentence": f"{first['verdict'].upper().replace('_', ' ')}.{where}"})]
+    where = (
+        f" Recovery on {found['node']} from the backup of {format_time(found['taken_at'])}." if found["node"] else ""
+    )
+    printed = [format_verdict_line({**first, "sentence": f"{first['verdict'].upper().replace('_', ' ')}.{where}"})]
     if completeness := describe_completeness(first):
         printed.append(completeness)
     if loss["seconds"] is not None:
-        target = f" (default target {duration(DEFAULT_DATA_LOSS)})" if loss["target"] is None else _target(loss)
-        printed.append(f"Data loss: {duration(loss['seconds'])}{target}")
+        target = (
+            f" (default target {format_seconds(DEFAULT_DATA_LOSS)})" if loss["target"] is None else _format_target(loss)
+        )
+        printed.append(f"Data loss: {format_seconds(loss['seconds'])}{target}")
     if found["node"] and time["low"] is not None:
-        printed.append(f"Recovery time: {between(time['low'], time['high'])}{_target(time)}")
+        printed.append(f"Recovery time: {format_duration_range(time['low'], time['high'])}{_format_target(time)}")
     wrong = [fact for fact in first["facts"] if fact["state"] != "good"]
     for remedy in dict.fromkeys(fact["remedy"] for fact in wrong):
         printed += dict.fromkeys(f"- {fact['message']}" for fact in wrong if fact["remedy"] == remedy)
         printed.append(f"  {remedy}")
-    printed += _loose_ends(first)
-    printed += [f"From {when(change['at'])}: {change['message']}." for change in first["next"][:1]]
-    return [*printed, *map(line, reports[1:])]
+    printed += _format_untried_needs(first)
+    printed += [f"From {format_time(change['at'])}: {change['message']}." for change in first["next"][:1]]
+    return [*printed, *map(format_verdict_line, reports[1:])]
 
 
-def _loose_ends(report: Report) -> list[str]:
+def _format_untried_needs(report: Report) -> list[str]:
     """Return a line with what is untried although a run may be able to try it. The page has the whole list."""
     untried = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
     return [f"Untried: {', '.join(dict.fromkeys(untried))}."] if untried else []
 
 
-def protection(report: Report) -> list[str]:
-    """Return what is done after a failover or a move, then what is left, in the words of :func:`lines`."""
+def format_protection_checklist(report: Report) -> list[str]:
+    """Return what is done after a failover or a move, then what is left, in the words of the readiness report."""
     if not report["protection"]:
         return []
     done: list[str] = []
@@ -66,7 +70,7 @@ def protection(report: Report) -> list[str]:
     return beginning + end
 
 
-def _target(measured: Report) -> str:
+def _format_target(measured: Report) -> str:
     if measured["target"] is None:
         return " (no target)"
-    return f" (target {duration(measured['target'])}{', missed' if measured['met'] is False else ''})"
+    return f" (target {format_seconds(measured['target'])}{', missed' if measured['met'] is False else ''})"

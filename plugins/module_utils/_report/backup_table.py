@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Makes the table of ``list_backups``. The planner says which node opens a backup, retention why it stays. Pure."""
+"""Builds the table of ``list_backups``: each backup, which nodes decrypt it, and why it is kept. Pure."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ import itertools
 import typing as t
 
 from .._base.output import tables
-from .._base.output.playbook_commands import command
+from .._base.output.playbook_commands import format_command
 from .._cluster.event_log import EventLog
-from .._plan.facts.backup_choice import certainty
-from .._plan.observe.node_identities import Identities
-from .._plan.observe.observed_store import for_recovery
+from .._plan.facts.backup_choice import rate_decryption_certainty
+from .._plan.observe.node_identities import NodeIdentities
+from .._plan.observe.observed_store import build_site_for_recovery
 from .._plan.site import Backup, Node, SealTarget
-from .._store.backups.backup_status import Entry, equals, not_checked_sentence
-from .._store.ledger.ledger_state import Folded
-from .._store.retention.retention_policy import Item, Plan
-from .formatting import UNKNOWN, count, size
+from .._store.backups.backup_status import BackupEntry, describe_unchecked_backups, group_equal_backups
+from .._store.ledger.ledger_state import EventLogState
+from .._store.retention.retention_policy import RetentionItem, RetentionPlan
+from .formatting import UNKNOWN, format_count, format_size
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
 #: The newest rows of a store, which the summary never folds. Its clusters share them.
@@ -42,7 +42,7 @@ _KEPT = {
 }
 
 
-class Row(t.NamedTuple):
+class BackupRow(t.NamedTuple):
     """The cells of one backup."""
 
     id: str
@@ -59,39 +59,39 @@ class Row(t.NamedTuple):
         return self.cluster, self.verified, self.opens_on, self.kept_because
 
 
-class Listing(t.NamedTuple):
+class BackupListing(t.NamedTuple):
     """The backups of one cluster of the store, newest first, and the sentences above them."""
 
     headlines: list[str]
-    rows: list[Row]
+    rows: list[BackupRow]
 
 
-class Contents(t.NamedTuple):
+class ClusterBackups(t.NamedTuple):
     """What was read from the directory of one cluster, and what retention has decided about it."""
 
     cluster_id: str
-    entries: t.Sequence[Entry]
-    state: Folded
+    entries: t.Sequence[BackupEntry]
+    state: EventLogState
     log_remedy: str  # "" unless the event log is damaged
-    plan: Plan
+    plan: RetentionPlan
     #: IDs of the backups of which a file is missing or has another size now
     truncated: t.Collection[str]
     #: whether the plan follows from the variables of retention, which it does not if they are wrong
     has_policy: bool
 
 
-def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) -> Listing:
+def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str], rotated_at: str) -> BackupListing:
     """Return the listing of a cluster. No node is asked: each is taken to be as the store has recorded it.
 
     :param dr_nodes: name in the inventory -> name in Kubernetes, "" if it is the same
     """
     by_id = {entry.id: entry for entry in contents.entries}
     oldest_first = [by_id[item.id] for item in contents.plan.items]
-    site = for_recovery(oldest_first, contents.state, rotated_at)
+    site = build_site_for_recovery(oldest_first, contents.state, rotated_at)
     by_digest = {backup.content: backup for backup in site.backups}
-    taken = {entry.id: equal[0].taken for equal in equals(oldest_first) for entry in equal}
+    taken = {entry.id: equal[0].taken for equal in group_equal_backups(oldest_first) for entry in equal}
     log = EventLog(contents.state.as_dict())
-    nodes = [Node(host, *_last_known(str(name or host), log, oldest_first)) for host, name in dr_nodes.items()]
+    nodes = [Node(host, *_find_seal_target(str(name or host), log, oldest_first)) for host, name in dr_nodes.items()]
 
     rows = []
     for item in reversed(contents.plan.items):
@@ -99,37 +99,37 @@ def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) 
         manifest = entry.manifest
         is_whole = item.id not in contents.truncated
         backup = by_digest.get(manifest.digest) if manifest and entry.usable and is_whole else None
-        row = Row(
+        row = BackupRow(
             id=item.id,
             taken=taken[item.id].text[:16].replace("T", " ") if manifest else UNKNOWN,
-            size=size(item.size.bytes),
-            cluster=_cluster(entry, backup, contents.state),
-            verified=_verified(item, entry) if is_whole else "DATA MISSING",
-            opens_on=_opens_on(backup, nodes),
-            kept_because=_kept_because(item, contents.plan) if contents.has_policy else UNKNOWN,
+            size=format_size(item.size.bytes),
+            cluster=_describe_source_cluster(entry, backup, contents.state),
+            verified=_describe_verification(item, entry) if is_whole else "DATA MISSING",
+            opens_on=_describe_decrypting_nodes(backup, nodes),
+            kept_because=_describe_retention(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
         rows.append(row)
-    return Listing(_headlines(contents), rows)
+    return BackupListing(_format_headlines(contents), rows)
 
 
-def lines(listings: t.Sequence[Listing], fold: bool) -> list[str]:
+def format_backup_table(listings: t.Sequence[BackupListing], fold: bool) -> list[str]:
     """Return the headlines and one table for all clusters. ``fold``: shorten runs of older rows that say the same."""
     headlines = [line for cluster in listings for line in cluster.headlines]
     if not any(cluster.rows for cluster in listings):
-        return [*headlines, f"The store has no backup. What to do: {command('ship_backups')}"]
+        return [*headlines, f"The store has no backup. What to do: {format_command('ship_backups')}"]
     newest = max(1, NEWEST_ROWS // len(listings))
-    rows: list[Row] = []
+    rows: list[BackupRow] = []
     for cluster in listings:
         older = cluster.rows[newest:]
         rows += cluster.rows[:newest]
-        rows += _folded(older) if fold else older
-    return [*headlines, *tables.lines(HEADING, rows)]
+        rows += _collapse_similar_rows(older) if fold else older
+    return [*headlines, *tables.format_table(HEADING, rows)]
 
 
-def _last_known(node: str, log: EventLog, oldest_first: t.Sequence[Entry]) -> SealTarget:
+def _find_seal_target(node: str, log: EventLog, oldest_first: t.Sequence[BackupEntry]) -> SealTarget:
     """Return the machine and the release of a node: from the event log, else from the last manifest that names it."""
-    known = Identities((), {}, log)
-    if log.joined(node) or log.left(node):
+    known = NodeIdentities((), {}, log)
+    if log.find_last_join(node) or log.find_last_removal(node):
         return known.seal_target(node)
     for entry in reversed(oldest_first):
         for sealed in entry.manifest.sealed_for if entry.manifest else ():
@@ -138,7 +138,7 @@ def _last_known(node: str, log: EventLog, oldest_first: t.Sequence[Entry]) -> Se
     return known.seal_target(node)
 
 
-def _folded(rows: t.Iterable[Row]) -> t.Iterator[Row]:
+def _collapse_similar_rows(rows: t.Iterable[BackupRow]) -> t.Iterator[BackupRow]:
     """Yield the rows. A long run with the same judgement becomes its last row, after one that counts the others."""
     for _judgement, group in itertools.groupby(rows, key=lambda row: row.judgement):
         run = list(group)
@@ -149,15 +149,15 @@ def _folded(rows: t.Iterable[Row]) -> t.Iterator[Row]:
             yield from run
 
 
-def _headlines(contents: Contents) -> list[str]:
+def _format_headlines(contents: ClusterBackups) -> list[str]:
     """Return how many backups a cluster has, and a warning if its event log cannot be trusted."""
     items = contents.plan.items
-    total = size(sum(item.size.bytes for item in items))
+    total = format_size(sum(item.size.bytes for item in items))
     doubted = {*contents.truncated, *(entry.id for entry in contents.entries if entry.not_checked)}
     verified = sum(item.verdict == "ok" and item.id not in doubted for item in items)
-    found = [f"Cluster {contents.cluster_id}: {count(len(items), 'backup')} ({total}), {verified:,} verified."]
+    found = [f"Cluster {contents.cluster_id}: {format_count(len(items), 'backup')} ({total}), {verified:,} verified."]
     whole = [entry for entry in contents.entries if entry.id not in contents.truncated]
-    if not_checked := not_checked_sentence(entry.not_checked for entry in whole):
+    if not_checked := describe_unchecked_backups(entry.not_checked for entry in whole):
         found.append(not_checked)
     if contents.log_remedy:
         found.append(
@@ -166,13 +166,13 @@ def _headlines(contents: Contents) -> list[str]:
         )
     if contents.truncated:
         found.append(
-            f"Data has gone missing from {count(len(contents.truncated), 'backup')} since the last verification. "
-            f"What to do: {command('verify_backups')}"
+            f"Data has gone missing from {format_count(len(contents.truncated), 'backup')} since the last "
+            f"verification. What to do: {format_command('verify_backups')}"
         )
     return found
 
 
-def _cluster(entry: Entry, backup: Backup | None, state: Folded) -> str:
+def _describe_source_cluster(entry: BackupEntry, backup: Backup | None, state: EventLogState) -> str:
     """Return the cluster that made a backup, with a remark unless it is production."""
     if entry.manifest is None:
         return UNKNOWN
@@ -183,7 +183,7 @@ def _cluster(entry: Entry, backup: Backup | None, state: Folded) -> str:
     return f"{maker[:16]} ({'replaced' if was_production else 'not accepted'})"
 
 
-def _verified(item: Item, entry: Entry) -> str:
+def _describe_verification(item: RetentionItem, entry: BackupEntry) -> str:
     """Return the result of the last verification, and whether the backup is suspect or lacks a required part."""
     words = ["not checked" if entry.not_checked and item.verdict == "ok" else _VERIFIED[item.verdict]]
     if item.suspect:
@@ -193,15 +193,15 @@ def _verified(item: Item, entry: Entry) -> str:
     return ", ".join(words)
 
 
-def _opens_on(backup: Backup | None, nodes: t.Sequence[Node]) -> str:
+def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node]) -> str:
     """Return the DR nodes that should open a backup, each with how sure that is."""
     if backup is None:
         return "none"
-    answers = {node.name: certainty(backup, node) for node in nodes}
+    answers = {node.name: rate_decryption_certainty(backup, node) for node in nodes}
     return ", ".join(f"{name} ({answer})" for name, answer in answers.items() if answer != "impossible") or "none"
 
 
-def _kept_because(item: Item, plan: Plan) -> str:
+def _describe_retention(item: RetentionItem, plan: RetentionPlan) -> str:
     """Return the reasons of retention in a few words."""
     if item.id in plan.going:
         return "expired, and not pruned yet"

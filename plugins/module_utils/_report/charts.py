@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .markup import Html, join, tag
+from .markup import Html, join_html, render_tag
 
 #: SVG paths in a square of 16: a filled shape and a line on it. They also tell states apart in black-and-white print.
 _ICONS = {
@@ -25,32 +25,34 @@ _ICONS = {
 }
 
 
-def icon(state: str) -> Html:
+def draw_icon(state: str) -> Html:
     """Draw the icon of a state."""
     state = state if state in _ICONS else "unknown"
     shape, line = _ICONS[state]
-    drawn = join(tag("path", d=shape, class_="shape"), tag("path", d=line, class_="line"))
-    return tag("svg", drawn, class_=f"icon {state}", viewBox="0 0 16 16", aria_hidden="true")
+    drawn = join_html(render_tag("path", d=shape, class_="shape"), render_tag("path", d=line, class_="line"))
+    return render_tag("svg", drawn, class_=f"icon {state}", viewBox="0 0 16 16", aria_hidden="true")
 
 
-def bars(parts: t.Iterable[tuple[float, float, str]], class_: str = "bar") -> Html:
+def draw_bars(parts: t.Iterable[tuple[float, float, str]], class_: str = "bar") -> Html:
     """Draw bars on one line. Each part has a start and a length, as fractions of the line, and a CSS class."""
     drawn = [
-        tag("rect", x=_percent(start), width=_percent(max(length, 0.004)), height="100%", class_=kind)
+        render_tag(
+            "rect", x=_format_percent(start), width=_format_percent(max(length, 0.004)), height="100%", class_=kind
+        )
         for start, length, kind in parts
     ]
-    return tag("svg", drawn, class_=class_, aria_hidden="true")
+    return render_tag("svg", drawn, class_=class_, aria_hidden="true")
 
 
-def against_target(low: float, high: float, target: float, met: str) -> Html:
+def draw_target_bar(low: float, high: float, target: float, met: str) -> Html:
     """Draw a measured range, with a line at its target."""
     scale = max(high, target) * 1.12 or 1
     drawn = [(0.0, low / scale, f"value {met}")]
     if high > low:
         drawn.append((low / scale, (high - low) / scale, f"value range {met}"))
     drawn.append((target / scale, 0.006, "target"))
-    return bars(drawn, "bar against")
+    return draw_bars(drawn, "bar against")
 
 
-def _percent(share: float) -> str:
+def _format_percent(share: float) -> str:
     return f"{min(max(share, 0), 1) * 100:.2f}%"

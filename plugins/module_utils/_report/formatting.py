@@ -10,84 +10,88 @@ import math
 import typing as t
 from datetime import datetime, timezone
 
-from .._base.output.time_spans import span
-from .._base.parsers.json_documents import utc_seconds
-from .markup import Html, tag
+from .._base.output.time_spans import format_duration
+from .._base.parsers.json_documents import parse_utc_time
+from .markup import Html, render_tag
 
 UNKNOWN = "unknown"
 Record = t.Mapping[str, t.Any]
 
 
-def record(value: t.Any) -> Record:
+def coerce_record(value: t.Any) -> Record:
     """Return an object, or an empty one instead of any other value."""
     return value if isinstance(value, dict) else {}
 
 
-def records(value: t.Any) -> list[Record]:
+def coerce_records(value: t.Any) -> list[Record]:
     """Return the objects in a list."""
     return [item for item in value if isinstance(item, dict)] if isinstance(value, list) else []
 
 
-def text(value: t.Any, otherwise: str = "") -> str:
+def coerce_text(value: t.Any, otherwise: str = "") -> str:
     """Return a text or a number as text, or ``otherwise`` for blank text and other types."""
     if isinstance(value, str):
         return value if value.strip() else otherwise
-    return str(value) if number(value) is not None else otherwise
+    return str(value) if coerce_number(value) is not None else otherwise
 
 
-def texts(value: t.Any) -> list[str]:
+def coerce_texts(value: t.Any) -> list[str]:
     """Return the texts in a list."""
-    return [item for item in map(text, value) if item] if isinstance(value, list) else []
+    return [item for item in map(coerce_text, value) if item] if isinstance(value, list) else []
 
 
-def number(value: t.Any) -> float | None:
+def coerce_number(value: t.Any) -> float | None:
     """Return a finite number, or None."""
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
         return None
     return value
 
 
-def seconds_of(value: t.Any) -> float | None:
+def parse_timestamp(value: t.Any) -> float | None:
     """Return a UTC time in seconds since the epoch, or None."""
     try:
-        return utc_seconds(value)
+        return parse_utc_time(value)
     except (TypeError, ValueError):
         return None
 
 
-def duration(value: t.Any) -> str:
+def format_seconds(value: t.Any) -> str:
     """Format a duration with at most two units: ``52 min``, ``1 h 5 min``, ``3 days``."""
-    seconds = number(value)
+    seconds = coerce_number(value)
     if seconds is None:
         return UNKNOWN
     if seconds < 0:
-        return f"-{duration(-seconds)}"
-    return span(seconds)
+        return f"-{format_seconds(-seconds)}"
+    return format_duration(seconds)
 
 
-def between(low: float, high: float) -> str:
+def format_duration_range(low: float, high: float) -> str:
     """Format a range of durations."""
-    return " to ".join(dict.fromkeys((duration(low), duration(high))))
+    return " to ".join(dict.fromkeys((format_seconds(low), format_seconds(high))))
 
 
-def when(value: t.Any, clock: bool = True) -> str:
+def format_time(value: t.Any, clock: bool = True) -> str:
     """Format a time as ``22 Dec 2026, 02:05 UTC``. An invalid time is shown unchanged."""
-    seconds = seconds_of(value)
+    seconds = parse_timestamp(value)
     if seconds is None:
-        return text(value, UNKNOWN)
+        return coerce_text(value, UNKNOWN)
     at = datetime.fromtimestamp(seconds, timezone.utc)
     # Unlike %b, ctime() is English in every locale.
     return f"{at.day} {at.ctime().split()[1]} {at.year}" + (f", {at:%H:%M} UTC" if clock else "")
 
 
-def moment(value: t.Any, clock: bool = True) -> Html:
+def render_time(value: t.Any, clock: bool = True) -> Html:
     """Show a time on a page."""
-    return tag("span", when(value)) if seconds_of(value) is None else tag("time", when(value, clock), datetime=value)
+    return (
+        render_tag("span", format_time(value))
+        if parse_timestamp(value) is None
+        else render_tag("time", format_time(value, clock), datetime=value)
+    )
 
 
-def size(value: t.Any) -> str:
+def format_size(value: t.Any) -> str:
     """Format a number of bytes as ``812 MB``."""
-    amount = number(value)
+    amount = coerce_number(value)
     if amount is None:
         return UNKNOWN
     units = ["B", "kB", "MB", "GB", "TB"]
@@ -97,6 +101,6 @@ def size(value: t.Any) -> str:
     return f"{amount:.{int(amount < 10 and units[0] != 'B')}f} {units[0]}"
 
 
-def count(amount: int, singular: str, many: str = "") -> str:
+def format_count(amount: int, singular: str, many: str = "") -> str:
     """Format a number with its noun: ``1 node``, ``3 nodes``."""
     return f"{amount:,} {singular if amount == 1 else many or singular + 's'}"

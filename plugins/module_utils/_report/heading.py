@@ -6,10 +6,19 @@
 
 from __future__ import annotations
 
-from .charts import against_target, icon
-from .formatting import Record, between, duration, moment, number, record, records, text
-from .html_parts import section
-from .markup import Html, join, tag
+from .charts import draw_icon, draw_target_bar
+from .formatting import (
+    Record,
+    coerce_number,
+    coerce_record,
+    coerce_records,
+    coerce_text,
+    format_duration_range,
+    format_seconds,
+    render_time,
+)
+from .html_parts import render_section
+from .markup import Html, join_html, render_tag
 
 STATES = {
     "ready": ("good", "ready"),
@@ -43,7 +52,7 @@ def is_drill(document: Record) -> bool:
 
 def is_rehearsal(drill: Record) -> bool:
     """Return whether a drill is a rehearsal, and no real recovery. Unless a person chose its ID, that tells."""
-    name = text(drill.get("id"))
+    name = coerce_text(drill.get("id"))
     if name.startswith(("drill", "recovery-")):
         return name.startswith("drill")
     return drill.get("scenario") == "rehearsal"
@@ -51,23 +60,23 @@ def is_rehearsal(drill: Record) -> bool:
 
 def is_restored_unchecked(drill: Record) -> bool:
     """Return whether a real recovery has ended with a good restore, because a person has vouched for its keys."""
-    last = (records(drill.get("steps")) or [{}])[-1]
+    last = (coerce_records(drill.get("steps")) or [{}])[-1]
     # A check of the keys that was accepted counts as a step that has ended well, and proves nothing.
     has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"
     is_only_unproved = has_ended_well and drill.get("result") == "failed" and not drill.get("differences")
     return is_only_unproved and not is_rehearsal(drill)
 
 
-def purpose(drill: Record) -> str:
+def describe_drill_kind(drill: Record) -> str:
     """Return what a drill was, with its scenario: ``Rehearsal (region lost)``."""
-    scenario = text(drill.get("scenario"))
+    scenario = coerce_text(drill.get("scenario"))
     kind = "Rehearsal" if is_rehearsal(drill) else "Failover"
     return f"{kind} ({SCENARIOS[scenario].lower()})" if scenario in SCENARIOS else kind
 
 
-def verdict(document: Record) -> tuple[str, str]:
+def read_verdict(document: Record) -> tuple[str, str]:
     """Return the overall state and the word that the page shows for it."""
-    found = text(document.get("result" if is_drill(document) else "verdict"))
+    found = coerce_text(document.get("result" if is_drill(document) else "verdict"))
     state, word = STATES.get(found, ("unknown", "result unknown"))
     if found == "passed" and not is_rehearsal(document):
         word = "restored"
@@ -76,87 +85,96 @@ def verdict(document: Record) -> tuple[str, str]:
     return state, word.capitalize()
 
 
-def name_of_cluster(document: Record) -> str:
+def read_cluster_name(document: Record) -> str:
     """Return the name of the cluster, or its ID if it has none."""
-    cluster = record(document.get("cluster"))
-    return text(cluster.get("name")) or text(cluster.get("id")) or "unknown cluster"
+    cluster = coerce_record(document.get("cluster"))
+    return coerce_text(cluster.get("name")) or coerce_text(cluster.get("id")) or "unknown cluster"
 
 
-def heading(document: Record) -> Html:
+def render_heading(document: Record) -> Html:
     """Show the verdict, the cluster, and the time of the report or drill."""
-    state, word = verdict(document)
-    sentence = text(document.get("sentence"))
+    state, word = read_verdict(document)
+    sentence = coerce_text(document.get("sentence"))
     if sentence.lower().startswith(word.lower()):
         sentence = sentence[len(word) :]
     elif sentence:
         sentence = f". {sentence}"
     if is_drill(document):
-        about = join(purpose(document), ", ", moment(document.get("began")))
+        about = join_html(describe_drill_kind(document), ", ", render_time(document.get("began")))
     else:
-        about = join("Disaster recovery readiness, ", moment(document.get("made_at")))
+        about = join_html("Disaster recovery readiness, ", render_time(document.get("made_at")))
     releases = [
-        *record(document.get("versions")).values(),
-        *(node.get("version") for node in records(document.get("nodes"))),
+        *coerce_record(document.get("versions")).values(),
+        *(node.get("version") for node in coerce_records(document.get("nodes"))),
     ]
-    notices = [notice for end, notice in _NO_DSM.items() if any(text(release).endswith(end) for release in releases)]
-    return tag(
+    notices = [
+        notice for end, notice in _NO_DSM.items() if any(coerce_text(release).endswith(end) for release in releases)
+    ]
+    return render_tag(
         "header",
-        tag("h1", icon(state), tag("span", tag("strong", word), tag("span", sentence))),
-        tag("p", tag("strong", name_of_cluster(document)), ". ", about, class_="about"),
-        tag("p", tag("strong", notices[0])) if notices else None,
+        render_tag(
+            "h1", draw_icon(state), render_tag("span", render_tag("strong", word), render_tag("span", sentence))
+        ),
+        render_tag("p", render_tag("strong", read_cluster_name(document)), ". ", about, class_="about"),
+        render_tag("p", render_tag("strong", notices[0])) if notices else None,
         class_=f"verdict {state}",
     )
 
 
-def targets(document: Record) -> Html:
+def render_targets(document: Record) -> Html:
     """Show data loss and recovery time with their targets."""
-    loss = record(document.get("data_loss"))
-    time = record(document.get("recovery_time"))
+    loss = coerce_record(document.get("data_loss"))
+    time = coerce_record(document.get("recovery_time"))
     if is_drill(document) and document.get("result") != "passed":
         loss = {"target": loss.get("target")}
         time = {"target": time.get("target")}
-    estimate = f" Estimated from {text(time['based_on'])}." if text(time.get("based_on")) else ""
-    cards = (_data_loss_card(loss), _card("Recovery time (RTO)", time, RECOVERY_TIME + estimate))
-    return section("Targets", tag("div", cards, class_="cards"), intro=_plan(document))
+    estimate = f" Estimated from {coerce_text(time['based_on'])}." if coerce_text(time.get("based_on")) else ""
+    cards = (_render_data_loss_card(loss), _render_target_card("Recovery time (RTO)", time, RECOVERY_TIME + estimate))
+    return render_section("Targets", render_tag("div", cards, class_="cards"), intro=_render_recovery_choice(document))
 
 
 def describe_completeness(document: Record) -> str:
     """Return what is known of the backup that a recovery would use, if verification could not read it to its end."""
-    recovery = record(document.get("recovery"))
-    why = text(recovery.get("not_checked"))
+    recovery = coerce_record(document.get("recovery"))
+    why = coerce_text(recovery.get("not_checked"))
     if not why:
         return ""
-    passed = [drill for drill in records(document.get("drills")) if drill.get("result") == "passed"]
-    if any(is_rehearsal(drill) and record(drill.get("backup")).get("id") == recovery.get("backup") for drill in passed):
+    passed = [drill for drill in coerce_records(document.get("drills")) if drill.get("result") == "passed"]
+    if any(
+        is_rehearsal(drill) and coerce_record(drill.get("backup")).get("id") == recovery.get("backup")
+        for drill in passed
+    ):
         return "That backup was restored in a rehearsal."
     return f"That backup is not checked for completeness: {why}."
 
 
-def _plan(document: Record) -> Html | None:
+def _render_recovery_choice(document: Record) -> Html | None:
     """Name the backup and the node that a recovery would use now."""
-    recovery = record(document.get("recovery"))
-    backup = text(recovery.get("backup"))
-    node = text(recovery.get("node"))
+    recovery = coerce_record(document.get("recovery"))
+    backup = coerce_text(recovery.get("backup"))
+    node = coerce_text(recovery.get("node"))
     if not backup or not node:
         return None
     doubt = f" {describe_completeness(document)}".rstrip()
-    return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".", doubt)
+    return join_html(
+        "A recovery would restore the backup of ", render_time(recovery.get("taken_at")), " on ", node, ".", doubt
+    )
 
 
-def _data_loss_card(loss: Record) -> Html:
+def _render_data_loss_card(loss: Record) -> Html:
     """Show the data loss against its target, or against the default by which the verdict judges it."""
     note = DATA_LOSS
-    seconds = number(loss.get("seconds"))
-    if number(loss.get("target")) is None:
+    seconds = coerce_number(loss.get("seconds"))
+    if coerce_number(loss.get("target")) is None:
         met = None if seconds is None else seconds <= DEFAULT_DATA_LOSS
         loss = {**loss, "target": DEFAULT_DATA_LOSS, "met": met}
         note += " The target is the default; dsm_target_data_loss sets yours."
-    return _card("Data loss (RPO)", loss, note)
+    return _render_target_card("Data loss (RPO)", loss, note)
 
 
-def _card(name: str, goal: Record, note: str) -> Html:
-    low, high = (number(goal.get(end, goal.get("seconds"))) for end in ("low", "high"))
-    target = number(goal.get("target"))
+def _render_target_card(name: str, goal: Record, note: str) -> Html:
+    low, high = (coerce_number(goal.get(end, goal.get("seconds"))) for end in ("low", "high"))
+    target = coerce_number(goal.get("target"))
     met = goal.get("met")
     if low is None or high is None:
         figure = "No result"
@@ -164,27 +182,27 @@ def _card(name: str, goal: Record, note: str) -> Html:
         words = "Target {}"
         drawn = None
     else:
-        figure = between(low, high)
+        figure = format_duration_range(low, high)
         state = "unknown"
         if isinstance(met, bool):
             state = "good" if met else "bad"
         words = {
             "good": "Within the target of {}",
-            "bad": f"Misses the target of {{}} by {duration(high - (target or 0))}",
+            "bad": f"Misses the target of {{}} by {format_seconds(high - (target or 0))}",
         }.get(state, "Target {}")
-        drawn = against_target(low, high, target, state) if target is not None else None
-    return tag(
+        drawn = draw_target_bar(low, high, target, state) if target is not None else None
+    return render_tag(
         "div",
-        tag("h3", name),
-        tag("p", figure, class_="figure"),
-        tag("div", drawn, class_=state) if drawn else None,
-        tag(
+        render_tag("h3", name),
+        render_tag("p", figure, class_="figure"),
+        render_tag("div", drawn, class_=state) if drawn else None,
+        render_tag(
             "p",
-            icon(state),
+            draw_icon(state),
             " ",
-            "No target is set" if target is None else words.format(duration(target)),
+            "No target is set" if target is None else words.format(format_seconds(target)),
             class_=f"met {state}",
         ),
-        tag("p", note, class_="soft small") if low is not None else None,
+        render_tag("p", note, class_="soft small") if low is not None else None,
         class_="card",
     )

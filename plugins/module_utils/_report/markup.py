@@ -26,46 +26,46 @@ class Html(str):
 Child = t.Union[str, None, t.Sequence[str]]
 
 
-def escape(value: str) -> Html:
+def escape_html(value: str) -> Html:
     """Escape a text for the page, and remove invisible characters."""
     if isinstance(value, Html):
         return value
     if len(value) > LONGEST:
         value = f"{value[:LONGEST]} [{len(value) - LONGEST} more characters]"
     if not value.isprintable():
-        value = "".join(map(_harmless, value))
+        value = "".join(map(_replace_harmful_character, value))
     return Html(html.escape(value))
 
 
-def _harmless(character: str) -> str:
+def _replace_harmful_character(character: str) -> str:
     """Return a blank for a line break or a tab, the replacement character for a harmful one, else the character."""
     if character in "\n\r\t":
         return " "
     return "\ufffd" if unicodedata.category(character) in _HARMFUL else character
 
 
-def breakable(name: str) -> Html:
+def render_wrappable_name(name: str) -> Html:
     """Escape a name that browsers may wrap after a dot."""
-    return Html(escape(name).replace(".", ".<wbr>"))
+    return Html(escape_html(name).replace(".", ".<wbr>"))
 
 
-def join(*children: Child) -> Html:
+def join_html(*children: Child) -> Html:
     """Join texts and HTML. ``None`` and lists of children are allowed."""
     parts: list[str] = []
     for child in children:
         if isinstance(child, str):
-            parts.append(escape(child))
+            parts.append(escape_html(child))
         elif child is not None:
-            parts.extend(map(escape, child))
+            parts.extend(map(escape_html, child))
     return Html("".join(parts))
 
 
-def tag(name: str, /, *children: Child, **attributes: str | None) -> Html:
+def render_tag(name: str, /, *children: Child, **attributes: str | None) -> Html:
     """Create an element. A final underscore in attribute names is removed, others become hyphens. ``None`` values are
     omitted."""
     written = "".join(
-        f' {key.rstrip("_").replace("_", "-")}="{escape(value)}"'
+        f' {key.rstrip("_").replace("_", "-")}="{escape_html(value)}"'
         for key, value in attributes.items()
         if value is not None
     )
-    return Html(f"<{name}{written}>" if name in _EMPTY else f"<{name}{written}>{join(*children)}</{name}>")
+    return Html(f"<{name}{written}>" if name in _EMPTY else f"<{name}{written}>{join_html(*children)}</{name}>")

@@ -12,9 +12,9 @@ from __future__ import annotations
 import typing as t
 
 from . import findings, heading, node_sections, time_sections
-from .formatting import Record, count, moment, number, record, size, text
-from .html_parts import facts, section
-from .markup import Html, join, tag
+from .formatting import Record, coerce_number, coerce_record, coerce_text, format_count, format_size, render_time
+from .html_parts import render_definition_list, render_section
+from .markup import Html, join_html, render_tag
 from .style import STYLE
 
 KINDS = ("readiness", "drill")
@@ -22,121 +22,133 @@ KINDS = ("readiness", "drill")
 _POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:"
 
 
-def page(document: t.Mapping[str, t.Any]) -> str:
+def render_report_page(document: t.Mapping[str, t.Any]) -> str:
     """Return the page for a document of kind ``readiness`` or ``drill``."""
-    document = record(dict(document))
-    title = f"{heading.verdict(document)[1]}: {heading.name_of_cluster(document)}"
+    document = coerce_record(dict(document))
+    title = f"{heading.read_verdict(document)[1]}: {heading.read_cluster_name(document)}"
     head = (
         '<meta charset="utf-8">',
-        tag("meta", name="viewport", content="width=device-width, initial-scale=1"),
-        tag("meta", http_equiv="Content-Security-Policy", content=_POLICY),
+        render_tag("meta", name="viewport", content="width=device-width, initial-scale=1"),
+        render_tag("meta", http_equiv="Content-Security-Policy", content=_POLICY),
         # The script verify_evidence.py reads this.
-        tag("meta", name="signed-report" if _signed_by(document) else "unsigned-report", content=_name(document)),
-        tag("link", rel="icon", href="data:,"),
-        tag("title", title),
-        tag("style", Html(STYLE)),
+        render_tag(
+            "meta",
+            name="signed-report" if _read_signer(document) else "unsigned-report",
+            content=_build_report_name(document),
+        ),
+        render_tag("link", rel="icon", href="data:,"),
+        render_tag("title", title),
+        render_tag("style", Html(STYLE)),
     )
-    body = join(
-        heading.heading(document),
-        heading.targets(document),
-        findings.to_do(document),
-        time_sections.time_to_serve(document),
-        time_sections.time_spent(document),
-        time_sections.coming(document),
-        findings.history(document),
-        node_sections.openers(document),
-        node_sections.places(document),
-        findings.needs(document),
-        findings.proofs(document),
-        findings.checks(document),
-        node_sections.all_backups(document),
-        _origin(document),
-        _sign_off(document),
+    body = join_html(
+        heading.render_heading(document),
+        heading.render_targets(document),
+        findings.render_to_do_list(document),
+        time_sections.render_time_to_serve(document),
+        time_sections.render_timeline(document),
+        time_sections.render_upcoming_problems(document),
+        findings.render_rehearsal_history(document),
+        node_sections.render_decrypting_nodes(document),
+        node_sections.render_nodes_by_datacenter(document),
+        findings.render_failover_needs(document),
+        findings.render_proofs(document),
+        findings.render_passed_checks(document),
+        node_sections.render_backup_table(document),
+        _render_evidence(document),
+        _render_sign_off(document),
     )
-    root = tag("html", tag("head", *map(Html, head)), tag("body", tag("main", body)), lang="en")
+    root = render_tag(
+        "html", render_tag("head", *map(Html, head)), render_tag("body", render_tag("main", body)), lang="en"
+    )
     return f"<!DOCTYPE html>\n{root}\n"
 
 
-def _name(document: Record) -> str:
+def _build_report_name(document: Record) -> str:
     """Return the name by which signatures refer to the page. Another page about the same drill has another time."""
-    cluster = record(document.get("cluster"))
+    cluster = coerce_record(document.get("cluster"))
     about = document.get("id") or document.get("kind")
-    served = record(document.get("served")).get("at")
+    served = coerce_record(document.get("served")).get("at")
     written = document.get("made_at") or served or document.get("ended") or document.get("began")
-    return " ".join(filter(None, map(text, (cluster.get("id"), about, written))))
+    return " ".join(filter(None, map(coerce_text, (cluster.get("id"), about, written))))
 
 
-def _signed_by(document: Record) -> str:
-    return text(record(document.get("log")).get("signed_by"))
+def _read_signer(document: Record) -> str:
+    return coerce_text(coerce_record(document.get("log")).get("signed_by"))
 
 
-def _sign_off(document: Record) -> Html:
+def _render_sign_off(document: Record) -> Html:
     """Show empty tables to fill in by hand. In print they may have a sheet of their own, so they name the report."""
-    written = moment(document.get("made_at") or document.get("began"))
-    return section(
+    written = render_time(document.get("made_at") or document.get("began"))
+    return render_section(
         "Findings and sign-off",
-        tag("div", _blank(("Finding", "Owner", "Due"), 4)),
-        tag("div", _blank(("Name and role", "Date", "Signature"), 2), style="margin-top:1rem"),
-        intro=join("For the report on ", heading.name_of_cluster(document), " of ", written, "."),
+        render_tag("div", _render_blank_table(("Finding", "Owner", "Due"), 4)),
+        render_tag("div", _render_blank_table(("Name and role", "Date", "Signature"), 2), style="margin-top:1rem"),
+        intro=join_html("For the report on ", heading.read_cluster_name(document), " of ", written, "."),
         class_="together",
     )
 
 
-def _blank(columns: tuple[str, ...], rows: int) -> Html:
-    head = tag("tr", [tag("th", name, scope="col") for name in columns])
-    body = [tag("tr", [tag("td")] * len(columns))] * rows
-    return tag("table", tag("thead", head), tag("tbody", body), class_="blank")
+def _render_blank_table(columns: tuple[str, ...], rows: int) -> Html:
+    head = render_tag("tr", [render_tag("th", name, scope="col") for name in columns])
+    body = [render_tag("tr", [render_tag("td")] * len(columns))] * rows
+    return render_tag("table", render_tag("thead", head), render_tag("tbody", body), class_="blank")
 
 
-def _origin(document: Record) -> Html:
+def _render_evidence(document: Record) -> Html:
     """Show where the report comes from, and how to verify it."""
-    log, backup, versions = (record(document.get(name)) for name in ("log", "backup", "versions"))
-    approved = record(document.get("approved"))
-    return tag(
+    log, backup, versions = (coerce_record(document.get(name)) for name in ("log", "backup", "versions"))
+    approved = coerce_record(document.get("approved"))
+    return render_tag(
         "footer",
-        tag("h2", "Evidence"),
-        facts(
+        render_tag("h2", "Evidence"),
+        render_definition_list(
             (
-                ("Cluster", tag("code", text(record(document.get("cluster")).get("id"), "unknown"))),
-                ("Record", text(document.get("id"))),
-                ("Node", text(document.get("node"))),
-                ("Backup", _backup(backup) if backup else None),
-                ("DSM", ", ".join(f"{name} {text(value)}" for name, value in versions.items() if text(value))),
-                ("Begun by", _by_whom(document.get("operator"), document.get("began"))),
-                ("Approved by", _by_whom(approved.get("by"), approved.get("at"))),
-                ("Job", text(document.get("job"))),
-                ("Ended", moment(document["ended"]) if document.get("ended") else None),
-                ("Event log", _events(log)),
-                ("Last event", tag("code", text(log.get("head"), "unknown"))),
-                ("Signature", _signature(_signed_by(document))),
+                (
+                    "Cluster",
+                    render_tag("code", coerce_text(coerce_record(document.get("cluster")).get("id"), "unknown")),
+                ),
+                ("Record", coerce_text(document.get("id"))),
+                ("Node", coerce_text(document.get("node"))),
+                ("Backup", _render_backup(backup) if backup else None),
+                (
+                    "DSM",
+                    ", ".join(f"{name} {coerce_text(value)}" for name, value in versions.items() if coerce_text(value)),
+                ),
+                ("Begun by", _render_person_and_time(document.get("operator"), document.get("began"))),
+                ("Approved by", _render_person_and_time(approved.get("by"), approved.get("at"))),
+                ("Job", coerce_text(document.get("job"))),
+                ("Ended", render_time(document["ended"]) if document.get("ended") else None),
+                ("Event log", _describe_event_count(log)),
+                ("Last event", render_tag("code", coerce_text(log.get("head"), "unknown"))),
+                ("Signature", _describe_signature(_read_signer(document))),
             )
         ),
     )
 
 
-def _by_whom(person: object, time: object) -> Html | None:
-    return join(text(person), ", ", moment(time)) if text(person) else None
+def _render_person_and_time(person: object, time: object) -> Html | None:
+    return join_html(coerce_text(person), ", ", render_time(time)) if coerce_text(person) else None
 
 
-def _events(log: Record) -> str:
-    events = number(log.get("events"))
-    signed = number(log.get("signed"))
+def _describe_event_count(log: Record) -> str:
+    events = coerce_number(log.get("events"))
+    signed = coerce_number(log.get("signed"))
     if events is None:
         return "unknown"
-    counted = count(int(events), "event")
+    counted = format_count(int(events), "event")
     return counted if signed is None else f"{counted}, {int(signed):,} of them signed by the run that recorded them"
 
 
-def _signature(key: str) -> str:
+def _describe_signature(key: str) -> str:
     """Say how to verify the signature. The page cannot contain it, so it must not claim that it is valid."""
     return f"to be verified with verify_evidence.py and the public key of {key}" if key else "not signed"
 
 
-def _backup(backup: Record) -> Html:
-    return join(
-        tag("code", text(backup.get("id"), "unknown")),
+def _render_backup(backup: Record) -> Html:
+    return join_html(
+        render_tag("code", coerce_text(backup.get("id"), "unknown")),
         ", ",
-        moment(backup.get("taken_at")),
+        render_time(backup.get("taken_at")),
         ", ",
-        size(backup.get("bytes")),
+        format_size(backup.get("bytes")),
     )

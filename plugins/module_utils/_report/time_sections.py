@@ -8,11 +8,20 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.parsers.json_documents import utc_text
-from .charts import bars, icon
-from .formatting import Record, duration, moment, number, record, records, seconds_of, text
-from .html_parts import rest, section
-from .markup import Html, join, tag
+from .._base.parsers.json_documents import format_utc_time
+from .charts import draw_bars, draw_icon
+from .formatting import (
+    Record,
+    coerce_number,
+    coerce_record,
+    coerce_records,
+    coerce_text,
+    format_seconds,
+    parse_timestamp,
+    render_time,
+)
+from .html_parts import render_omitted_count, render_section
+from .markup import Html, join_html, render_tag
 
 SPENT = {
     "vendor": "DSM commands",
@@ -35,46 +44,46 @@ _BETWEEN_RUNS = (
 MOST_STEPS = 40
 
 
-def time_to_serve(document: Record) -> Html | None:
+def render_time_to_serve(document: Record) -> Html | None:
     """Show how long a recovery took until clients were served, and whose time that was."""
-    served = record(document.get("served"))
+    served = coerce_record(document.get("served"))
     if not served:
         return None
-    shares = {kind: number(served.get(kind)) or 0.0 for kind in SHARES}
-    took = duration(served.get("seconds"))
+    shares = {kind: coerce_number(served.get(kind)) or 0.0 for kind in SHARES}
+    took = format_seconds(served.get("seconds"))
     if served.get("complete") is False:
         took = f"At least {took}"
-    pause = number(served.get("between_runs"))
-    return section(
+    pause = coerce_number(served.get("between_runs"))
+    return render_section(
         "Until clients were served",
-        _shares(shares, SHARES, always=SHARES),
-        tag("p", f"{duration(pause)} {_BETWEEN_RUNS}", class_="soft small") if pause else None,
-        tag("p", _WHAT_COUNTS, class_="soft small"),
-        intro=join(tag("strong", took), ". A run saw them served on ", moment(served.get("at")), "."),
+        _draw_time_shares(shares, SHARES, always=SHARES),
+        render_tag("p", f"{format_seconds(pause)} {_BETWEEN_RUNS}", class_="soft small") if pause else None,
+        render_tag("p", _WHAT_COUNTS, class_="soft small"),
+        intro=join_html(render_tag("strong", took), ". A run saw them served on ", render_time(served.get("at")), "."),
         class_="together",
     )
 
 
-def time_spent(document: Record) -> Html | None:
+def render_timeline(document: Record) -> Html | None:
     """Show the duration of the drill and of each step."""
-    spent = {kind: number(record(document.get("spent")).get(kind)) or 0.0 for kind in SPENT}
-    steps = records(document.get("steps"))
+    spent = {kind: coerce_number(coerce_record(document.get("spent")).get(kind)) or 0.0 for kind in SPENT}
+    steps = coerce_records(document.get("steps"))
     total = sum(spent.values())
     if not total and not steps:
         return None
     intro = None
     if total:
-        intro = f"{duration(total)} in all, {duration(spent['waiting'])} of it waiting for DSM."
-    shares = _shares(spent, SPENT, always=["waiting"]) if total else None
-    if record(document.get("served")):
+        intro = f"{format_seconds(total)} in all, {format_seconds(spent['waiting'])} of it waiting for DSM."
+    shares = _draw_time_shares(spent, SPENT, always=["waiting"]) if total else None
+    if coerce_record(document.get("served")):
         # A step includes the checks around it, so its shares would contradict those that were measured.
         shares = None
         intro = "The steps until the keys worked, each with the checks around it."
         steps = [{**step, "spent_on": "people" if step.get("spent_on") == "people" else "step"} for step in steps]
-    return section("Timeline", shares, _steps(steps, document), intro=intro)
+    return render_section("Timeline", shares, _render_steps(steps, document), intro=intro)
 
 
-def _shares(spent: dict[str, float], names: dict[str, str], always: t.Container[str]) -> Html:
+def _draw_time_shares(spent: dict[str, float], names: dict[str, str], always: t.Container[str]) -> Html:
     """Draw the shares as one bar. Its key has those that took time, and those that are named ``always``."""
     total = sum(seconds for seconds in spent.values() if seconds > 0)
     parts = []
@@ -84,24 +93,28 @@ def _shares(spent: dict[str, float], names: dict[str, str], always: t.Container[
             parts.append((at, seconds / total, kind))
             at += seconds / total
     key = [
-        tag("li", tag("span", class_=f"swatch {kind}"), tag("span", names[kind], " ", tag("strong", duration(seconds))))
+        render_tag(
+            "li",
+            render_tag("span", class_=f"swatch {kind}"),
+            render_tag("span", names[kind], " ", render_tag("strong", format_seconds(seconds))),
+        )
         for kind, seconds in spent.items()
         if seconds > 0 or kind in always
     ]
-    return join(bars(parts), tag("ul", key, class_="key"))
+    return join_html(draw_bars(parts), render_tag("ul", key, class_="key"))
 
 
-def _steps(steps: list[Record], document: Record) -> Html | None:
+def _render_steps(steps: list[Record], document: Record) -> Html | None:
     if not steps:
         return None
-    begins = seconds_of(document.get("began"))
+    begins = parse_timestamp(document.get("began"))
     placed = []
     at = begins or 0.0
     for step in steps:
-        began = seconds_of(step.get("began"))
+        began = parse_timestamp(step.get("began"))
         # A beginning is recorded in whole seconds, so it can seem to lie within the step before.
         start = at if began is None or 0 < at - began < 2 else began
-        length = max(number(step.get("seconds")) or 0.0, 0.0)
+        length = max(coerce_number(step.get("seconds")) or 0.0, 0.0)
         placed.append((start, length, step))
         at = start + length
     first = min(start for start, _length, _step in placed)
@@ -110,39 +123,44 @@ def _steps(steps: list[Record], document: Record) -> Html | None:
         range(len(placed)), key=lambda index: (placed[index][2].get("result") != "failed", -placed[index][1])
     )
     shown = [placed[index] for index in sorted(weighed[:MOST_STEPS])]
-    lines = [_step((start - first) / total, length / total, step) for start, length, step in shown]
-    ends = [moment(utc_text(seconds)) for seconds in (first, first + total)] if begins is not None else []
-    axis = tag("p", *ends, class_="axis soft small") if ends else None
-    return join(axis, tag("ol", lines, class_="steps"), rest(len(shown), len(placed), "short steps"))
-
-
-def _step(start: float, length: float, step: Record) -> Html:
-    result = text(step.get("result"))
-    kind = text(step.get("spent_on"))
-    state = {"ok": "good", "failed": "bad", "skipped": "skipped"}.get(result, "unknown")
-    took = "skipped" if result == "skipped" else duration(step.get("seconds"))
-    name = text(step.get("name"), "unnamed step")
-    message = text(step.get("message"))
-    return tag(
-        "li",
-        tag("span", tag("span", icon(state), class_=state), " ", "check keys" if name == "prove" else name),
-        bars([] if result == "skipped" else [(start, length, kind if kind in (*SPENT, "step") else "own")]),
-        tag("span", took, class_="took"),
-        tag("p", message, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if message else None,
+    lines = [_render_step((start - first) / total, length / total, step) for start, length, step in shown]
+    ends = [render_time(format_utc_time(seconds)) for seconds in (first, first + total)] if begins is not None else []
+    axis = render_tag("p", *ends, class_="axis soft small") if ends else None
+    return join_html(
+        axis, render_tag("ol", lines, class_="steps"), render_omitted_count(len(shown), len(placed), "short steps")
     )
 
 
-def coming(document: Record) -> Html | None:
+def _render_step(start: float, length: float, step: Record) -> Html:
+    result = coerce_text(step.get("result"))
+    kind = coerce_text(step.get("spent_on"))
+    state = {"ok": "good", "failed": "bad", "skipped": "skipped"}.get(result, "unknown")
+    took = "skipped" if result == "skipped" else format_seconds(step.get("seconds"))
+    name = coerce_text(step.get("name"), "unnamed step")
+    message = coerce_text(step.get("message"))
+    return render_tag(
+        "li",
+        render_tag(
+            "span", render_tag("span", draw_icon(state), class_=state), " ", "check keys" if name == "prove" else name
+        ),
+        draw_bars([] if result == "skipped" else [(start, length, kind if kind in (*SPENT, "step") else "own")]),
+        render_tag("span", took, class_="took"),
+        render_tag("p", message, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if message else None,
+    )
+
+
+def render_upcoming_problems(document: Record) -> Html | None:
     """Show the next events that happen if nothing is done."""
-    events = sorted(records(document.get("next")), key=lambda event: seconds_of(event.get("at")) or 0.0)
+    events = sorted(coerce_records(document.get("next")), key=lambda event: parse_timestamp(event.get("at")) or 0.0)
     if not events:
         return None
     lines = [
-        tag("li", moment(event.get("at")), tag("span", text(event.get("message")))) for event in events[:MOST_STEPS]
+        render_tag("li", render_time(event.get("at")), render_tag("span", coerce_text(event.get("message"))))
+        for event in events[:MOST_STEPS]
     ]
-    return section(
+    return render_section(
         "What comes next",
-        tag("ol", lines, class_="dates"),
-        rest(len(lines), len(events), "dates"),
+        render_tag("ol", lines, class_="dates"),
+        render_omitted_count(len(lines), len(events), "dates"),
         intro="What changes if nothing is done.",
     )

@@ -15,26 +15,26 @@ import typing as t
 
 from .._base.errors import DsmError, Refused
 from . import ssh
-from .sftp import LONGEST, Attributes, ConnectionLost, EndOfFile, Piece, Sftp
+from .sftp import LONGEST, ConnectionLost, EndOfFile, FileAttributes, FilePiece, SftpSession
 
 _Answer = t.TypeVar("_Answer")
 
 
-class Item(t.NamedTuple):
+class TransferFile(t.NamedTuple):
     """One file of a backup. ``source``: its path at the source; ``path``: its path in the stored copy."""
 
     source: str
     path: str
-    attributes: Attributes
+    attributes: FileAttributes
 
 
-class Session(t.Protocol):
+class ReadSession(t.Protocol):
     """Reads files at a source. Errors of a file are OSError, those of the connection :class:`DsmError`."""
 
-    def lstat(self, path: str) -> Attributes:
+    def lstat(self, path: str) -> FileAttributes:
         """Attributes without following a symbolic link."""
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         """Return the names and attributes of the entries of a directory, sorted by name."""
 
     def realpath(self, path: str) -> str:
@@ -43,7 +43,7 @@ class Session(t.Protocol):
     def read(self, path: str, limit: int) -> bytes:
         """Read a file of at most so many bytes."""
 
-    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+    def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
         """Yield the pieces that ``following`` hands out with their bytes. A long one may come in parts, in order."""
 
     def forget(self) -> None:
@@ -53,7 +53,7 @@ class Session(t.Protocol):
         """End the connection."""
 
 
-class Endpoint(t.Protocol):
+class TransferEndpoint(t.Protocol):
     """A source. ``place`` identifies its deliveries, ``label`` names it in messages, ``host`` is "" for this host."""
 
     host: str
@@ -66,21 +66,21 @@ class Endpoint(t.Protocol):
     def clock_skew(self) -> int | None:
         """Seconds that its clock is ahead, if its answers have shown that."""
 
-    def connect(self) -> Session:
+    def connect(self) -> ReadSession:
         """Open a session."""
 
 
 class LocalSession:
-    """Files of this host, with the methods of :class:`Sftp` that read.
+    """Files of this host, with the methods of :class:`SftpSession` that read.
 
     A drop box may be hostile, so reading never follows a link or waits for a pipe.
     """
 
-    def lstat(self, path: str) -> Attributes:
+    def lstat(self, path: str) -> FileAttributes:
         found = os.lstat(path)
-        return Attributes(found.st_size, found.st_mode, int(found.st_mtime), found.st_ctime_ns)
+        return FileAttributes(found.st_size, found.st_mode, int(found.st_mtime), found.st_ctime_ns)
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         found = []
         for name in sorted(os.listdir(path)):
             # Files may be deleted while the directory is listed.
@@ -94,17 +94,17 @@ class LocalSession:
         return real
 
     def read(self, path: str, limit: int) -> bytes:
-        with open(_open(path), "rb") as file:
+        with open(_open_for_reading(path), "rb") as file:
             data = file.read(limit + 1)
         if len(data) > limit:
             raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
         return data
 
-    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+    def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
         while (piece := following(LONGEST)) is not None:
-            with open(_open(piece.path), "rb", buffering=0) as file:
+            with open(_open_for_reading(piece.path), "rb", buffering=0) as file:
                 if os.readlink(f"/proc/self/fd/{file.fileno()}") != piece.path:
-                    raise changed(piece.path, "a parent directory was replaced with a symbolic link")
+                    raise build_source_changed_error(piece.path, "a parent directory was replaced with a symbolic link")
                 data = os.pread(file.fileno(), piece.end - piece.start, piece.start)
             if len(data) < piece.end - piece.start:
                 raise EndOfFile(errno.ENODATA, "it ended early", piece.path)
@@ -117,7 +117,7 @@ class LocalSession:
         return
 
 
-def _open(path: str) -> int:
+def _open_for_reading(path: str) -> int:
     return os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
 
 
@@ -146,20 +146,20 @@ class SftpEndpoint:
         self.place = target.place
         self.label = target.label
 
-    def connect(self) -> Sftp:
-        return ssh.connect(self.target).open_sftp()
+    def connect(self) -> SftpSession:
+        return ssh.connect_ssh(self.target).open_sftp()
 
 
-class Link:
+class ReconnectingLink:
     """A connection that is opened when it is needed, and again after it broke."""
 
-    def __init__(self, endpoint: Endpoint, responded: bool = False) -> None:
+    def __init__(self, endpoint: TransferEndpoint, responded: bool = False) -> None:
         self.endpoint = endpoint
         self.responded = responded
-        self._session: Session | None = None
+        self._session: ReadSession | None = None
 
     @property
-    def session(self) -> Session:
+    def session(self) -> ReadSession:
         if self._session is None:
             self._session = self.endpoint.connect()
             self.responded = True
@@ -188,7 +188,7 @@ class Link:
         self._session = None
 
 
-def changed(path: str, why: str) -> Refused:
+def build_source_changed_error(path: str, why: str) -> Refused:
     """Return the error for a file that changed after it was listed."""
     return Refused(
         f"{path} changed while it was read ({why}).",
@@ -198,15 +198,15 @@ def changed(path: str, why: str) -> Refused:
     )
 
 
-def at_source(error: OSError) -> DsmError:
+def build_source_read_error(error: OSError) -> DsmError:
     """Return the error for a file at the source that cannot be read."""
     path = str(error.filename or "a file")
     if isinstance(error, EndOfFile):
-        return changed(path, "it ended early")
+        return build_source_changed_error(path, "it ended early")
     if error.errno in (errno.ELOOP, errno.ENXIO, errno.ENOTDIR):
-        return changed(path, "it is no longer a regular file")
+        return build_source_changed_error(path, "it is no longer a regular file")
     if error.errno == errno.ENOENT:
-        return changed(path, "it vanished")
+        return build_source_changed_error(path, "it vanished")
     return Refused(
         f"{path} cannot be read at the source: {error.strerror or error}.",
         "SOURCE_UNREADABLE",

@@ -15,8 +15,8 @@ import subprocess
 import typing as t
 
 from .._base.errors import Refused
-from .._base.names import host_pattern, spelling
-from .._base.output.playbook_commands import command
+from .._base.names import format_known_hosts_name, normalise_name
+from .._base.output.playbook_commands import format_command
 from .._base.parsers.host_keys import CHANGED
 
 _COMPARE = (
@@ -24,7 +24,7 @@ _COMPARE = (
 )
 
 
-class Pinned:
+class PinnedHostKeys:
     """Host keys as objects of ``library`` (paramiko), from the ``text`` of the file or option ``where``.
 
     Without a ``host``, each line is a key of it. ``portless``: keys for its name without the port.
@@ -44,8 +44,8 @@ class Pinned:
 
     def _find(self, host: str, port: int) -> t.Iterator[int]:
         """Numbers of the lines for a host. ``ssh`` writes IP addresses in their canonical form."""
-        for name in sorted({host.lower(), spelling(host)}):
-            argv = ["ssh-keygen", "-F", host_pattern(name, port), "-f", "/dev/stdin"]
+        for name in sorted({host.lower(), normalise_name(host)}):
+            argv = ["ssh-keygen", "-F", format_known_hosts_name(name, port), "-f", "/dev/stdin"]
             done = subprocess.run(argv, input="\n".join(self._lines), capture_output=True, text=True, check=False)
             yield from map(int, re.findall(r"^# Host .* found: line (\d+)", done.stdout, re.MULTILINE))
 
@@ -69,7 +69,7 @@ class Pinned:
 
     def check(self, place: str, shown: t.Any) -> None:
         """Refuse the key that a host shows unless it is pinned."""
-        has = "; ".join([*map(named, self.keys), *self.unread[:3]])
+        has = "; ".join([*map(describe_ssh_key, self.keys), *self.unread[:3]])
         if shown in self.revoked:
             code = "HOST_KEY_REVOKED"
             what = f"{self.where} marks the key of {place} as revoked"
@@ -80,21 +80,23 @@ class Pinned:
             code = "HOST_KEY_CHANGED"
             what = f"The host key of {place} has changed: {self.where} has {has}"
             remedy = f"It was reinstalled, or this is a man-in-the-middle attack. {_COMPARE} Only then replace the key."
-            remedy += _how_to_pin(shown) if self._is_file else ""
+            remedy += _describe_how_to_pin(shown) if self._is_file else ""
         else:
             has = "only another one for its name without a port" if self.portless else has or "no line"
             code = "UNKNOWN_HOST"
             what = f"{place} is unknown: {self.where} has no key for it ({has})"
             remedy = f"{_COMPARE} If they are equal, add its line to {self.where}."
         expected = [key.fingerprint for key in self.keys]
-        raise Refused(f"{what}. Its key is {named(shown)}.", code, remedy, shown=shown.fingerprint, expected=expected)
+        raise Refused(
+            f"{what}. Its key is {describe_ssh_key(shown)}.", code, remedy, shown=shown.fingerprint, expected=expected
+        )
 
 
-def _how_to_pin(key: t.Any) -> str:
-    pin = command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
+def _describe_how_to_pin(key: t.Any) -> str:
+    pin = format_command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
     return f" For a delivery host of production (on a second store, with replicate_backups): {pin}"
 
 
-def named(key: t.Any) -> str:
+def describe_ssh_key(key: t.Any) -> str:
     """Return the type and fingerprint of a key."""
     return f"{key.get_name()} {key.fingerprint}"

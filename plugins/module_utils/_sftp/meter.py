@@ -16,7 +16,7 @@ from ansible.module_utils.common.text.formatters import bytes_to_human
 from .throttle import Throttle
 
 
-class Meter:
+class TransferMeter:
     """The figures of all transfers of a run. ``rate_limit`` is in bytes per second."""
 
     def __init__(self, say: t.Callable[[str], None], rate_limit: int | None = None) -> None:

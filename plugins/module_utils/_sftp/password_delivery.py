@@ -17,8 +17,8 @@ import typing as t
 from .._base.errors import DsmError
 from .._base.filesystem import text_encoding
 from . import ssh
-from .known_hosts import Pinned
-from .sftp import ConnectionLost, Sftp, printed
+from .known_hosts import PinnedHostKeys
+from .sftp import ConnectionLost, SftpSession, format_host_output
 
 #: Shipping passes over this name, because it is hidden, and because it ends like that of an unfinished file.
 TRIAL_FILE = ".kmsops-trial.tmp"
@@ -30,7 +30,7 @@ OWN_HOST_KEYS = "/etc/ssh/ssh_host_*_key.pub"
 PASSWORD, ACCOUNT, DIRECTORY, HOST, SPACE = "password", "account", "directory", "host", "space"
 
 
-class Undeliverable(Exception):
+class UndeliverableError(Exception):
     """DSM could not deliver either. ``cause`` is one of the five above."""
 
     def __init__(self, cause: str, why: str) -> None:
@@ -38,7 +38,7 @@ class Undeliverable(Exception):
         self.cause = cause
 
 
-class Session(t.Protocol):
+class WriteSession(t.Protocol):
     """Writes files on another host. Errors of a file are OSError."""
 
     def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
@@ -61,15 +61,15 @@ def deliver_trial_file(target: ssh.SshTarget, password: str, directory: str, nee
     # Both protocols begin a relative path in the home directory, and neither expands a tilde.
     directory = posixpath.normpath(f".{directory[1:]}" if f"{directory}/".startswith("~/") else directory)
     try:
-        with open_session(target, password) as session:
+        with open_password_session(target, password) as session:
             return _write_and_remove(session, directory, needed)
     except DsmError as error:
         if error.code in ("NO_PARAMIKO", "SSH_UNREACHABLE", "UNKNOWN_HOST"):
             raise
-        raise Undeliverable(HOST, error.message.rstrip(".")) from None
+        raise UndeliverableError(HOST, error.message.rstrip(".")) from None
 
 
-def _write_and_remove(session: Session, directory: str, needed: int) -> bool:
+def _write_and_remove(session: WriteSession, directory: str, needed: int) -> bool:
     path = posixpath.join(directory, TRIAL_FILE)
     # A file that an earlier run has left could be overwritten even if the directory takes no new one.
     _remove(session, path)
@@ -78,17 +78,17 @@ def _write_and_remove(session: Session, directory: str, needed: int) -> bool:
     except OSError as error:
         # SFTP has one error for a full disk, a quota and a file system that is read-only.
         cause = DIRECTORY if error.errno in (errno.ENOENT, errno.EACCES) else SPACE
-        raise Undeliverable(cause, f"no file can be written in {directory} ({error.strerror})") from None
+        raise UndeliverableError(cause, f"no file can be written in {directory} ({error.strerror})") from None
     finally:
         is_removed = _remove(session, path)
     with contextlib.suppress(OSError):
         space = session.space(directory)
         if space and space[0] < needed:
-            raise Undeliverable(SPACE, f"{directory} has {space[0]:,} bytes free, and a backup has {needed:,}")
+            raise UndeliverableError(SPACE, f"{directory} has {space[0]:,} bytes free, and a backup has {needed:,}")
     return is_removed
 
 
-def _remove(session: Session, path: str) -> bool:
+def _remove(session: WriteSession, path: str) -> bool:
     try:
         session.remove(path)
     except OSError as error:
@@ -97,9 +97,9 @@ def _remove(session: Session, path: str) -> bool:
 
 
 @contextlib.contextmanager
-def open_session(target: ssh.SshTarget, password: str) -> t.Iterator[Session]:
+def open_password_session(target: ssh.SshTarget, password: str) -> t.Iterator[WriteSession]:
     """Check the key of the host, only then log in, and yield a session of SFTP, or else of scp."""
-    connection = ssh.Connection(ssh.load_paramiko(), target)
+    connection = ssh.SshConnection(ssh.load_paramiko(), target)
     # paramiko would wait forever for a program to start.
     timer = threading.Timer(target.connect_timeout + target.stall_timeout, connection.transport.close)
     timer.daemon = True
@@ -113,11 +113,11 @@ def open_session(target: ssh.SshTarget, password: str) -> t.Iterator[Session]:
         connection.transport.close()
 
 
-def _check_host_key(connection: ssh.Connection) -> None:
+def _check_host_key(connection: ssh.SshConnection) -> None:
     """Accept a pinned key, or one of this host: only its own sshd can sign with that, whatever the address."""
     library, target = connection.library, connection.target
-    own = Pinned(library, "this host", "\n".join(map(_read_keys, sorted(glob.glob(OWN_HOST_KEYS)))))
-    pinned = Pinned(library, target.known_hosts, _read_keys(target.known_hosts), target.host, target.port)
+    own = PinnedHostKeys(library, "this host", "\n".join(map(_read_keys, sorted(glob.glob(OWN_HOST_KEYS)))))
+    pinned = PinnedHostKeys(library, target.known_hosts, _read_keys(target.known_hosts), target.host, target.port)
     shown = connection.negotiate(pinned if pinned.accepted else own)
     if shown not in own.keys or shown in pinned.revoked:
         pinned.check(target.place, shown)
@@ -126,19 +126,19 @@ def _check_host_key(connection: ssh.Connection) -> None:
 def _read_keys(path: str) -> str:
     try:
         with open(path, "rb") as file:
-            return text_encoding.decode(file.read())
+            return text_encoding.decode_text(file.read())
     except OSError:
         return ""
 
 
-def _log_in(connection: ssh.Connection, password: str) -> None:
+def _log_in(connection: ssh.SshConnection, password: str) -> None:
     """Send the password once, however often the host asks for it."""
     library, transport, user = connection.library, connection.transport, connection.target.user
     unsent = [password]
 
     def answer(_title: str, _instructions: str, prompts: t.Sequence[t.Any]) -> list[str]:
         if len(prompts) > len(unsent):
-            raise Undeliverable(PASSWORD, "the host asks for more than the password, which may have expired")
+            raise UndeliverableError(PASSWORD, "the host asks for more than the password, which may have expired")
         return [unsent.pop() for _prompt in prompts]
 
     try:
@@ -152,21 +152,21 @@ def _log_in(connection: ssh.Connection, password: str) -> None:
     except connection.failures as error:
         if isinstance(error, library.AuthenticationException) and transport.is_active():
             why = "the login is refused. sshd answers the same if the account is missing, locked or not allowed"
-            raise Undeliverable(PASSWORD, why) from None
-        raise Undeliverable(HOST, f"it ended the connection during the login ({type(error).__name__})") from None
+            raise UndeliverableError(PASSWORD, why) from None
+        raise UndeliverableError(HOST, f"it ended the connection during the login ({type(error).__name__})") from None
     if further:
-        raise Undeliverable(ACCOUNT, f"sshd does not let it in with a password alone, and asks for {further[0]}")
+        raise UndeliverableError(ACCOUNT, f"sshd does not let it in with a password alone, and asks for {further[0]}")
 
 
-def _list_methods(connection: ssh.Connection) -> list[str]:
+def _list_methods(connection: ssh.SshConnection) -> list[str]:
     """Return the ways to log in that the host offers. Asking is no failed login: ``ssh`` begins like this, too."""
     try:
         return list(connection.transport.auth_none(connection.target.user))
     except connection.library.BadAuthenticationType as error:
-        return [printed(method.encode()) for method in error.allowed_types]
+        return [format_host_output(method.encode()) for method in error.allowed_types]
 
 
-def _start_sftp(connection: ssh.Connection) -> Sftp | None:
+def _start_sftp(connection: ssh.SshConnection) -> SftpSession | None:
     """Return a session of SFTP. Unlike ``Connection.open_sftp``, this keeps the login if there is none."""
 
     def lost(error: BaseException) -> ConnectionLost:
@@ -177,7 +177,7 @@ def _start_sftp(connection: ssh.Connection) -> Sftp | None:
         channel = unused.enter_context(connection.transport.open_session())
         channel.settimeout(connection.target.connect_timeout)
         channel.invoke_subsystem("sftp")
-        session = Sftp(channel, lost)
+        session = SftpSession(channel, lost)
         unused.pop_all()
         return session
     return None
@@ -186,7 +186,7 @@ def _start_sftp(connection: ssh.Connection) -> Sftp | None:
 class _Scp:
     """The session of an account that has no SFTP. paramiko has no client for scp, whose protocol is three messages."""
 
-    def __init__(self, connection: ssh.Connection, password: str) -> None:
+    def __init__(self, connection: ssh.SshConnection, password: str) -> None:
         self._connection = connection
         self._password = password
 
@@ -194,7 +194,7 @@ class _Scp:
         content = b"".join(pieces)
         directory, name = posixpath.split(path)
         try:
-            with self._run("scp", "-d", "-t", _as_argument(directory)) as channel:
+            with self._run("scp", "-d", "-t", _escape_leading_dash(directory)) as channel:
                 self._await_consent(channel)
                 for message in (f"C0600 {len(content)} {name}\n".encode(), content + b"\0"):
                     channel.sendall(message)
@@ -203,10 +203,12 @@ class _Scp:
             is_full = any(words in str(error).lower() for words in ("no space", "quota", "too large"))
             raise OSError(errno.ENOSPC if is_full else errno.EACCES, str(error)) from None
         except self._connection.failures as error:
-            raise Undeliverable(ACCOUNT, f"it has neither SFTP nor scp ({type(error).__name__})") from None
+            raise UndeliverableError(ACCOUNT, f"it has neither SFTP nor scp ({type(error).__name__})") from None
 
     def remove(self, path: str) -> None:
-        with contextlib.suppress(*self._connection.failures), self._run("rm", "-f", _as_argument(path)) as channel:
+        with contextlib.suppress(*self._connection.failures), self._run(
+            "rm", "-f", _escape_leading_dash(path)
+        ) as channel:
             channel.shutdown_write()
             # If sshd runs scp in place of any command, that responds, and ends without an error.
             if not channel.recv(1) and channel.recv_exit_status() == 0:
@@ -231,16 +233,16 @@ class _Scp:
             raise _ScpError(self._quote(channel.makefile("rb").readline(1000)))
         said = self._quote(first + channel.recv(1000) if first else channel.makefile_stderr("rb").read(1000))
         cause = PASSWORD if "password" in said.lower() else ACCOUNT
-        raise Undeliverable(cause, f"the login works, but neither SFTP nor scp does ({said or 'no message'})")
+        raise UndeliverableError(cause, f"the login works, but neither SFTP nor scp does ({said or 'no message'})")
 
     def _quote(self, said: bytes) -> str:
-        return printed(said.replace(self._password.encode(), b"********"))
+        return format_host_output(said.replace(self._password.encode(), b"********"))
 
 
 class _ScpError(Exception):
     """What scp on the other host has said against a file."""
 
 
-def _as_argument(path: str) -> str:
+def _escape_leading_dash(path: str) -> str:
     """Return a path that is no option. Restricted shells may refuse ``--``."""
     return f"./{path}" if path.startswith("-") else path

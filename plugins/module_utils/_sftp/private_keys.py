@@ -33,7 +33,7 @@ _MISTAKEN = {
 }
 
 
-def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
+def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     """Load the private key in a file as a key object of ``library`` (paramiko).
 
     Raises :class:`Refused` (KEY_UNREADABLE, KEY_PERMISSIONS, PASSPHRASE).
@@ -49,14 +49,14 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     try:
         with open(path, "rb") as file:
             mode = os.fstat(file.fileno()).st_mode & 0o7777
-            text = text_encoding.decode(file.read())
+            text = text_encoding.decode_text(file.read())
         if mode & 0o077:
             remedy = f"chmod 0600 {quoted}, and consider creating a new key."
             raise refusal(f"has mode {mode:04o}: others may read it", remedy, "KEY_PERMISSIONS")
-        found = next(pem.blocks(text, "PRIVATE KEY"))
+        found = next(pem.parse_pem_blocks(text, "PRIVATE KEY"))
     except OSError as error:
         raise refusal(f"cannot be read: {error.strerror}", "Check key_file on the store.") from None
-    except pem.Damaged as error:
+    except pem.DamagedPemError as error:
         mistaken = (explanation for begin, explanation in _MISTAKEN.items() if text.lstrip().startswith(begin))
         raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
     if not _is_complete(found):
@@ -93,7 +93,7 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     return taken
 
 
-def with_certificate(key: t.Any, path: str) -> list[t.Any]:
+def list_keys_to_offer(key: t.Any, path: str) -> list[t.Any]:
     """Return what to offer at a login: the key with the certificate beside it, if that can be read, then the key
     alone."""
     certified = copy.copy(key)
@@ -104,7 +104,7 @@ def with_certificate(key: t.Any, path: str) -> list[t.Any]:
     return [certified, key]
 
 
-def _is_complete(key: pem.Block) -> bool:
+def _is_complete(key: pem.PemBlock) -> bool:
     """Return whether a key has the length that it declares.
 
     Traditional encrypted PEM only has to consist of whole blocks.
@@ -119,6 +119,6 @@ def _is_complete(key: pem.Block) -> bool:
         # Ciphers with authentication (AEAD) append a tag of 16 bytes.
         return len(key.content) - end in (0, 16)
     try:
-        return certificate.element(key.content).end == len(key.content)
+        return certificate.parse_der_element(key.content).end == len(key.content)
     except ValueError:
         return False

@@ -39,7 +39,7 @@ _LONGEST_BANNER = 64 << 10
 _TYPES = {b"-": stat.S_IFREG, b"d": stat.S_IFDIR, b"l": stat.S_IFLNK}
 
 
-class Attributes(t.NamedTuple):
+class FileAttributes(t.NamedTuple):
     """Attributes of a file, with times in seconds since the epoch by the clock of its host.
 
     ``changed_ns``: ctime in ns; 0 over SFTP, which does not have it. It cannot be set, so it reveals a replaced file of
@@ -57,14 +57,14 @@ class Attributes(t.NamedTuple):
     etag: str = ""
 
 
-class Piece(t.NamedTuple):
+class FilePiece(t.NamedTuple):
     """Bytes ``start`` to ``end`` of a file. ``copy``: its path in the stored backup; ``listed``: as it was seen."""
 
     path: str
     start: int
     end: int
     copy: str = ""
-    listed: Attributes | None = None
+    listed: FileAttributes | None = None
 
 
 class ConnectionLost(DsmError):
@@ -84,13 +84,13 @@ class EndOfFile(OSError):
     """There is nothing more to read."""
 
 
-def text(value: str | bytes) -> bytes:
+def encode_string(value: str | bytes) -> bytes:
     """Encode a string: its length, then its bytes. Names need not be UTF-8."""
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     return struct.pack(">I", len(data)) + data
 
 
-class _Body:
+class _PacketBody:
     """Takes fields from the body of a packet."""
 
     def __init__(self, data: memoryview) -> None:
@@ -109,7 +109,7 @@ class _Body:
     def text(self) -> bytes:
         return self.take(self.number())
 
-    def attributes(self) -> Attributes:
+    def attributes(self) -> FileAttributes:
         flags = self.number()
         size = self.number(8) if flags & 1 else 0
         self.take(8 if flags & 2 else 0)
@@ -117,19 +117,19 @@ class _Body:
         mtime = self.number(8) & 0xFFFFFFFF if flags & 8 else 0
         for _index in range(2 * self.number() if flags & 0x80000000 else 0):
             self.text()
-        return Attributes(size, mode, mtime)
+        return FileAttributes(size, mode, mtime)
 
 
-class _Reads:
+class _PendingReads:
     """What is under way in one call of :meth:`Sftp.fetch`."""
 
     def __init__(self) -> None:
         #: the handle of each file; empty while the server has not responded
         self.handles: dict[str, bytes] = {}
         #: the pieces that were begun, with their bytes so far
-        self.received: dict[Piece, bytes] = {}
+        self.received: dict[FilePiece, bytes] = {}
         #: the piece that each unanswered request is for, by the number of the request
-        self.requests: dict[int, Piece] = {}
+        self.requests: dict[int, FilePiece] = {}
         #: files that were asked for while no other one could be open
         self.opened_alone: set[str] = set()
 
@@ -142,7 +142,7 @@ class _Reads:
         return len(self.received) < TOGETHER and sum(piece.end - piece.start for piece in self.received) < AHEAD
 
 
-class Sftp:
+class SftpSession:
     """One SFTP session. Errors of a file are OSError with its path, those of the connection :class:`ConnectionLost`,
     which ``lost`` makes of any exception."""
 
@@ -190,18 +190,18 @@ class Sftp:
                 self._fill(len(self._data) + 1)
         banner, zero, _rest = bytes(self._data).partition(b"\0")
         if not zero:
-            raise ProtocolError(f"the response is not from an SFTP server: {printed(banner)}")
+            raise ProtocolError(f"the response is not from an SFTP server: {format_host_output(banner)}")
         self._data = self._data[len(banner) :]
 
-    def _packet(self) -> tuple[int, _Body]:
+    def _packet(self) -> tuple[int, _PacketBody]:
         self._fill(5)
         length, kind = struct.unpack_from(">IB", self._data)
         if not 1 <= length <= 1 << 28:
-            raise ProtocolError(f"the response is not from an SFTP server: {printed(bytes(self._data))}")
+            raise ProtocolError(f"the response is not from an SFTP server: {format_host_output(bytes(self._data))}")
         self._fill(4 + length)
         body = self._data[5 : 4 + length]
         self._data = self._data[4 + length :]
-        return kind, _Body(body)
+        return kind, _PacketBody(body)
 
     def _send(self, kind: int, payload: bytes) -> int:
         """Send a request. Returns its number."""
@@ -212,7 +212,7 @@ class Sftp:
             raise self._lost(error) from None
         return self._number
 
-    def _receive(self, waiting: t.Container[int]) -> tuple[int, int, _Body]:
+    def _receive(self, waiting: t.Container[int]) -> tuple[int, int, _PacketBody]:
         """Return the next response to one of these requests: its number, its type and its fields.
 
         Others are ignored.
@@ -228,7 +228,7 @@ class Sftp:
         except Exception as error:
             raise self._lost(error) from None
 
-    def _expect(self, expected: int, kind: int, body: _Body, path: str) -> _Body:
+    def _expect(self, expected: int, kind: int, body: _PacketBody, path: str) -> _PacketBody:
         """Raise the error in a response: :class:`EndOfFile`, OSError, or that of a broken connection."""
         if kind == _STATUS:
             code = body.number()
@@ -236,20 +236,20 @@ class Sftp:
                 raise EndOfFile(errno.ENODATA, "it ended early", path)
             if code or expected != _STATUS:
                 number = _ERRORS.get(code, errno.EIO)
-                raise OSError(number, printed(body.text()) or os.strerror(number), path)
+                raise OSError(number, format_host_output(body.text()) or os.strerror(number), path)
         elif kind != expected:
             raise ProtocolError(f"packet type {kind} instead of {expected}")
         return body
 
-    def _call(self, kind: int, payload: bytes, expected: int, path: str) -> _Body:
+    def _call(self, kind: int, payload: bytes, expected: int, path: str) -> _PacketBody:
         number = self._send(kind, payload)
         return self._expect(expected, *self._receive((number,))[1:], path)
 
     # -- metadata ---------------------------------------------------------------------------------------------------
-    def _lstat(self, path: str) -> Attributes:
-        return self._call(_LSTAT, text(path), _ATTRS, path).attributes()
+    def _lstat(self, path: str) -> FileAttributes:
+        return self._call(_LSTAT, encode_string(path), _ATTRS, path).attributes()
 
-    def lstat(self, path: str) -> Attributes:
+    def lstat(self, path: str) -> FileAttributes:
         """Attributes without following a symbolic link."""
         found = self._lstat(path)
         above, name = posixpath.split(path.rstrip("/"))
@@ -260,20 +260,20 @@ class Sftp:
 
     def realpath(self, path: str) -> str:
         """Return the canonical path."""
-        body = self._call(_REALPATH, text(path), _NAME, path)
+        body = self._call(_REALPATH, encode_string(path), _NAME, path)
         body.number()
         return body.text().decode("utf-8", "surrogateescape")
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         """Return the names and attributes of the entries of a directory, sorted by name. Links are not followed."""
-        handle = self._call(_OPENDIR, text(path), _HANDLE, path).text()
-        found: list[tuple[str, Attributes]] = []
+        handle = self._call(_OPENDIR, encode_string(path), _HANDLE, path).text()
+        found: list[tuple[str, FileAttributes]] = []
         waiting: set[int] = set()
         size = 0
         more = True
         while more or waiting:
             while more and len(waiting) < 4:
-                waiting.add(self._send(_READDIR, text(handle)))
+                waiting.add(self._send(_READDIR, encode_string(handle)))
             number, kind, body = self._receive(waiting)
             waiting.discard(number)
             try:
@@ -296,7 +296,7 @@ class Sftp:
             if size > LONGEST_LISTING:
                 raise OSError(errno.EFBIG, f"the names in it have more than {LONGEST_LISTING >> 20} MiB", path)
         # The response is not awaited: an error would change nothing.
-        self._send(_CLOSE, text(handle))
+        self._send(_CLOSE, encode_string(handle))
         # Some servers list names without any attributes.
         return sorted(
             (name, attributes if attributes.mode else self._lstat(f"{path}/{name}"))
@@ -306,32 +306,32 @@ class Sftp:
 
     def mkdir(self, path: str) -> None:
         """Make a directory for this user only."""
-        self._call(_MKDIR, text(path) + struct.pack(">II", 4, 0o700), _STATUS, path)
+        self._call(_MKDIR, encode_string(path) + struct.pack(">II", 4, 0o700), _STATUS, path)
 
     def remove(self, path: str) -> None:
         """Remove a file."""
-        self._call(_REMOVE, text(path), _STATUS, path)
+        self._call(_REMOVE, encode_string(path), _STATUS, path)
 
     def rmdir(self, path: str) -> None:
         """Remove an empty directory."""
-        self._call(_RMDIR, text(path), _STATUS, path)
+        self._call(_RMDIR, encode_string(path), _STATUS, path)
 
     def rename(self, old: str, new: str) -> None:
         """Rename a file or directory."""
-        self._call(_RENAME, text(old) + text(new), _STATUS, new)
+        self._call(_RENAME, encode_string(old) + encode_string(new), _STATUS, new)
 
     def space(self, path: str) -> tuple[int, int] | None:
         """Return the free bytes and inodes of a file system for this user; None if the server cannot tell."""
         if b"statvfs@openssh.com" not in self._extensions:
             return None
-        body = self._call(_EXTENDED, text("statvfs@openssh.com") + text(path), _EXTENDED_REPLY, path)
+        body = self._call(_EXTENDED, encode_string("statvfs@openssh.com") + encode_string(path), _EXTENDED_REPLY, path)
         values = [body.number(8) for _index in range(8)]
         return values[1] * values[4], values[7]
 
     # -- files ------------------------------------------------------------------------------------------------------
     def read(self, path: str, limit: int, throttle: Throttle = UNLIMITED) -> bytes:
         """Read a small file. Raises OSError (EFBIG if it has more than ``limit`` bytes)."""
-        size = self._call(_STAT, text(path), _ATTRS, path).attributes().size
+        size = self._call(_STAT, encode_string(path), _ATTRS, path).attributes().size
         if size > limit:
             raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
         return b"".join(self.stream(path, size, throttle))
@@ -340,11 +340,11 @@ class Sftp:
         """Yield the first ``size`` bytes of a file, in order."""
         length = min(LONGEST, throttle.size_request(TOGETHER))
 
-        def cut() -> t.Iterator[Piece]:
+        def cut() -> t.Iterator[FilePiece]:
             for start in range(0, size, length):
                 end = min(start + length, size)
                 throttle.wait_for(end - start)
-                yield Piece(path, start, end)
+                yield FilePiece(path, start, end)
 
         pieces = cut()
         at = 0
@@ -355,13 +355,13 @@ class Sftp:
                 yield early[at]
                 at += len(early.pop(at))
 
-    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+    def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
         """Read pieces of files, and yield each with its bytes. The order may change.
 
         Many requests are under way at the same time, and files are opened while others are read. ``following`` returns
         the next piece, at best of so many bytes. Raises :class:`EndOfFile` if a file is shorter than its piece.
         """
-        reads = _Reads()
+        reads = _PendingReads()
         while True:
             self._request_more(reads, following)
             self._close_finished(reads)
@@ -388,7 +388,7 @@ class Sftp:
                 self._longest = max(SHORTEST, len(data))
                 self._request_data(reads, piece)
 
-    def _request_more(self, reads: _Reads, following: t.Callable[[int], Piece | None]) -> None:
+    def _request_more(self, reads: _PendingReads, following: t.Callable[[int], FilePiece | None]) -> None:
         """Begin further pieces, until enough are under way or none is left."""
         while reads.has_room():
             piece = following(self._longest)
@@ -400,7 +400,7 @@ class Sftp:
             else:
                 self._request_handle(reads, piece)
 
-    def _request_handle(self, reads: _Reads, piece: Piece) -> None:
+    def _request_handle(self, reads: _PendingReads, piece: FilePiece) -> None:
         """Ask to open the file of a piece, unless that was done or it has to wait for another file."""
         must_wait = self._one_at_a_time and reads.handles
         if piece.path in reads.handles or must_wait:
@@ -408,18 +408,18 @@ class Sftp:
         if self._one_at_a_time:
             reads.opened_alone.add(piece.path)
         reads.handles[piece.path] = b""
-        reads.requests[self._send(_OPEN, text(piece.path) + struct.pack(">II", 1, 0))] = piece
+        reads.requests[self._send(_OPEN, encode_string(piece.path) + struct.pack(">II", 1, 0))] = piece
 
-    def _request_data(self, reads: _Reads, piece: Piece) -> None:
+    def _request_data(self, reads: _PendingReads, piece: FilePiece) -> None:
         """Ask for the bytes that a piece still lacks."""
         offset = piece.start + len(reads.received[piece])
         request = reads.handles[piece.path] + struct.pack(">QI", offset, piece.end - offset)
         reads.requests[self._send(_READ, request)] = piece
 
-    def _take_handle(self, reads: _Reads, path: str, kind: int, body: _Body) -> None:
+    def _take_handle(self, reads: _PendingReads, path: str, kind: int, body: _PacketBody) -> None:
         """Take the response to :meth:`_request_handle`, and ask for the pieces of that file. Raises OSError."""
         try:
-            reads.handles[path] = text(self._expect(_HANDLE, kind, body, path).text())
+            reads.handles[path] = encode_string(self._expect(_HANDLE, kind, body, path).text())
         except OSError as error:
             if path in reads.opened_alone or error.errno == errno.ENOENT:
                 raise
@@ -431,28 +431,30 @@ class Sftp:
             if piece.path == path:
                 self._request_data(reads, piece)
 
-    def _close_finished(self, reads: _Reads) -> None:
+    def _close_finished(self, reads: _PendingReads) -> None:
         """Close the files of which no piece is under way."""
         for path in reads.handles.keys() - {piece.path for piece in reads.received}:
             self._send(_CLOSE, reads.handles.pop(path))
 
     def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
         """Write a new file with mode 0600, and flush it to the disk if the server can."""
-        handle = text(self._call(_OPEN, text(path) + struct.pack(">III", 0x1A, 4, 0o600), _HANDLE, path).text())
+        handle = encode_string(
+            self._call(_OPEN, encode_string(path) + struct.pack(">III", 0x1A, 4, 0o600), _HANDLE, path).text()
+        )
         waiting: set[int] = set()
         at = 0
         try:
             for piece in pieces:
                 for start in range(0, len(piece), LONGEST):
                     part = piece[start : start + LONGEST]
-                    waiting.add(self._send(_WRITE, handle + struct.pack(">Q", at) + text(part)))
+                    waiting.add(self._send(_WRITE, handle + struct.pack(">Q", at) + encode_string(part)))
                     at += len(part)
                     while len(waiting) >= AHEAD // LONGEST:
                         self._written(waiting, path)
             while waiting:
                 self._written(waiting, path)
             if b"fsync@openssh.com" in self._extensions:
-                self._call(_EXTENDED, text("fsync@openssh.com") + handle, _STATUS, path)
+                self._call(_EXTENDED, encode_string("fsync@openssh.com") + handle, _STATUS, path)
         finally:
             self._call(_CLOSE, handle, _STATUS, path)
 
@@ -462,7 +464,7 @@ class Sftp:
         self._expect(_STATUS, kind, body, path)
 
 
-def printed(data: bytes) -> str:
+def format_host_output(data: bytes) -> str:
     """Return what a host printed, as part of a sentence."""
     line = " ".join(data.decode("utf-8", "replace").split())[:300]
     return "".join(character for character in line if character.isprintable()).rstrip(".")

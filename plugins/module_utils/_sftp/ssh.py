@@ -23,10 +23,10 @@ from ansible.module_utils.basic import missing_required_lib
 
 from .._base.errors import Refused
 from .._base.filesystem import text_encoding
-from .._base.names import host_pattern
-from .known_hosts import Pinned, named
-from .private_keys import load_key, with_certificate
-from .sftp import ConnectionLost, ProtocolError, Sftp, printed
+from .._base.names import format_known_hosts_name
+from .known_hosts import PinnedHostKeys, describe_ssh_key
+from .private_keys import list_keys_to_offer, load_private_key
+from .sftp import ConnectionLost, ProtocolError, SftpSession, format_host_output
 
 MINIMUM_PYTHON = (3, 9)
 MINIMUM_PARAMIKO = (3, 5)
@@ -65,7 +65,7 @@ class SshTarget:
     @property
     def place(self) -> str:
         """The host, with the port unless it is 22, as several hosts may share an address."""
-        return host_pattern(self.host, self.port)
+        return format_known_hosts_name(self.host, self.port)
 
     @property
     def label(self) -> str:
@@ -93,15 +93,15 @@ def load_paramiko() -> t.Any:
     return paramiko
 
 
-def connect(target: SshTarget) -> Connection:
+def connect_ssh(target: SshTarget) -> SshConnection:
     """Connect, check the pinned host key, and only then log in. Raises :class:`Refused` or :class:`ConnectionLost`."""
     library = load_paramiko()
-    pinned = _pinned(library, target)
+    pinned = _read_pinned_keys(library, target)
     if target.key_file:
-        keys = with_certificate(load_key(library, target.key_file, target.passphrase), target.key_file)
+        keys = list_keys_to_offer(load_private_key(library, target.key_file, target.passphrase), target.key_file)
     else:
-        keys = _agent_keys(target)
-    connection = Connection(library, target)
+        keys = _read_agent_keys(target)
+    connection = SshConnection(library, target)
     try:
         pinned.check(target.place, connection.negotiate(pinned))
         connection.log_in(keys)
@@ -111,7 +111,7 @@ def connect(target: SshTarget) -> Connection:
     return connection
 
 
-class _Buffered:
+class _BufferedSocket:
     """A socket with a read buffer. paramiko reads each packet with two calls, and each lets other threads take over."""
 
     def __init__(self, sock: socket.socket) -> None:
@@ -136,7 +136,7 @@ class _Buffered:
         return getattr(self._sock, name)
 
 
-class Connection:
+class SshConnection:
     """The steps from a TCP connection to an SFTP session, each with its own errors."""
 
     def __init__(self, library: t.Any, target: SshTarget) -> None:
@@ -144,7 +144,7 @@ class Connection:
         self.target = target
         self.failures = (library.SSHException, EOFError, OSError)
         try:
-            self.socket = _Buffered(socket.create_connection((target.host, target.port), target.connect_timeout))
+            self.socket = _BufferedSocket(socket.create_connection((target.host, target.port), target.connect_timeout))
         except ConnectionRefusedError:
             remedy = "Check address and port, and that sshd runs there."
             raise Refused(f"No SSH server is listening at {target.place}.", "SSH_REFUSED", remedy) from None
@@ -155,7 +155,7 @@ class Connection:
         self.transport = library.Transport(self.socket)
         self.transport.banner_timeout = self.transport.auth_timeout = target.connect_timeout
 
-    def negotiate(self, pinned: Pinned) -> t.Any:
+    def negotiate(self, pinned: PinnedHostKeys) -> t.Any:
         """Start the encryption. Returns the key of the host: if it has several, one of a type that is pinned."""
         kinds = tuple(key.get_name().replace("ssh-rsa", "rsa-sha2") for key in pinned.accepted)
         options = self.transport.get_security_options()
@@ -172,7 +172,7 @@ class Connection:
                     "Allow one more there, in KexAlgorithms, HostKeyAlgorithms, Ciphers or MACs of sshd. The store "
                     "has ecdh-sha2-nistp256, ssh-ed25519, rsa-sha2-256, aes256-gcm@openssh.com and hmac-sha2-256.",
                 ) from None
-            greeting = "" if self.socket.greeting.startswith(b"SSH-") else printed(self.socket.greeting)
+            greeting = "" if self.socket.greeting.startswith(b"SSH-") else format_host_output(self.socket.greeting)
             why = greeting or str(error) or "it hung up"
             raise Refused(
                 f"{self.target.place} responds, but the SSH handshake failed: {why}.",
@@ -190,7 +190,7 @@ class Connection:
         remedy = f"Put the public key into ~{target.user}/.ssh/authorized_keys there, and read sshd's log of that host."
         for key in keys:
             is_certified = bool(target.key_file and key.public_blob)
-            offered.append(f"the certificate {target.key_file}-cert.pub" if is_certified else named(key))
+            offered.append(f"the certificate {target.key_file}-cert.pub" if is_certified else describe_ssh_key(key))
             deadline = time.monotonic() + target.connect_timeout
             try:
                 further = self.transport.auth_publickey(target.user, key)
@@ -220,7 +220,7 @@ class Connection:
             offered=offered,
         )
 
-    def open_sftp(self) -> Sftp:
+    def open_sftp(self) -> SftpSession:
         """Start the SFTP subsystem, and return its session. The connection ends with that session."""
         target = self.target
         channel = None
@@ -234,14 +234,14 @@ class Connection:
             channel = self.transport.open_session(window_size=WINDOW)
             channel.settimeout(target.stall_timeout)
             channel.invoke_subsystem("sftp")
-            return Sftp(channel, self._lost)
+            return SftpSession(channel, self._lost)
         except (self.library.SSHException, EOFError, OSError, ProtocolError) as error:
             with contextlib.closing(self.transport):
                 stderr = ""
                 if channel is not None and not isinstance(error, ProtocolError):
                     channel.settimeout(2.0)
                     with contextlib.suppress(socket.timeout):
-                        stderr = printed(channel.recv_stderr(1000))
+                        stderr = format_host_output(channel.recv_stderr(1000))
                 if stderr:
                     what = f"{target.label} accepts the key, but ends the session: {stderr}."
                     raise Refused(what, "SESSION_ENDED", "Correct that on that host, then run this again.") from None
@@ -271,7 +271,7 @@ class Connection:
         return ConnectionLost(what, "CONNECTION_LOST", f"Check the network and the log of sshd, {_AGAIN}")
 
 
-def _pinned(library: t.Any, target: SshTarget) -> Pinned:
+def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
     """Return the host keys that are accepted."""
     if not target.host_key and not target.known_hosts:
         raise Refused(
@@ -281,7 +281,7 @@ def _pinned(library: t.Any, target: SshTarget) -> Pinned:
             "(dr_restore_host_key_file); 'sshd -T | grep hostkey' shows where it is.",
         )
     if target.host_key:
-        pinned = Pinned(library, "the option host_key", target.host_key)
+        pinned = PinnedHostKeys(library, "the option host_key", target.host_key)
         if pinned.keys:
             return pinned
         what = f"The host_key for {target.label} cannot be used: {'; '.join(pinned.unread) or 'it is empty'}."
@@ -289,13 +289,15 @@ def _pinned(library: t.Any, target: SshTarget) -> Pinned:
         raise Refused(what, "HOST_KEY_UNREADABLE", remedy)
     try:
         with open(target.known_hosts, "rb") as file:
-            return Pinned(library, target.known_hosts, text_encoding.decode(file.read()), target.host, target.port)
+            return PinnedHostKeys(
+                library, target.known_hosts, text_encoding.decode_text(file.read()), target.host, target.port
+            )
     except OSError as error:
         what = f"known_hosts {target.known_hosts} cannot be read: {error.filename}: {error.strerror}."
         raise Refused(what, "HOST_KEY_UNREADABLE", "Create it with the key of the host, or set host_key.") from None
 
 
-def _agent_keys(target: SshTarget) -> list[t.Any]:
+def _read_agent_keys(target: SshTarget) -> list[t.Any]:
     """Return the keys of the agent. A thread requests them, because the agent may never respond."""
     found: list[t.Any] = []
 

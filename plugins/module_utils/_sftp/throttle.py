@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps all connections of a run together to a rate.
+"""Limits the bytes per second of all connections of a run together.
 
 A connection waits before it asks for bytes, never while they arrive. So no server waits for the store to read, and
 no time limit runs during a wait.

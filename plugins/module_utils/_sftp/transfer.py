@@ -21,9 +21,9 @@ import time
 import typing as t
 from pathlib import Path
 
-from .endpoint import Item, Link, at_source
-from .meter import Meter
-from .sftp import LONGEST, TOGETHER, Piece
+from .endpoint import ReconnectingLink, TransferFile, build_source_read_error
+from .meter import TransferMeter
+from .sftp import LONGEST, TOGETHER, FilePiece
 from .ssh import TRANSIENT
 
 #: Bytes for which another connection is worth its login, and attempts without progress before one is given up
@@ -32,7 +32,7 @@ WORTH, ATTEMPTS = 4 << 20, 8
 JOURNAL_EVERY = 5.0
 
 
-class _Copy:
+class _IncomingFile:
     """A file on this disk. Its first ``at`` bytes have landed without a gap, and are hashed."""
 
     def __init__(self, path: Path, size: int) -> None:
@@ -100,7 +100,7 @@ class _Copy:
                 os.fsync(file)
 
 
-def _strike(arrived: Piece, taken: set[Piece]) -> None:
+def _remove_arrived_piece(arrived: FilePiece, taken: set[FilePiece]) -> None:
     """Remove a piece from those that are under way, or the beginning of a longer one."""
     if arrived in taken:
         taken.remove(arrived)
@@ -113,33 +113,33 @@ def _strike(arrived: Piece, taken: set[Piece]) -> None:
 class Transfer:
     """The transfer of files into ``place``/data. It continues the one that an earlier run has left there."""
 
-    def __init__(self, items: t.Sequence[Item], place: Path, meter: Meter) -> None:
+    def __init__(self, items: t.Sequence[TransferFile], place: Path, meter: TransferMeter) -> None:
         self.meter = meter
         self.journal = place / "journal.jsonl"
-        self.copies = {item.path: _Copy(place / "data" / item.path, item.attributes.size) for item in items}
+        self.copies = {item.path: _IncomingFile(place / "data" / item.path, item.attributes.size) for item in items}
         journal = self.journal.read_bytes() if self.journal.exists() else b""
         for line in journal.splitlines():
             with contextlib.suppress(ValueError, TypeError, KeyError):
                 mark = json.loads(line)
                 self.copies[mark["path"]].resume(mark["bytes"], mark["sha256"])
         #: what no connection has taken yet, in order
-        self.todo: collections.deque[Piece] = collections.deque()
+        self.todo: collections.deque[FilePiece] = collections.deque()
         for item, copy in zip(items, self.copies.values()):
             meter.resent += copy.noted - copy.at
             if copy.at < copy.size:
-                self.todo.append(Piece(item.source, copy.at, copy.size, item.path, item.attributes))
+                self.todo.append(FilePiece(item.source, copy.at, copy.size, item.path, item.attributes))
             else:
                 copy.hash_to(copy.size)
         self.missing = sum(piece.end - piece.start for piece in self.todo)
         #: guards what is left to do, and signals that a connection has ended its work
         self.lock = threading.Condition()
         self.noted = time.monotonic()
-        self.unhashed: collections.deque[_Copy] = collections.deque()
-        self.connected: set[Link] = set()
+        self.unhashed: collections.deque[_IncomingFile] = collections.deque()
+        self.connected: set[ReconnectingLink] = set()
         self.ended = False
         self.error: Exception | None = None
 
-    def run(self, name: str, link: Link, most: int) -> dict[str, str]:
+    def run(self, name: str, link: ReconnectingLink, most: int) -> dict[str, str]:
         """Fetch what is missing over at most so many connections. Returns the SHA-256 of each file by its path.
 
         Raises OSError for a failure of this host's disk, and ``DsmError`` for one of the source.
@@ -151,7 +151,9 @@ class Transfer:
             work = self.missing + len(self.todo) * link.endpoint.cost_of_a_file
             connections = self.meter.throttle.cap_connections(min(most, 1 + work // WORTH))
             for _more in range(connections - 1 if link.endpoint.host else 0):
-                threading.Thread(target=self._help, args=(Link(link.endpoint, responded=True),), daemon=True).start()
+                threading.Thread(
+                    target=self._help, args=(ReconnectingLink(link.endpoint, responded=True),), daemon=True
+                ).start()
             try:
                 while self.missing:
                     link.retry(lambda: self._fetch(link, hashes=True), ATTEMPTS, lambda: self.missing)
@@ -164,7 +166,7 @@ class Transfer:
                 self._hash()
         return {path: copy.sha256.hexdigest() for path, copy in self.copies.items()}
 
-    def _help(self, link: Link) -> None:
+    def _help(self, link: ReconnectingLink) -> None:
         """Fetch over another connection. If the host does not allow it, the others do the work."""
         try:
             with contextlib.closing(link):
@@ -176,17 +178,17 @@ class Transfer:
                     self.ended = True
                     self.lock.notify()
 
-    def _fetch(self, link: Link, hashes: bool = False) -> None:
+    def _fetch(self, link: ReconnectingLink, hashes: bool = False) -> None:
         """Fetch pieces until none is left. Those that do not arrive are given back. Only one thread ``hashes``."""
-        taken: set[Piece] = set()
+        taken: set[FilePiece] = set()
 
-        def arriving() -> t.Iterator[tuple[Piece, bytes]]:
+        def arriving() -> t.Iterator[tuple[FilePiece, bytes]]:
             session = link.session
             self.connected.add(link)
             try:
                 yield from session.fetch(lambda longest: self._take(longest, taken))
             except OSError as error:
-                raise at_source(error) from None
+                raise build_source_read_error(error) from None
 
         try:
             has_work = self.todo and not self.ended
@@ -197,7 +199,7 @@ class Transfer:
                     return
                 self.copies[piece.copy].write(piece.start, data)
                 self.unhashed.append(self.copies[piece.copy])
-                _strike(piece, taken)
+                _remove_arrived_piece(piece, taken)
                 with self.lock:
                     self.missing -= len(data)
                     self.meter.count(len(data), len(self.connected))
@@ -208,7 +210,7 @@ class Transfer:
                 self.todo.extendleft(sorted(taken, reverse=True))
                 self.lock.notify()
 
-    def _take(self, longest: int, taken: set[Piece]) -> Piece | None:
+    def _take(self, longest: int, taken: set[FilePiece]) -> FilePiece | None:
         """Return the next piece, when the rate limit allows it."""
         throttle = self.meter.throttle
         # A session that takes long pieces asks for one at a time.

@@ -13,14 +13,14 @@ import os
 import typing as t
 
 from .._base.errors import Refused
-from .._base.parsers.json_documents import SHA256, utc_seconds
+from .._base.parsers.json_documents import SHA256, parse_utc_time
 from .._base.reasons import Reason
-from .._sftp.endpoint import Endpoint, LocalEndpoint, LocalSession, SftpEndpoint
+from .._sftp.endpoint import LocalEndpoint, LocalSession, SftpEndpoint, TransferEndpoint
 from .._sftp.ssh import SshTarget, require_python
-from .._store.backups.manifest import path_problem
+from .._store.backups.manifest import check_relative_path
 from .buckets import bucket_settings
 from .buckets.bucket import BucketEndpoint
-from .glob import Glob, split
+from .glob import Glob, split_glob_pattern
 from .screening.backup_owners import FORMER
 from .sources import Source
 
@@ -31,7 +31,7 @@ MAX_WORKERS = 8
 FORMER_SITE_TIMEOUT = 5.0
 
 
-def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[str]) -> None:
+def require_valid_options(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[str]) -> None:
     """Refuse invalid numbers and logins together with ``more`` mistakes (code BAD_OPTION)."""
     require_python()
     found = list(more)
@@ -53,28 +53,28 @@ def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[st
         raise Refused("Invalid module options.", "BAD_OPTION", reasons=reasons)
 
 
-def _shipping_mistakes(options: Options) -> t.Iterator[str]:
+def _check_shipping_options(options: Options) -> t.Iterator[str]:
     """Yield what is wrong with the options that only ``backup_ship`` has."""
-    yield from _source_mistakes(options["sources"])
-    yield from _hash_mistakes(options)
-    yield from _time_mistakes(options)
+    yield from _check_sources(options["sources"])
+    yield from _check_hashes(options)
+    yield from _check_times(options)
     for index, member in enumerate((options["cluster"] or {}).get("members", ())):
         if not isinstance(member.get("name"), str) or not member["name"]:
             yield f"cluster.members[{index}] has no name"
 
 
-def _source_mistakes(given: t.Sequence[Options]) -> t.Iterator[str]:
+def _check_sources(given: t.Sequence[Options]) -> t.Iterator[str]:
     if not given:
         yield "sources is empty, so it is unknown where backups are delivered to"
     for index, source in enumerate(given):
         if source["bucket"]:
-            for mistake in bucket_settings.mistakes(source["bucket"]):
+            for mistake in bucket_settings.check_bucket_settings(source["bucket"]):
                 yield f"sources[{index}].bucket: {mistake}"
             if source["host"]:
                 yield f"sources[{index}] has both a host and a bucket"
 
 
-def _hash_mistakes(options: Options) -> t.Iterator[str]:
+def _check_hashes(options: Options) -> t.Iterator[str]:
     for option, table in (("sources", "hashes"), ("there_before", "backups")):
         for index, item in enumerate(options[option] or ()):
             for path, value in (item[table] or {}).items():
@@ -82,31 +82,31 @@ def _hash_mistakes(options: Options) -> t.Iterator[str]:
                     yield f"{option}[{index}].{table}: {value!r} of {path} is not a SHA-256 in lower-case hex"
 
 
-def _time_mistakes(options: Options) -> t.Iterator[str]:
+def _check_times(options: Options) -> t.Iterator[str]:
     times = {"snapshot_started": options["snapshot_started"]}
     for index, node in enumerate(options["sealed_for"]):
         times[f"sealed_for[{index}].joined_at"] = node["joined_at"]
     for name, value in times.items():
         try:
             if value:
-                utc_seconds(value)
+                parse_utc_time(value)
         except ValueError as error:
             yield f"{name}: {error}"
 
 
-def path_mistake(path: str) -> str | None:
+def check_absolute_path(path: str) -> str | None:
     """Return why a path cannot be used, as the end of a sentence about it."""
-    return path_problem(path.strip("/")) if path.startswith("/") else "is not absolute"
+    return check_relative_path(path.strip("/")) if path.startswith("/") else "is not absolute"
 
 
 def refuse_bad_path(path: str) -> None:
     """Refuse the path of a source that cannot be used (code BAD_SOURCE)."""
-    if why := path_mistake(path):
+    if why := check_absolute_path(path):
         remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
         raise Refused(f"The source path {path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
 
 
-def endpoint(login: Options, options: Options) -> Endpoint:
+def build_endpoint(login: Options, options: Options) -> TransferEndpoint:
     """Return the bucket or the host of a login, or this host if it names neither."""
     if login.get("bucket"):
         return BucketEndpoint(login["bucket"], options)
@@ -115,10 +115,10 @@ def endpoint(login: Options, options: Options) -> Endpoint:
     return SftpEndpoint(SshTarget(**target)) if login["host"] else LocalEndpoint()
 
 
-def sources(options: Options) -> list[Source]:
+def build_sources(options: Options) -> list[Source]:
     """Return the sources of a run that ships. Raises :class:`Refused` (BAD_OPTION, SOURCE_IS_STORE)."""
     logins = {f"sources[{index}]": source for index, source in enumerate(options["sources"])}
-    check(options, logins, _shipping_mistakes(options))
+    require_valid_options(options, logins, _check_shipping_options(options))
     found = []
     exclude = (*options["exclude"], *options["extend_exclude"])
     for source in options["sources"]:
@@ -127,25 +127,25 @@ def sources(options: Options) -> list[Source]:
         hashes = source["hashes"] or {}
         skew = 0 if is_local else source["clock_skew"]
         if source["bucket"]:
-            path = bucket_settings.pattern(path)
-        if is_local and not path_mistake(path):
+            path = bucket_settings.normalize_bucket_path(path)
+        if is_local and not check_absolute_path(path):
             # Links above the first wildcard are the operator's. Delivered ones are refused later, one by one.
-            top, below = split(path)
+            top, below = split_glob_pattern(path)
             real = os.path.realpath(top)
             path = os.path.join(real, *below)
             matches = []
             hashes = {os.path.join(real, os.path.relpath(name or top, top)): sha256 for name, sha256 in hashes.items()}
             with contextlib.suppress(Refused):
                 matches = [match.path for match in Glob(LocalSession(), path, exclude).matches if not match.left]
-            refuse_overlap(options["store"], path, *matches)
+            refuse_store_overlap(options["store"], path, *matches)
         named_for = frozenset(source.get("named_for") or ())
         timeout = {"connect_timeout": FORMER_SITE_TIMEOUT} if named_for == {FORMER} else {}
-        host = endpoint(source, {**options, **timeout})
+        host = build_endpoint(source, {**options, **timeout})
         found.append(Source(host, path, source["layout"], hashes, skew, exclude, source["audit_log"], named_for))
     return found
 
 
-def refuse_overlap(store: str, *paths: str) -> None:
+def refuse_store_overlap(store: str, *paths: str) -> None:
     """Refuse a local source that contains the store or lies in it."""
     real = os.path.realpath(store)
     for path in paths:

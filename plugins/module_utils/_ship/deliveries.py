@@ -13,39 +13,39 @@ import time
 
 from .._base.errors import DsmError
 from .._base.output.playbook_commands import CHECK_BACKUP_JOB
-from .._base.parsers.json_documents import utc_seconds
-from .._base.reasons import split
+from .._base.parsers.json_documents import parse_utc_time
+from .._base.reasons import split_by_acceptance
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
 from .._store.archives.archive_check import OVER_LIMIT
-from .._store.backups.backup_time import MAX_SKEW, Taken, of_files
+from .._store.backups.backup_time import MAX_SKEW, BackupTime, read_file_times
 from .._store.ledger.events import ORIGIN
-from .._store.retention.free_space import with_headroom
+from .._store.retention.free_space import add_headroom
 from . import source_clocks
 from .arguments import refuse_bad_path
-from .delivery_history import History
-from .intake import Intake
+from .delivery_history import DeliveryHistory
+from .intake import IntakeRun
 from .screening import backup_owners, copied_deliveries, split_deliveries
-from .screening.other_clusters import recall_cluster
+from .screening.other_clusters import read_recorded_cluster
 from .sources import UNSEEN, Delivery, Source
 
 #: Additional age (s) that a file needs to count as complete if the clock of its host is unknown.
 SURELY_OLD = 3600
 
 
-def shown(name: str) -> str:
+def escape_invalid_utf8(name: str) -> str:
     """A name as valid UTF-8. Other bytes are written like ``\\udcff``."""
     return name.encode("utf-8", "backslashreplace").decode("utf-8")
 
 
-def _lowest_age(delivery: Delivery) -> float:
+def _compute_lowest_age(delivery: Delivery) -> float:
     """Return the seconds since a delivery was last written, with a margin for the clock of its host."""
     skew = delivery.source.clock_skew
     correction = -SURELY_OLD if skew is None else skew - 2
     return time.time() - delivery.newest + correction
 
 
-def _merged(deliveries: list[Delivery]) -> list[Delivery]:
+def _merge_duplicates(deliveries: list[Delivery]) -> list[Delivery]:
     """Return each delivery once, with the hashes of all sources that list it. It is refused if they contradict."""
     by_key: dict[str, Delivery] = {}
     for delivery in deliveries:
@@ -56,10 +56,10 @@ def _merged(deliveries: list[Delivery]) -> list[Delivery]:
     return list(by_key.values())
 
 
-class Arrivals:
+class DeliveryCollector:
     """The deliveries of one run."""
 
-    def __init__(self, run: Intake, sources: list[Source], history: History) -> None:
+    def __init__(self, run: IntakeRun, sources: list[Source], history: DeliveryHistory) -> None:
         self.run = run
         self.options = run.options
         self.sources = sources
@@ -80,10 +80,10 @@ class Arrivals:
         known = state, [event.data for event in log if event.kind == "shipped"]
         accept = self.options["accept"]
         named_anywhere = frozenset(kind for source in sources for kind in source.named_for)
-        self.places: dict[Source, backup_owners.Place] = {}
+        self.places: dict[Source, backup_owners.SourceOwnership] = {}
         for source in sources:
-            naming = backup_owners.Naming(source.named_for, named_anywhere)
-            self.places[source] = backup_owners.Place(
+            naming = backup_owners.SourceNaming(source.named_for, named_anywhere)
+            self.places[source] = backup_owners.SourceOwnership(
                 *known, self.mine, (source.endpoint.host, source.path), accept, naming
             )
         restores = [event for event in reversed(log) if event.kind == "restored"]
@@ -92,7 +92,7 @@ class Arrivals:
             str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in restores
         }
         #: what was last recorded of a cluster
-        self.recall = functools.lru_cache(None)(functools.partial(recall_cluster, log))
+        self.recall = functools.lru_cache(None)(functools.partial(read_recorded_cluster, log))
         resets = [event for event in log if event.kind == "trial_reset" and event.data.get("called_off")]
         #: when each recovery was called off
         self.called_off = {
@@ -115,8 +115,8 @@ class Arrivals:
         quiet = self._await_quiet(selected)
         for source, found in self.listed.items():
             as_last_seen = {delivery.name: delivery for delivery in (*found, *quiet) if delivery.source is source}
-            split_deliveries.refuse(as_last_seen.values(), {*self.history.stored, *self.history.gone})
-        sound = [delivery for delivery in _merged(quiet) if self._is_sound(delivery)]
+            split_deliveries.refuse_split_file_parts(as_last_seen.values(), {*self.history.stored, *self.history.gone})
+        sound = [delivery for delivery in _merge_duplicates(quiet) if self._is_sound(delivery)]
         sound.sort(key=self._order)
         if self.options["snapshot_started"]:
             self._find_requested(sound)
@@ -139,43 +139,43 @@ class Arrivals:
         with self.run.warning_unless(self.is_required(delivery)):
             return self.run.passes(delivery.reasons)
 
-    def clock(self, source: Source) -> source_clocks.Clock:
+    def clock(self, source: Source) -> source_clocks.SourceClock:
         host = source.endpoint.host
         last = self._last_from.get(host)
         earlier = self.history.clocks.get(host, last.source["clock_skew"] if last else None)
-        return source_clocks.Clock(
-            source.clock_skew, earlier, utc_seconds(last.published_at) if last else None, time.time()
+        return source_clocks.SourceClock(
+            source.clock_skew, earlier, parse_utc_time(last.published_at) if last else None, time.time()
         )
 
-    def clock_skew(self, delivery: Delivery) -> source_clocks.Skew | None:
+    def clock_skew(self, delivery: Delivery) -> source_clocks.ClockSkew | None:
         """Return how far the clock of its source was ahead when a delivery was written, None if that is unknown."""
         beside = self.listed.get(delivery.source, ())
         later = (other.newest for other in beside if other.newest > delivery.newest)
         return self.clock(delivery.source).skew_at(delivery.newest, later)
 
-    def written(self, delivery: Delivery) -> Taken:
+    def written(self, delivery: Delivery) -> BackupTime:
         """Return between which times a delivery was written. If its source reports no times, that is now."""
         if date := self.copies.get((delivery.source, delivery.name)):
-            return Taken.at(date)
+            return BackupTime.at(date)
         files = [(item.path, item.attributes.mtime) for item in delivery.core]
-        skew = self.clock_skew(delivery) or source_clocks.Skew(0, 0)
-        earliest, latest = of_files(files, skew.at_least) or Taken.at(time.time())
+        skew = self.clock_skew(delivery) or source_clocks.ClockSkew(0, 0)
+        earliest, latest = read_file_times(files, skew.at_least) or BackupTime.at(time.time())
         if skew.is_wrong:
-            return Taken(self.clock(delivery.source).last_shipment or earliest, latest)
-        return Taken(earliest - (skew.at_most - skew.at_least), latest)
+            return BackupTime(self.clock(delivery.source).last_shipment or earliest, latest)
+        return BackupTime(earliest - (skew.at_most - skew.at_least), latest)
 
     def _order(self, delivery: Delivery) -> tuple[float, list[tuple[str, int]]]:
         """Return a key that sorts deliveries from old to new."""
-        return self.written(delivery).latest, copied_deliveries.by_numbers(delivery.name)
+        return self.written(delivery).latest, copied_deliveries.build_natural_sort_key(delivery.name)
 
     def _find_copies(self, source: Source) -> None:
         """Note which new deliveries of a source have the time of a copy, and warn of them."""
         timed = [one for one in self.listed[source] if one.newest and not one.reasons and not self.is_later(one)]
         seen = [
-            copied_deliveries.Seen(self.written(one).latest, one.name, one.key not in self.history.complete)
+            copied_deliveries.ListedDelivery(self.written(one).latest, one.name, one.key not in self.history.complete)
             for one in timed
         ]
-        for copy in copied_deliveries.copies(seen):
+        for copy in copied_deliveries.find_copied_deliveries(seen):
             self.copies.update({(source, name): date for name, date in copy.dates.items()})
             self.run.notes.append(copy.warning)
 
@@ -190,7 +190,7 @@ class Arrivals:
         if self.run.reasons or any(self.listed.get(source) for source in own):
             return
         if foreign and not own:
-            self.run.reasons.append(backup_owners.refuse_foreign_places([source.label for source in foreign]))
+            self.run.reasons.append(backup_owners.build_foreign_sources_reason([source.label for source in foreign]))
             return
         excluded = [path for source in own for path in source.excluded]
         hint = f" ({len(excluded)} skipped by exclude, the first is {excluded[0]})" if excluded else ""
@@ -235,7 +235,7 @@ class Arrivals:
                 delivery.refuse(
                     "PARTS_MISSING", f"{delivery.name} has {delivery.parts} parts, the cluster has {members} members"
                 )
-            if (need := with_headroom(delivery.size, self.options["headroom"])) > capacity:
+            if (need := add_headroom(delivery.size, self.options["headroom"])) > capacity:
                 delivery.refuse(
                     "TOO_LARGE", f"{delivery.name} needs {need} bytes with headroom; an empty store has {capacity}"
                 )
@@ -248,7 +248,7 @@ class Arrivals:
         return found
 
     def _standing(self, delivery: Delivery) -> set[str]:
-        return {reason.code for reason in split(delivery.reasons, self.options["accept"])[0]}
+        return {reason.code for reason in split_by_acceptance(delivery.reasons, self.options["accept"])[0]}
 
     def _selected(self, source: Source) -> list[Delivery]:
         """Return all backups of a source, or the newest and each one that may be newer, by the option ``select``."""
@@ -266,7 +266,7 @@ class Arrivals:
 
     def _without_remains(self, found: list[Delivery]) -> list[Delivery]:
         """Return the deliveries without those that are left of a backup that was shipped, and partly deleted since."""
-        remains = {delivery: whole for delivery in found if (whole := self.history.whole_of(delivery))}
+        remains = {delivery: whole for delivery in found if (whole := self.history.find_backup_of_remains(delivery))}
         for delivery, whole in remains.items():
             self.run.notes.append(
                 f"{delivery.name} is skipped: it is what is left of backup {whole}, whose other files were deleted at "
@@ -324,7 +324,7 @@ class Arrivals:
         done: list[Delivery] = []
         young: list[Delivery] = []
         for delivery in found:
-            if delivery.key in complete or _lowest_age(delivery) >= quiet:
+            if delivery.key in complete or _compute_lowest_age(delivery) >= quiet:
                 done.append(delivery)
             else:
                 young.append(delivery)
@@ -375,15 +375,15 @@ class Arrivals:
         """
         if not self.options["snapshot_started"] or self.places[delivery.source].is_foreign:
             return False
-        if self.history.whole_of(delivery):
+        if self.history.find_backup_of_remains(delivery):
             return False
         if self.options["there_before"] is None:
-            return delivery.oldest >= int(utc_seconds(self.options["snapshot_started"]))
+            return delivery.oldest >= int(parse_utc_time(self.options["snapshot_started"]))
         return delivery.key not in self._before(delivery)
 
     def _before(self, delivery: Delivery) -> set[str]:
         """Return the keys of earlier deliveries with this name, or of directories above it that could not be listed."""
-        parts = shown(delivery.name).split("/")
+        parts = escape_invalid_utf8(delivery.name).split("/")
         names = {"/".join(parts[: count + 1]) for count in range(len(parts))}
         looks = [look for look in self.options["there_before"] or () if look["place"] == delivery.source.endpoint.place]
         return {look["backups"][name] for look in looks for name in names if name in look["backups"]}
@@ -420,7 +420,7 @@ class Arrivals:
     def _read_clock(self, requested: Delivery) -> None:
         """Take the time of a backup that has just arrived for the clock of its host, if that is clearly wrong."""
         now = round(time.time())
-        started = utc_seconds(self.options["snapshot_started"])
+        started = parse_utc_time(self.options["snapshot_started"])
         is_plausible = started - MAX_SKEW <= requested.newest <= now + MAX_SKEW
         was_seen_to_arrive = self.options["there_before"] is not None
         if requested.source.clock_skew is None and requested.newest and was_seen_to_arrive and not is_plausible:
@@ -437,8 +437,8 @@ class Arrivals:
             return False
         if self.find_owner(delivery) != self.mine:
             return True
-        why = place.why_not(self.written(delivery).earliest, self.created.get(self.mine, ""))
+        why = place.describe_other_owner(self.written(delivery).earliest, self.created.get(self.mine, ""))
         if why and not delivery.source.named_for:
             self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} is left at the source: {why}.")
             return False
-        return self.run.passes(place.doubt(delivery.name))
+        return self.run.passes(place.check_shared_directory(delivery.name))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a store knows about deliveries, by their keys."""
+"""Remembers which deliveries a store has stored, deleted or refused, so that none is transferred twice."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from pathlib import Path
 
 from .._base.filesystem.disk import write_to_store
 from .._store.archives.sidecar_files import is_sidecar
-from .._store.backups.backup_status import Entry, positions
+from .._store.backups.backup_status import BackupEntry, compute_entry_positions
 from .._store.backups.manifest import Manifest
 from .._store.ledger import ledger_state
 from .._store.retention import backup_fragments
 from .._store.store import ClusterStore
-from .._store.store_identity import stamp
-from .intake import read_note
+from .._store.store_identity import format_id_time
+from .intake import read_optional_json
 from .sources import Delivery
 
 #: Number of the newest backups whose manifests are read in any case
@@ -34,7 +34,7 @@ Ends = t.Dict[str, t.Optional[int]]
 _Row = t.TypeVar("_Row")
 
 
-class Extent(t.NamedTuple):
+class DeliveryExtent(t.NamedTuple):
     """A delivery of several files that was not published, because the backup with this digest has them all."""
 
     digest: str
@@ -45,10 +45,10 @@ class Extent(t.NamedTuple):
     def covers(self, delivery: Delivery) -> bool:
         """Return whether a delivery of the same name is smaller, and has no file with another time."""
         is_as_old = self.oldest <= delivery.oldest and 0 < delivery.newest <= self.newest
-        return is_as_old and _core_size(delivery) < self.size
+        return is_as_old and _sum_core_size(delivery) < self.size
 
 
-class Waiting(t.NamedTuple):
+class WaitingDelivery(t.NamedTuple):
     """A delivery that was seen, and not stored."""
 
     fingerprint: str
@@ -57,7 +57,7 @@ class Waiting(t.NamedTuple):
     size: int
 
 
-class History:
+class DeliveryHistory:
     """The backups that came before this run.
 
     :param lazy: whether to read only the newest manifests, and those that :meth:`look_up` is asked for
@@ -73,20 +73,20 @@ class History:
             if event.kind == "shipped" and (source := event.data.get("source")):
                 self._shipped[source.get("host"), source.get("path")][event.subject] = event.data
         self._file = Path(store.path, "repeated.json")
-        note = read_note(self._file)
+        note = read_optional_json(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
-        self._repeated = _texts(note.get("deliveries"))
+        self._repeated = _read_texts(note.get("deliveries"))
         #: those of them that a deletion can leave a part of, by host and name
-        self._extents = _read_rows(note.get("extents"), Extent)
+        self._extents = _read_rows(note.get("extents"), DeliveryExtent)
         #: deliveries whose content was refused, each with the code of the reason
-        self.unfit = _texts(note.get("unfit"))
+        self.unfit = _read_texts(note.get("unfit"))
         #: schedules of the backups, and clusters that ran beside production, each with the time until which it did
-        self._schedules = _numbers(note.get("schedules"))
-        self._running = _numbers(note.get("running"))
+        self._schedules = _read_numbers(note.get("schedules"))
+        self._running = _read_numbers(note.get("running"))
         #: seconds by which the clock of each host was ahead when it was last measured
-        self.clocks = {host: skew for host, skew in _numbers(note.get("clocks")).items() if skew is not None}
+        self.clocks = {host: skew for host, skew in _read_numbers(note.get("clocks")).items() if skew is not None}
         #: for each source, the newest delivery that its last shipment has left there
-        self.waiting = _read_rows(note.get("waiting"), Waiting)
+        self.waiting = _read_rows(note.get("waiting"), WaitingDelivery)
         self._noted = self._note()
         names = store.backup_names()
         records = store.ledger.state().backups
@@ -97,7 +97,7 @@ class History:
             for name in older
             if records.get(name, {}).get("source") and records[name].get("digest") not in repeated
         }
-        self._entries: list[Entry] = []
+        self._entries: list[BackupEntry] = []
         self._read([name for name in names if name not in self._unread])
 
     def look_up(self, paths: t.Container[str]) -> None:
@@ -120,8 +120,8 @@ class History:
         """Note what the backups in the store contain."""
         self.manifests: list[Manifest] = []
         self._usable: list[Manifest] = []
-        trusted: list[Entry] = []
-        self._verified: dict[str, list[Entry]] = {}
+        trusted: list[BackupEntry] = []
+        self._verified: dict[str, list[BackupEntry]] = {}
         for entry in self._entries:
             if entry.verdict == "ok":
                 self._verified.setdefault(entry.content, []).append(entry)
@@ -133,8 +133,8 @@ class History:
             if entry.usable and not entry.suspect:
                 trusted.append(entry)
         self._by_id = {manifest.id: manifest for manifest in self.manifests}
-        self._wholes: backup_fragments.Wholes | None = None
-        position = positions(trusted)
+        self._wholes: backup_fragments.WholeBackupIndex | None = None
+        position = compute_entry_positions(trusted)
         trusted.sort(key=lambda entry: position[entry.first[0]])
         #: backups that new deliveries are compared with, oldest first
         self.trusted = [entry.manifest for entry in trusted if entry.manifest]
@@ -164,31 +164,32 @@ class History:
         self.stored.update((manifest.source["key"], manifest) for manifest in self._usable)
 
         deleted = {key for key, digest in digests.items() if not digest or digest in self.deleted}
-        passed_over = ledger_state.passed_over(self._log, {*self.stored, *digests})
+        passed_over = ledger_state.list_skipped_deliveries(self._log, {*self.stored, *digests})
         #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
         self.gone = (deleted | passed_over) - set(self.stored)
         #: deliveries that an earlier run has found complete
         self.complete = {*self.stored, *self.gone, *(manifest.source["key"] for manifest in self.manifests)}
 
-    def same(self, content: str) -> Manifest | None:
+    def find_equal_backup(self, content: str) -> Manifest | None:
         """Return the backup with this content, if its last verification succeeded and none of its files is missing."""
         return next(
-            (entry.manifest for entry in self._verified.get(content, ()) if not self._store.lacking(entry)), None
+            (entry.manifest for entry in self._verified.get(content, ()) if not self._store.check_file_sizes(entry)),
+            None,
         )
 
-    def containing(self, part: Manifest) -> Manifest | None:
+    def find_containing_backup(self, part: Manifest) -> Manifest | None:
         """Return a backup of which this is a fragment. One that is suspect or damaged keeps no delivery out."""
         if not all(file.sha256 for file in part.core):
             return None
         if self._wholes is None:
             published_now = [one for one in self.manifests if one.id not in self._by_id and not one.suspect]
-            self._wholes = backup_fragments.Wholes([*self.trusted, *published_now])
-        for whole in self._wholes.of(part):
-            if not self._store.lacking(Entry(whole.id, "published", whole, [])):
+            self._wholes = backup_fragments.WholeBackupIndex([*self.trusted, *published_now])
+        for whole in self._wholes.find_containing(part):
+            if not self._store.check_file_sizes(BackupEntry(whole.id, "published", whole, [])):
                 return whole
         return None
 
-    def whole_of(self, delivery: Delivery) -> str:
+    def find_backup_of_remains(self, delivery: Delivery) -> str:
         """Return the id of the backup of which a delivery is what a deletion at its source has left, or ""."""
         is_one_file = any(item.source == delivery.name for item in delivery.items)
         is_fully_listed = not any(reason.hard for reason in delivery.reasons)
@@ -199,7 +200,7 @@ class History:
             if _is_part_of(delivery, manifest) if manifest else _fits_into(delivery, backup_id, record):
                 return backup_id
         # The files of a pruned backup are unknown, but not the times and the size that a copy of it had here.
-        extent = self._extents.get(_place(delivery))
+        extent = self._extents.get(_format_place(delivery))
         if extent and extent.digest in self.deleted and extent.covers(delivery):
             pruned = (event for event in reversed(self._log) if event.kind == "pruned")
             return next(str(event.subject) for event in pruned if event.data.get("digest") == extent.digest)
@@ -212,7 +213,7 @@ class History:
         if self._wholes and not manifest.suspect:
             self._wholes.add(manifest)
 
-    def names_and_sizes(self) -> set[tuple[str, int]]:
+    def list_names_and_sizes(self) -> set[tuple[str, int]]:
         """Return the file name and the bytes of each good backup that the store has or had."""
         shipped = [event.data for event in self._log if event.kind == "shipped" and event.data.get("source")]
         good = [(record["source"]["path"], record.get("bytes", 0)) for record in shipped if not record.get("suspect")]
@@ -229,17 +230,19 @@ class History:
         return math.inf if until is None else until
 
     def note_schedule(self, schedule: str) -> None:
-        self._schedules = _continued(self._schedules, [schedule])
+        self._schedules = _update_end_times(self._schedules, [schedule])
 
     def note_running(self, clusters: t.Collection[str]) -> None:
         """Note which clusters run beside production now."""
-        self._running = _continued(self._running, clusters)
+        self._running = _update_end_times(self._running, clusters)
 
     def remember(self, delivery: Delivery, digest: str) -> None:
         """Remember that a delivery is the backup with this digest, or a fragment of it."""
         self._repeated[delivery.key] = digest
         if len(delivery.core) > 1:
-            self._extents[_place(delivery)] = Extent(digest, delivery.oldest, delivery.newest, _core_size(delivery))
+            self._extents[_format_place(delivery)] = DeliveryExtent(
+                digest, delivery.oldest, delivery.newest, _sum_core_size(delivery)
+            )
         self._save()
 
     def save(self) -> None:
@@ -283,15 +286,17 @@ def _fits_into(delivery: Delivery, backup_id: str, record: t.Mapping[str, t.Any]
 
     The record has the time of the first file, and the id that of the last.
     """
-    is_as_old = record.get("oldest_mtime", math.inf) <= delivery.oldest and stamp(delivery.newest) <= backup_id[9:]
+    is_as_old = (
+        record.get("oldest_mtime", math.inf) <= delivery.oldest and format_id_time(delivery.newest) <= backup_id[9:]
+    )
     return bool(delivery.newest and is_as_old and delivery.size < record.get("bytes", 0))
 
 
-def _place(delivery: Delivery) -> str:
+def _format_place(delivery: Delivery) -> str:
     return f"{delivery.source.endpoint.place}:{delivery.name}"
 
 
-def _core_size(delivery: Delivery) -> int:
+def _sum_core_size(delivery: Delivery) -> int:
     return sum(item.attributes.size for item in delivery.core)
 
 
@@ -301,17 +306,17 @@ def _read_rows(table: object, kind: t.Callable[[str, int, int, int], _Row]) -> d
     return {place: kind(*row) for place, row in rows if isinstance(row, list) and list(map(type, row)) == form}
 
 
-def _texts(table: object) -> dict[str, str]:
+def _read_texts(table: object) -> dict[str, str]:
     return {key: str(value) for key, value in table.items()} if isinstance(table, dict) else {}
 
 
-def _numbers(table: object) -> Ends:
+def _read_numbers(table: object) -> Ends:
     if not isinstance(table, dict):
         return {}
     return {name: end for name, end in table.items() if end is None or isinstance(end, int)}
 
 
-def _continued(ends: Ends, lasting: t.Collection[str]) -> Ends:
+def _update_end_times(ends: Ends, lasting: t.Collection[str]) -> Ends:
     """Return the ends of things, of which these last now. The others have ended now at the latest."""
     now = math.ceil(time.time())
     ended = {name: now if end is None else end for name, end in ends.items()}

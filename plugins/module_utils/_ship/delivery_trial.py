@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tries the way of a restored cluster's backups: their delivery, and the pull of the store."""
+"""Tests that a restored cluster could deliver its backups, and that the store could pull them."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ import typing as t
 from dataclasses import replace
 
 from .._base.errors import DsmError
-from .._readiness.delivery_tries import DELIVERY, PULL, Try
+from .._readiness.delivery_tries import DELIVERY, PULL, DeliveryTry
 from .._readiness.readiness_types import FAILED, UNTRIED, WORKED
 from .._sftp import password_delivery
 from .._sftp.endpoint import SftpEndpoint
-from .._sftp.password_delivery import ACCOUNT, DIRECTORY, HOST, PASSWORD, SPACE, TRIAL_FILE, Undeliverable
+from .._sftp.password_delivery import ACCOUNT, DIRECTORY, HOST, PASSWORD, SPACE, TRIAL_FILE, UndeliverableError
 from .._sftp.ssh import SshTarget
 from . import recovery_places
-from .glob import split
+from .glob import split_glob_pattern
 from .recovery_places import BACKUP, Known
 
 #: DSM has no setting for another one.
@@ -33,7 +33,7 @@ _REMEDIES = {
 _UNKNOWN_KEY = "the store does not know the key of that host. ship_backups pins those of dsm_recovery_sources"
 
 
-def try_delivery(scp: Known, login: SshTarget, needed: int) -> Try:
+def try_delivery(scp: Known, login: SshTarget, needed: int) -> DeliveryTry:
     """Deliver a file to the destination in the section ``scp``.
 
     :param login: the time limits and the known hosts of the store
@@ -41,46 +41,50 @@ def try_delivery(scp: Known, login: SshTarget, needed: int) -> Try:
     """
     place = recovery_places.describe_destination({"scp": scp})
     if not place:
-        return Try(DELIVERY, place, UNTRIED, "no host and directory are set, and no run can try a bucket as DSM does")
+        return DeliveryTry(
+            DELIVERY, place, UNTRIED, "no host and directory are set, and no run can try a bucket as DSM does"
+        )
     if (scp["authmode"] or "password") != "password":
-        return Try(DELIVERY, place, UNTRIED, "only DSM has the key for this login")
+        return DeliveryTry(DELIVERY, place, UNTRIED, "only DSM has the key for this login")
     if not scp["username"] or not scp["password"]:
-        return Try(DELIVERY, place, UNTRIED, "the account or its password is not set")
+        return DeliveryTry(DELIVERY, place, UNTRIED, "the account or its password is not set")
     target = replace(login, host=scp["server_ip"], user=scp["username"], port=SSH_PORT)
     try:
         is_removed = password_delivery.deliver_trial_file(target, scp["password"], scp["path"], needed)
-    except Undeliverable as error:
-        return Try(DELIVERY, place, FAILED, f"check the {error.cause}, because {error}", _REMEDIES[error.cause])
+    except UndeliverableError as error:
+        return DeliveryTry(DELIVERY, place, FAILED, f"check the {error.cause}, because {error}", _REMEDIES[error.cause])
     except DsmError as error:
-        return Try(DELIVERY, place, UNTRIED, _describe_obstacle(error))
+        return DeliveryTry(DELIVERY, place, UNTRIED, _describe_obstacle(error))
     left = "" if is_removed else f"the account may not remove the file {TRIAL_FILE}, which shipping ignores"
-    return Try(DELIVERY, place, WORKED, left)
+    return DeliveryTry(DELIVERY, place, WORKED, left)
 
 
-def try_pull(source: Known, login: SshTarget) -> Try:
+def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
     """List the directory of a source on another host, with the key of the store."""
     place = recovery_places.describe_source(source)
     port = str(source.get("port", SSH_PORT)).strip()
     if not port.isdecimal() or int(port) > 65535 or not source.get("user"):
-        return Try(PULL, place, FAILED, "the source has no user, or a wrong port", "Correct it in the inventory")
+        return DeliveryTry(
+            PULL, place, FAILED, "the source has no user, or a wrong port", "Correct it in the inventory"
+        )
     target = replace(login, host=str(source["address"]), user=str(source["user"]), port=int(port))
-    directory, _pattern = split(str(source["path"]))
+    directory, _pattern = split_glob_pattern(str(source["path"]))
     try:
         with contextlib.closing(SftpEndpoint(target).connect()) as session:
             session.listdir(directory)
     except OSError as error:
         why = f"{directory} cannot be read ({error.strerror})"
-        return Try(PULL, place, FAILED, why, f"Create it there, and let {target.user} read it")
+        return DeliveryTry(PULL, place, FAILED, why, f"Create it there, and let {target.user} read it")
     except DsmError as error:
         if error.code in ("NO_PARAMIKO", "UNKNOWN_HOST"):
-            return Try(PULL, place, UNTRIED, _describe_obstacle(error))
-        return Try(PULL, place, FAILED, error.message.rstrip("."), error.remedy.rstrip("."))
-    return Try(PULL, place, WORKED)
+            return DeliveryTry(PULL, place, UNTRIED, _describe_obstacle(error))
+        return DeliveryTry(PULL, place, FAILED, error.message.rstrip("."), error.remedy.rstrip("."))
+    return DeliveryTry(PULL, place, WORKED)
 
 
-def try_all(scp: Known, sources: t.Iterable[Known], login: SshTarget, needed: int) -> list[Try]:
+def try_delivery_and_pulls(scp: Known, sources: t.Iterable[Known], login: SshTarget, needed: int) -> list[DeliveryTry]:
     """Try the delivery, and the pull from each source on another host."""
-    remote = recovery_places.sources_on_other_hosts({recovery_places.SOURCES: list(sources)})
+    remote = recovery_places.list_remote_sources({recovery_places.SOURCES: list(sources)})
     return [try_delivery(scp, login, needed), *(try_pull(source, login) for source in remote)]
 
 

@@ -16,25 +16,25 @@ import stat
 import typing as t
 
 from .._base.errors import Refused
-from .._base.output.playbook_commands import defused, reads_like_a_command
-from .._sftp.endpoint import Item, Session
-from .._sftp.sftp import Attributes
-from .._store.archives.sidecar_files import excluded, is_sidecar
+from .._base.output.playbook_commands import escape_command_lookalikes, reads_like_a_command
+from .._sftp.endpoint import ReadSession, TransferFile
+from .._sftp.sftp import FileAttributes
+from .._store.archives.sidecar_files import find_exclude_pattern, is_sidecar
 
 #: Characters that make a part of a path a pattern.
 WILD = frozenset("*?[")
 
 
-class Match(t.NamedTuple):
+class GlobMatch(t.NamedTuple):
     """A path that matches all but the last ``left`` parts of a pattern. ``why``: the error if it cannot be read."""
 
     path: str
     left: int
-    attributes: Attributes = Attributes(0, 0, 0)
+    attributes: FileAttributes = FileAttributes(0, 0, 0)
     why: str = ""
 
 
-def split(pattern: str) -> tuple[str, list[str]]:
+def split_glob_pattern(pattern: str) -> tuple[str, list[str]]:
     """Split a pattern into the directory above its first wildcard (or above its last part) and the parts below."""
     parts = pattern.strip("/").split("/")
     fixed = next((index for index, part in enumerate(parts) if WILD & set(part)), len(parts) - 1)
@@ -49,19 +49,19 @@ class Glob:
     :param within: a path that may match. Wildcards only stand for its parts, so that nothing beside it is listed.
     """
 
-    def __init__(self, session: Session, pattern: str, exclude: tuple[str, ...], within: str = "") -> None:
+    def __init__(self, session: ReadSession, pattern: str, exclude: tuple[str, ...], within: str = "") -> None:
         self._within = within
         self._session = session
         self._exclude = exclude
-        self._top, parts = split(pattern)
+        self._top, parts = split_glob_pattern(pattern)
         self._seen: set[tuple[str, int]] = set()
         #: each excluded path with its pattern
         self.excluded: dict[str, str] = {}
         #: checksum files and signatures by directory and name, also those that do not match
-        self.sidecars: dict[str, dict[str, Item]] = {}
+        self.sidecars: dict[str, dict[str, TransferFile]] = {}
         self.matches = [match for match in list(self._below(self._top, *parts)) if not self._is_alias(match)]
 
-    def _below(self, directory: str, part: str, *rest: str) -> t.Iterator[Match]:
+    def _below(self, directory: str, part: str, *rest: str) -> t.Iterator[GlobMatch]:
         """Yield the matches of the pattern ``part/rest...`` in a directory. Notes excluded paths and sidecar files."""
         try:
             entries = self._candidates(directory, part)
@@ -69,7 +69,7 @@ class Glob:
             yield from self._unreadable(directory, part, len(rest), error)
             return
         # A pattern that asks for excluded names, such as *.tmp, gets them.
-        exclude = tuple(pattern for pattern in self._exclude if not excluded(part, (pattern,)))
+        exclude = tuple(pattern for pattern in self._exclude if not find_exclude_pattern(part, (pattern,)))
         for name, attributes in entries:
             is_hidden = name.startswith(".") and not part.startswith(".")
             if is_hidden:
@@ -77,11 +77,11 @@ class Glob:
             path = posixpath.join(directory, name)
             if reads_like_a_command(name):
                 # No backup has such a name, and messages would repeat it.
-                self.excluded[defused(path)] = "names that read like commands"
+                self.excluded[escape_command_lookalikes(path)] = "names that read like commands"
                 continue
-            excluded_by = excluded(name, exclude)
+            excluded_by = find_exclude_pattern(name, exclude)
             if is_sidecar(name, attributes.size) and not excluded_by:
-                self.sidecars.setdefault(directory, {})[name] = Item(path, name, attributes)
+                self.sidecars.setdefault(directory, {})[name] = TransferFile(path, name, attributes)
             # A directory may have brackets in its name.
             if name != part and not fnmatch.fnmatchcase(name, part):
                 continue
@@ -92,15 +92,15 @@ class Glob:
             elif rest and stat.S_ISDIR(attributes.mode):
                 yield from self._below(path, *rest)
             elif not rest or is_link_or_of_unknown_type:
-                yield Match(path, len(rest), attributes)
+                yield GlobMatch(path, len(rest), attributes)
 
-    def _candidates(self, directory: str, part: str) -> list[tuple[str, Attributes]]:
+    def _candidates(self, directory: str, part: str) -> list[tuple[str, FileAttributes]]:
         """Return the entries of a directory that may match a part. It is only listed if the part has a wildcard."""
         if WILD & set(part):
             return self._entries(directory)
         return [(part, self._session.lstat(posixpath.join(directory, part)))]
 
-    def _unreadable(self, directory: str, part: str, parts_below: int, error: OSError) -> list[Match]:
+    def _unreadable(self, directory: str, part: str, parts_below: int, error: OSError) -> list[GlobMatch]:
         """Return the match that reports an error of :meth:`_candidates`; none if the path just does not exist.
 
         Raises :class:`Refused` for the top of the source, unless only a name without wildcards is missing there.
@@ -114,16 +114,16 @@ class Glob:
         if is_missing:
             return []
         unmatched_parts = parts_below + 1 if has_wildcard else parts_below
-        return [Match(path, unmatched_parts, why=str(error.strerror))]
+        return [GlobMatch(path, unmatched_parts, why=str(error.strerror))]
 
-    def _entries(self, directory: str) -> list[tuple[str, Attributes]]:
+    def _entries(self, directory: str) -> list[tuple[str, FileAttributes]]:
         above = posixpath.join(directory, "")
         if not self._within.startswith(above):
             return self._session.listdir(directory)
         name = self._within[len(above) :].partition("/")[0]
         return [(name, self._session.lstat(above + name))]
 
-    def _is_alias(self, match: Match) -> bool:
+    def _is_alias(self, match: GlobMatch) -> bool:
         """Return whether this is a link (``latest -> sdkms_backup_...``) to a path that matches itself."""
         with contextlib.suppress(OSError):
             if stat.S_ISLNK(match.attributes.mode):

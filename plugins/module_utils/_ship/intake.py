@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What all runs share that bring backups into a store, from delivery hosts or from another store.
+"""The base of shipping and replication: checks the free space, transfers backups into a store, and collects errors.
 
 A refusal only stops the backup that it is about. All refusals are raised together at the end.
 """
@@ -16,42 +16,42 @@ import typing as t
 from dataclasses import replace
 from pathlib import Path
 
-from .._base.errors import DsmError, Refused, reasons_of
+from .._base.errors import DsmError, Refused, list_error_reasons
 from .._base.filesystem import disk
-from .._base.parsers.json_documents import Invalid, load
-from .._base.reasons import Reason, Reasons, split
-from .._report.formatting import count
-from .._sftp.endpoint import Item, Link
-from .._sftp.meter import Meter
+from .._base.parsers.json_documents import InvalidDocumentError, parse_json_object
+from .._base.reasons import Reason, Reasons, split_by_acceptance
+from .._report.formatting import format_count
+from .._sftp.endpoint import ReconnectingLink, TransferFile
+from .._sftp.meter import TransferMeter
 from .._sftp.transfer import Transfer
 from .._store.ledger import events, ledger_state
-from .._store.options import follow
+from .._store.options import build_progress_logger
 from .._store.retention import leftovers
-from .._store.retention.free_space import Room, fitting, with_headroom
+from .._store.retention.free_space import DiskSpace, add_headroom, count_fitting_backups
 from .._store.store import ClusterStore
 from .arguments import Options
 
 
-class Unfit(Refused):
+class UnfitBackupError(Refused):
     """The content of a transferred backup is refused."""
 
 
-def read_note(path: Path) -> dict[str, t.Any]:
+def read_optional_json(path: Path) -> dict[str, t.Any]:
     """Return a document that only saves work; empty if it cannot be read."""
     try:
-        return load(disk.read_bytes(str(path)), path.name)
-    except (OSError, Invalid, DsmError):
+        return parse_json_object(disk.read_bytes(str(path)), path.name)
+    except (OSError, InvalidDocumentError, DsmError):
         return {}
 
 
-class Intake:
+class IntakeRun:
     """One run of a module. Unless ``write`` is set (check mode), it only says what would happen."""
 
     def __init__(self, module: str, options: Options, store: ClusterStore, write: bool) -> None:
         self.options = options
         self.store = store
         self.write = write
-        self.meter = Meter(follow(module), options["rate_limit"])
+        self.meter = TransferMeter(build_progress_logger(module), options["rate_limit"])
         self.backups: list[dict[str, t.Any]] = []
         self.notes: list[str] = []
         self.reasons = Reasons()
@@ -67,17 +67,17 @@ class Intake:
             self.passes([Reason("LEDGER_BROKEN", what, remedy, hard=False)])
         if self.write:
             with self.attempt():
-                self.store.take_back()
-            leftovers.sweep(self.store)
+                self.store.undo_partial_publications()
+            leftovers.delete_leftovers(self.store)
         for manifest in [self.store.entry(name).manifest for name in self.store.backup_names() if name not in known]:
             if manifest is not None:
                 self.record(
-                    ("shipped", manifest.id, {**events.shipped_data(manifest), **copied(manifest.ledger["hash"])})
+                    ("shipped", manifest.id, {**events.build_shipped_data(manifest), **copied(manifest.ledger["hash"])})
                 )
 
     def passes(self, reasons: t.Sequence[Reason]) -> bool:
         """Report reasons. Returns whether all of them are soft and accepted."""
-        standing, accepted = split(list(dict.fromkeys(reasons)), self.options["accept"])
+        standing, accepted = split_by_acceptance(list(dict.fromkeys(reasons)), self.options["accept"])
         self.reasons += standing
         self.accepted += accepted
         return not standing
@@ -89,7 +89,7 @@ class Intake:
             yield
         except (DsmError, OSError) as caught:
             error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
-            for reason in reasons_of(error):
+            for reason in list_error_reasons(error):
                 self.reasons.append(
                     replace(reason, message=about + reason.message, remedy=reason.remedy or error.remedy)
                 )
@@ -110,11 +110,11 @@ class Intake:
     def _disk_failure(self, error: OSError) -> Refused:
         path = str(error.filename or self.store.path)
         if error.errno in disk.FULL:
-            return disk.store_full(path, error)
+            return disk.build_store_full_error(path, error)
         if error.errno == errno.EROFS:
-            return disk.store_unwritable(path, error)
+            return disk.build_unwritable_error(path, error)
         if error.errno in disk.UNSUPPORTED:
-            return disk.unsupported(path, "write, rename or flush a file", error)
+            return disk.build_file_system_error(path, "write, rename or flush a file", error)
         remedy = "Check the disk of the store, and whether this path is immutable ('lsattr -d'), then run this again."
         return Refused(f"{path}: {error.strerror or error}.", "TRANSFER_FAILED", remedy)
 
@@ -123,7 +123,9 @@ class Intake:
         if self.write and not self.store.ledger.chain().problems:
             self.store.ledger.append_all(self.options["run_id"], records)
 
-    def room_for(self, wanted: t.Sequence[tuple[str, str, str, Room]], spare: int, skip: bool) -> int:
+    def count_backups_that_fit(
+        self, wanted: t.Sequence[tuple[str, str, str, DiskSpace]], spare: int, skip: bool
+    ) -> int:
         """Return how many backups (key, name, host, size; newest first) fit if ``spare`` more bytes count as free.
 
         If none does, the event log records for pruning what the newest needs. With ``skip``, it records the older ones
@@ -132,7 +134,7 @@ class Intake:
         free, inodes = self.store.free()
         headroom = self.options["headroom"]
         sizes = [size for *_names, size in wanted]
-        count = fitting(sizes, free + spare, inodes, headroom)
+        count = count_fitting_backups(sizes, free + spare, inodes, headroom)
         left_out = wanted[count:]
         log = self.store.ledger.chain().events
         if not left_out:
@@ -142,16 +144,18 @@ class Intake:
             f"{sum(size.bytes for size in sizes)} bytes and {headroom:.0%} headroom are needed, "
             f"{free + spare} bytes and {inodes} inodes are free; {count} fit, {len(left_out)} backups are {fate}"
         )
-        self.reasons += reasons_of(disk.store_full(self.store.path, OSError(why)))
+        self.reasons += list_error_reasons(disk.build_store_full_error(self.store.path, OSError(why)))
         if count and not skip:
             return count
         newer = [key for key, *_rest in wanted[:count]]
         to_record = left_out if count else left_out[:1]
         for key, name, host, size in to_record:
-            need = Room(with_headroom(size.bytes, headroom), size.files)
+            need = DiskSpace(add_headroom(size.bytes, headroom), size.files)
             data = {"name": name, "host": host, **need._asdict(), "newer": newer}
             is_recorded = (
-                events.repeated(log, "", "no_room", key, data) if count else ledger_state.wanted_room(log) == need
+                events.find_repeated_event(log, "", "no_room", key, data)
+                if count
+                else ledger_state.read_needed_space(log) == need
             )
             if not is_recorded:
                 with self.attempt():
@@ -159,23 +163,25 @@ class Intake:
         return count
 
     @contextlib.contextmanager
-    def landed(self, place: Path, note: Options, link: Link, items: t.Sequence[Item]) -> t.Iterator[dict[str, str]]:
+    def landed(
+        self, place: Path, note: Options, link: ReconnectingLink, items: t.Sequence[TransferFile]
+    ) -> t.Iterator[dict[str, str]]:
         """Transfer files into ``place``/data, and give their SHA-256 by path to a block that checks them.
 
         After an error, the data is kept for a run with the same ``note``, unless it is useless or fills the disk.
         """
-        if read_note(place / "source.json") != note:
+        if read_optional_json(place / "source.json") != note:
             disk.remove_tree(str(place))
         try:
             for directory in (place.parent, place, place / "data"):
                 disk.make_directory(str(directory))
             disk.write_to_store(str(place / "source.json"), json.dumps(note).encode("ascii"))
-            disk.remove_strangers(str(place / "data"), {item.path for item in items})
+            disk.delete_unwanted_files(str(place / "data"), {item.path for item in items})
             yield Transfer(items, place, self.meter).run(note["name"], link, self.options["workers"])
         except (DsmError, OSError) as caught:
             error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
             link.close()
-            if isinstance(error, Unfit) or error.code in ("SOURCE_CHANGED", "STORE_FULL", "TRANSFER_FAILED"):
+            if isinstance(error, UnfitBackupError) or error.code in ("SOURCE_CHANGED", "STORE_FULL", "TRANSFER_FAILED"):
                 with self.attempt():
                     disk.remove_tree(str(place))
             raise
@@ -188,7 +194,7 @@ class Intake:
         if reasons:
             codes = {reason.code for reason in reasons}
             new = sum(item["published"] and not item.get("already") for item in self.backups)
-            what = f"{what} is not complete ({new} stored, {count(len(reasons), 'problem')})."
+            what = f"{what} is not complete ({new} stored, {format_count(len(reasons), 'problem')})."
             error = Refused(what, codes.pop() if len(codes) == 1 else code, reasons=reasons, **returns)
             error.changed = new > 0
             raise error

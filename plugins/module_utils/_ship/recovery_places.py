@@ -14,16 +14,16 @@ Known = t.Mapping[str, t.Any]
 BACKUP, AUDIT_BACKUP, SOURCES = "dsm_recovery_backup", "dsm_recovery_audit_backup", "dsm_recovery_sources"
 
 
-def sources(given: Known) -> list[Known]:
+def list_recovery_sources(given: Known) -> list[Known]:
     """Return the entries of ``dsm_recovery_sources`` that have a path."""
     listed = given.get(SOURCES)
     entries = listed if isinstance(listed, (list, tuple)) else ()
     return [source for source in entries if isinstance(source, t.Mapping) and source.get("path")]
 
 
-def sources_on_other_hosts(given: Known) -> list[Known]:
+def list_remote_sources(given: Known) -> list[Known]:
     """Return the sources of a restored cluster from which the store pulls over SSH."""
-    return [source for source in sources(given) if source.get("address") and not source.get("bucket")]
+    return [source for source in list_recovery_sources(given) if source.get("address") and not source.get("bucket")]
 
 
 def describe_source(source: Known) -> str:
@@ -33,13 +33,13 @@ def describe_source(source: Known) -> str:
 
 def describe_destination(backup: t.Any) -> str:
     """Return where a backup section delivers as ``user@host:directory``, or an empty text if that is no host."""
-    scp = scp_of(backup)
+    scp = read_scp_destination(backup)
     if not scp:
         return ""
     return describe_source({"user": backup["scp"].get("username"), "address": scp["server_ip"], "path": scp["path"]})
 
 
-def scp_of(backup: t.Any) -> dict[str, str]:
+def read_scp_destination(backup: t.Any) -> dict[str, str]:
     """Return server, user and directory of a backup section. It is empty unless it has a server and a directory."""
     scp = backup.get("scp") if isinstance(backup, t.Mapping) else None
     if not isinstance(scp, t.Mapping) or not scp.get("server_ip") or not scp.get("path"):

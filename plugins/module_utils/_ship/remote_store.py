@@ -10,30 +10,30 @@ import contextlib
 import typing as t
 
 from .._base.errors import DsmError, Refused, Unreadable
-from .._base.parsers.json_documents import Invalid, Problem
-from .._sftp.endpoint import Item, Link
-from .._sftp.sftp import Attributes, Sftp
+from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError
+from .._sftp.endpoint import ReconnectingLink, TransferFile
+from .._sftp.sftp import FileAttributes, SftpSession
 from .._sftp.throttle import UNLIMITED, Throttle
 from .._store.archives import sidecar_files
-from .._store.backups.manifest import CLUSTER_ID, Manifest, parse, path_problem
-from .._store.document_formats import as_reasons
+from .._store.backups.manifest import CLUSTER_ID, Manifest, check_relative_path, parse_manifest
+from .._store.document_formats import convert_to_reasons
 from .._store.store_identity import StoreIdentity, parse_identity
 from .source_checksums import BESIDE
 
 _Answer = t.TypeVar("_Answer")
 
 
-class Remote:
+class RemoteDirectory:
     """A directory of the other store. What is missing is empty or None, other errors are :class:`Unreadable`."""
 
-    def __init__(self, link: Link, path: str, throttle: Throttle = UNLIMITED) -> None:
+    def __init__(self, link: ReconnectingLink, path: str, throttle: Throttle = UNLIMITED) -> None:
         self.link = link
         self.path = path
         self._throttle = throttle
         self.label = f"{link.endpoint.label}:{path}"
 
-    def __truediv__(self, name: str) -> Remote:
-        return Remote(self.link, f"{self.path}/{name}", self._throttle)
+    def __truediv__(self, name: str) -> RemoteDirectory:
+        return RemoteDirectory(self.link, f"{self.path}/{name}", self._throttle)
 
     def _ask(self, act: t.Callable[[], _Answer]) -> _Answer | None:
         try:
@@ -49,7 +49,7 @@ class Remote:
 
     def names(self) -> list[str]:
         found = self._ask(lambda: self.link.session.listdir(self.path)) or ()
-        return [name for name, _attributes in found if "/" not in name and not path_problem(name)]
+        return [name for name, _attributes in found if "/" not in name and not check_relative_path(name)]
 
     def read(self, name: str, limit: int = 64 << 20) -> bytes | None:
         return self._ask(lambda: self._read_file(f"{self.path}/{name}", limit))
@@ -57,47 +57,52 @@ class Remote:
     def _read_file(self, path: str, limit: int) -> bytes:
         """Read a document within the rate limit: an event log or a bundle can be large."""
         session = self.link.session
-        if isinstance(session, Sftp):
+        if isinstance(session, SftpSession):
             return session.read(path, limit, self._throttle)
         data = session.read(path, limit)
         self._throttle.wait_for(len(data))
         return data
 
 
-def clusters(root: Remote) -> dict[str, StoreIdentity]:
+def read_remote_identities(root: RemoteDirectory) -> dict[str, StoreIdentity]:
     """Return the clusters in a store, by their ids."""
     documents = {name: root.read(f"{name}/store.json") for name in root.names() if CLUSTER_ID.match(name)}
     try:
         found = {name: parse_identity(data, name) for name, data in documents.items() if data is not None}
-    except Invalid as error:
-        reasons = as_reasons(error.problems, "Check the store there with backup_info of its own release.")
+    except InvalidDocumentError as error:
+        reasons = convert_to_reasons(error.problems, "Check the store there with backup_info of its own release.")
         raise Refused(f"store.json in {root.label} is not usable.", f"OTHER_{reasons[0].code}", "", reasons) from None
     if not found:
         raise Refused(f"There is no store in {root.label}.", "OTHER_MISSING", "Set other.path to its root directory.")
     return found
 
 
-def manifest_of(backups: Remote, name: str, identity: StoreIdentity) -> Manifest | None:
+def read_remote_manifest(backups: RemoteDirectory, name: str, identity: StoreIdentity) -> Manifest | None:
     """Return the manifest of a backup; None if that is being published or deleted, or is no backup.
 
-    Raises ``Invalid``.
+    Raises :class:`InvalidDocumentError`.
     """
     data = backups.read(f"{name}/manifest.json")
     if data is None:
         return None
-    manifest = parse(data, cluster_id=identity.cluster_id, backup_id=name)
+    manifest = parse_manifest(data, cluster_id=identity.cluster_id, backup_id=name)
     generation = identity.generation_of(manifest.fingerprint)
     if generation is None or generation.generation != manifest.generation:
-        raise Invalid([Problem("FOREIGN", "its manifest has a generation that is not in store.json")])
+        raise InvalidDocumentError(
+            [DocumentProblem("FOREIGN", "its manifest has a generation that is not in store.json")]
+        )
     return manifest if manifest.is_backup else None
 
 
-def items_of(backup: Remote, manifest: Manifest) -> list[Item]:
+def list_files_to_fetch(backup: RemoteDirectory, manifest: Manifest) -> list[TransferFile]:
     """Return the files to fetch."""
-    return [Item(f"{backup.path}/data/{file.path}", file.path, Attributes(file.size, 0, 0)) for file in manifest.files]
+    return [
+        TransferFile(f"{backup.path}/data/{file.path}", file.path, FileAttributes(file.size, 0, 0))
+        for file in manifest.files
+    ]
 
 
-def sidecars_of(backup: Remote, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
+def read_remote_sidecars(backup: RemoteDirectory, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
     """Yield checksum files and signatures of a backup, except ``known`` ones. What cannot be read is left out."""
     with contextlib.suppress(DsmError):
         for name in (backup / BESIDE).names()[: sidecar_files.MOST_SIDECARS]:

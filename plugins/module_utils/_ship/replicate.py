@@ -18,28 +18,34 @@ import typing as t
 from pathlib import Path
 
 from .._base.errors import Refused, Unreadable, refuse_unless_accepted
-from .._base.filesystem.disk import aside_of, landed_bytes, make_directory, remove_tree, write_to_store
-from .._base.parsers.json_documents import Invalid, utc_text
+from .._base.filesystem.disk import (
+    build_side_copy_path,
+    count_written_bytes,
+    make_directory,
+    remove_tree,
+    write_to_store,
+)
+from .._base.parsers.json_documents import InvalidDocumentError, format_utc_time
 from .._base.reasons import Reason
 from .._cluster.log_records import (
     BackupRecord,
 )
 from .._readiness import drill_files
-from .._sftp.endpoint import Link
+from .._sftp.endpoint import ReconnectingLink
 from .._sftp.ssh import TRANSIENT
 from .._store import bundles, replica_rules, site_lag
 from .._store.archives import archive_check
-from .._store.backups.backup_status import Entry
+from .._store.backups.backup_status import BackupEntry
 from .._store.backups.manifest import BACKUP_ID, Manifest
-from .._store.backups.verify import read_back
+from .._store.backups.verify import check_files_against_manifest
 from .._store.ledger import events, ledger_state
 from .._store.retention import pins
-from .._store.retention.free_space import Room
-from .._store.store import ClusterStore, identities, names_in
+from .._store.retention.free_space import DiskSpace
+from .._store.store import ClusterStore, list_directory, read_store_identities
 from . import arguments, remote_store, source_checksums
 from .glob import WILD
-from .intake import Intake, Unfit
-from .remote_store import Remote
+from .intake import IntakeRun, UnfitBackupError
+from .remote_store import RemoteDirectory
 
 State = t.Dict[str, t.Any]
 #: Number of the newest backups for which each run looks for more checksum files
@@ -66,27 +72,29 @@ _REMEDIES = {
 }
 
 
-def replicate(options: arguments.Options, write: bool) -> tuple[State, State, State]:
+def replicate_store(options: arguments.Options, write: bool) -> tuple[State, State, State]:
     """Copy and repair. Returns what this store lacked before and what it lacks now, and the results of the module."""
     other = options["other"]
     path = options["other"]["path"]
-    wrong = arguments.path_mistake(path) or WILD & set(path)
+    wrong = arguments.check_absolute_path(path) or WILD & set(path)
     mistakes = [f"other.path is {path!r}; use the absolute path of the root directory there"] if wrong else []
-    arguments.check(options, {"other": other}, mistakes)
+    arguments.require_valid_options(options, {"other": other}, mistakes)
     if not other["host"]:
         path = os.path.realpath(path)
-        arguments.refuse_overlap(options["store"], path)
+        arguments.refuse_store_overlap(options["store"], path)
     site = other["name"] or other["host"] or "other"
-    now = utc_text(time.time())
-    with contextlib.closing(Link(arguments.endpoint(other, options))) as link:
-        root = Remote(link, path.rstrip("/"))
-        theirs = replica_rules.choose(identities(options["store"]), remote_store.clusters(root), options)
+    now = format_utc_time(time.time())
+    with contextlib.closing(ReconnectingLink(arguments.build_endpoint(other, options))) as link:
+        root = RemoteDirectory(link, path.rstrip("/"))
+        theirs = replica_rules.choose_cluster_to_replicate(
+            read_store_identities(options["store"]), remote_store.read_remote_identities(root), options
+        )
         store = ClusterStore(options["store"], theirs)
         if write:
             make_directory(store.path)
         with store.locked(write):
-            mine = identities(options["store"]).get(theirs.cluster_id)
-            store.identity = replica_rules.merged(mine, theirs, site=site, now=now, run_id=options["run_id"])
+            mine = read_store_identities(options["store"]).get(theirs.cluster_id)
+            store.identity = replica_rules.merge_identities(mine, theirs, site=site, now=now, run_id=options["run_id"])
             run = Replication(options, store, write, root / theirs.cluster_id, site)
             if write and store.identity != mine:
                 store.save_identity()
@@ -96,19 +104,21 @@ def replicate(options: arguments.Options, write: bool) -> tuple[State, State, St
     return before, after, returns
 
 
-class Replication(Intake):
-    """One run of :func:`replicate`. It does not begin if the other event log is damaged or was reset."""
+class Replication(IntakeRun):
+    """One run of :func:`replicate_store`. It does not begin if the other event log is damaged or was reset."""
 
-    def __init__(self, options: arguments.Options, store: ClusterStore, write: bool, other: Remote, site: str) -> None:
+    def __init__(
+        self, options: arguments.Options, store: ClusterStore, write: bool, other: RemoteDirectory, site: str
+    ) -> None:
         super().__init__("backup_replicate", options, store, write)
-        self.other = Remote(other.link, other.path, self.meter.throttle)
+        self.other = RemoteDirectory(other.link, other.path, self.meter.throttle)
         self.site = site
         self.only_repair = options["state"] == "repaired"
         self.log = self.other.read("ledger.jsonl", 1 << 30) or b""
-        self.chain, self.doubts = replica_rules.follow(store.other_ledger(), self.log)
+        self.chain, self.doubts = replica_rules.check_other_event_log(store.read_other_event_log(), self.log)
         reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")
-        records = ledger_state.fold(self.chain.events).backups
+        records = ledger_state.fold_events(self.chain.events).backups
         #: the backups of the other store, each with what its event log says
         self.there = {name: records.get(name, {}) for name in (other / "backups").names() if BACKUP_ID.match(name)}
         #: the backups that are missing or damaged here, each with the action that it needs
@@ -117,7 +127,7 @@ class Replication(Intake):
         self.last_backups = dict(self._read_last_backups())
 
     def go(self) -> tuple[State, State, State]:
-        """Copy events, bundles and backups. Returns the same as :func:`replicate`.
+        """Copy events, bundles and backups. Returns the same as :func:`replicate_store`.
 
         The newest backup comes first: if the run fails later, that one is here.
         """
@@ -127,11 +137,11 @@ class Replication(Intake):
         names = {*entries, *self.there, *filter(BACKUP_ID.match, self.store.ledger.state().backups)}
         wanted = list(filter(None, (self._wanted(name, entries.get(name)) for name in sorted(names, reverse=True))))
         taken = {"events": self._take_events(), "parts": list(self._take_documents())}
-        spare = landed_bytes(self.store.incoming_path) + landed_bytes(self.store.repairs_path)
+        spare = count_written_bytes(self.store.incoming_path) + count_written_bytes(self.store.repairs_path)
         sizes = [
-            (manifest.id, manifest.id, self.site, Room(manifest.bytes, len(manifest.files))) for manifest in wanted
+            (manifest.id, manifest.id, self.site, DiskSpace(manifest.bytes, len(manifest.files))) for manifest in wanted
         ]
-        for manifest in wanted[: self.room_for(sizes, spare, skip=False)]:
+        for manifest in wanted[: self.count_backups_that_fit(sizes, spare, skip=False)]:
             action = self.lacking[manifest.id]
             known = len(self.reasons)
             if self.write:
@@ -147,7 +157,11 @@ class Replication(Intake):
                 self._take_late_sidecars(entries.values())
             self._close()
         returns = self.finish(
-            "Replication", "REPLICATION_INCOMPLETE", kept=self.kept, sites=site_lag.sites(self.store), **taken
+            "Replication",
+            "REPLICATION_INCOMPLETE",
+            kept=self.kept,
+            sites=site_lag.list_site_statuses(self.store),
+            **taken,
         )
         done = {
             lack: sorted(backup["id"] for backup in self.backups if backup["action"] == action)
@@ -164,8 +178,12 @@ class Replication(Intake):
         for name in self.there:
             try:
                 document = self.other.read(f"backups/{name}/notes.json")
-                notes = pins.parse(document, self.store.identity.cluster_id, name) if document else pins.NO_NOTES
-            except (Invalid, Unreadable):
+                notes = (
+                    pins.parse_backup_notes(document, self.store.identity.cluster_id, name)
+                    if document
+                    else pins.NO_NOTES
+                )
+            except (InvalidDocumentError, Unreadable):
                 self.notes.append(f"The pin of {name} in the other store cannot be read. If it must stay, pin it here.")
                 continue
             if notes.pin and notes.last_backup_pin:
@@ -176,7 +194,7 @@ class Replication(Intake):
         pinned = []
         for name, pin in sorted(self.last_backups.items()):
             entry = self.store.entry(name)
-            if entry.notes.last_backup_pin or entry.notes.released or entry.having("NOTES_UNREADABLE"):
+            if entry.notes.last_backup_pin or entry.notes.released or entry.select_problems("NOTES_UNREADABLE"):
                 continue
             digest = entry.manifest.digest if entry.manifest else None
             is_here = digest is not None and self.there.get(name, {}).get("digest", digest) == digest
@@ -184,10 +202,10 @@ class Replication(Intake):
                 pinned.append(name)
             if is_here and self.write:
                 with self.attempt():
-                    self.store.note(name, "pinned", pin, write=True)
+                    self.store.annotate_backup(name, "pinned", pin, write=True)
         return pinned
 
-    def _wanted(self, name: str, entry: Entry | None) -> Manifest | None:
+    def _wanted(self, name: str, entry: BackupEntry | None) -> Manifest | None:
         """Compare both copies of a backup. Returns its manifest if the copy of the other store is to be fetched.
 
         :param entry: the directory of the backup in this store, if it has one
@@ -240,7 +258,7 @@ class Replication(Intake):
         self.lacking[name] = "repair"
         digest = record.get("digest") or (mine.digest if mine else None)
         # If the manifest here is intact, only the data of the other copy is needed.
-        manifest_is_intact = mine and record and not events.contradictions(mine, record)
+        manifest_is_intact = mine and record and not events.list_manifest_contradictions(mine, record)
         offered, distrust = self._offered(name, {} if manifest_is_intact else record)
         if distrust:
             self._leave(name, "BOTH_FAILED", f"it is damaged here and in the other store: {distrust}")
@@ -257,17 +275,17 @@ class Replication(Intake):
         if self.there.get(name, {}).get("verdict") == "failed":
             return None, "its verification failed there"
         try:
-            manifest = remote_store.manifest_of(self.other / "backups", name, self.store.identity)
+            manifest = remote_store.read_remote_manifest(self.other / "backups", name, self.store.identity)
             if manifest is None or name not in self.there:
                 self.there.pop(name, None)
                 return None, ""
             logs = {"there": self.there[name], "here": record if record.get("digest") == manifest.digest else {}}
             for where, known in logs.items():
-                if facts := events.contradictions(manifest, known):
+                if facts := events.list_manifest_contradictions(manifest, known):
                     raise Unreadable(
                         f"its manifest is not the one that the event log {where} knows ({', '.join(facts)})"
                     )
-        except (Invalid, Unreadable) as error:
+        except (InvalidDocumentError, Unreadable) as error:
             self.there.get(name, {}).pop("verdict", None)
             return None, str(error)
         return manifest, ""
@@ -279,17 +297,17 @@ class Replication(Intake):
         place = Path(self.store.repairs_path if repair else self.store.incoming_path, name)
         note = {"state": manifest.digest, "name": f"{name} from {self.site}"}
         try:
-            with self.landed(place, note, backup.link, remote_store.items_of(backup, manifest)) as sha256:
+            with self.landed(place, note, backup.link, remote_store.list_files_to_fetch(backup, manifest)) as sha256:
                 for path in (file.path for file in manifest.files if sha256[file.path] != file.sha256):
-                    raise Unfit(f"{path} is not what was stored.", "CORRUPT")
-                for problem in read_back(str(place / "data"), manifest):
+                    raise UnfitBackupError(f"{path} is not what was stored.", "CORRUPT")
+                for problem in check_files_against_manifest(str(place / "data"), manifest):
                     remedy = "Check the memory and the disk of this host, then run this again."
-                    raise Unfit(
+                    raise UnfitBackupError(
                         f"{name} was transferred, but cannot be read back: {problem.message}.", "DAMAGED", remedy
                     )
-                checked = archive_check.check_published(str(place / "data"), list(sha256))
+                checked = archive_check.check_published_completeness(str(place / "data"), list(sha256))
                 for problem in checked.problems:
-                    raise Unfit(f"{problem.message}.", "CORRUPT")
+                    raise UnfitBackupError(f"{problem.message}.", "CORRUPT")
         except Refused as error:
             if error.code not in ("CORRUPT", "SOURCE_CHANGED"):
                 raise
@@ -300,20 +318,22 @@ class Replication(Intake):
             del self.there[name]
             return
         # Checksum files come first, because the manifest ends the work on a backup.
-        source_checksums.keep(Path(self.store.backups_path, name), dict(remote_store.sidecars_of(backup)))
+        source_checksums.write_sidecar_files(
+            Path(self.store.backups_path, name), dict(remote_store.read_remote_sidecars(backup))
+        )
         if repair:
-            self.store.exchange(manifest)
+            self.store.replace_backup(manifest)
         else:
             self.store.publish(manifest)
         del self.lacking[name]
         came = {events.COPIED_FROM: self.site}
         if name not in self.store.ledger.state().backups:
             # A repaired backup may have been shipped here. Then it shows that this event log has lost events.
-            self.record(("shipped", name, {**events.shipped_data(manifest), **({} if repair else came)}))
+            self.record(("shipped", name, {**events.build_shipped_data(manifest), **({} if repair else came)}))
         verdict = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}
         self.record(("verified", name, {**verdict, "not_checked": checked.not_checked, **came}))
 
-    def _take_late_sidecars(self, entries: t.Iterable[Entry]) -> None:
+    def _take_late_sidecars(self, entries: t.Iterable[BackupEntry]) -> None:
         """Copy checksum files and signatures that the newest backups have got there since they were copied."""
         equal = [
             entry
@@ -322,9 +342,11 @@ class Replication(Intake):
         ]
         for entry in equal[-_WATCHED:]:
             backup = Path(self.store.backups_path, entry.id)
-            have = names_in(str(backup), source_checksums.BESIDE)
+            have = list_directory(str(backup), source_checksums.BESIDE)
             with self.attempt():
-                source_checksums.keep(backup, dict(remote_store.sidecars_of(self.other / "backups" / entry.id, have)))
+                source_checksums.write_sidecar_files(
+                    backup, dict(remote_store.read_remote_sidecars(self.other / "backups" / entry.id, have))
+                )
 
     def _take_events(self) -> int:
         """Record new events, then copy the other event log. Returns their number.
@@ -334,15 +356,19 @@ class Replication(Intake):
         if self.doubts:
             return 0
         mine = self.store.ledger.chain()
-        seen = self.store.other_ledger()
+        seen = self.store.read_other_event_log()
         path = f"{self.store.path}/other.jsonl"
-        new = [] if self.only_repair or mine.problems else replica_rules.taken_over(mine.events, self.chain.events)
+        new = (
+            []
+            if self.only_repair or mine.problems
+            else replica_rules.select_events_to_replicate(mine.events, self.chain.events)
+        )
         self.record(*new)
         complete_lines = self.log[: len(self.log) - self.chain.torn]
         if self.write and complete_lines != seen:
             if not complete_lines.startswith(seen):
                 # The other event log was repaired. Keep the previous copy, which has the events that were lost there.
-                write_to_store(aside_of(path, seen, "before-repair"), seen)
+                write_to_store(build_side_copy_path(path, seen, "before-repair"), seen)
             write_to_store(path, complete_lines)
         return len(new)
 
@@ -351,18 +377,20 @@ class Replication(Intake):
         if self.write and not self.only_repair:
             with self.attempt():
                 for name in (self.other / "drills").names():
-                    drill_files.adopt(self.store, name, self.other.read(f"drills/{name}") or b"")
+                    drill_files.adopt_drill(self.store, name, self.other.read(f"drills/{name}") or b"")
         for part in sorted(bundles.PARTS):
             there = self.other / part
-            for name in sorted(bundles.wanted(self.store, part, there.names(), only_repair=self.only_repair)):
-                with self.attempt(), contextlib.suppress(Invalid):
+            for name in sorted(
+                bundles.select_bundles_to_copy(self.store, part, there.names(), only_repair=self.only_repair)
+            ):
+                with self.attempt(), contextlib.suppress(InvalidDocumentError):
                     document = there.read(f"{name}/part.json") or b""
-                    bundle = bundles.parse(
+                    bundle = bundles.parse_bundle(
                         document, cluster_id=self.store.identity.cluster_id, part=part, bundle_id=name
                     )
                     if data := there.read(f"{name}/{bundles.FILE}", bundles.LARGEST):
                         if self.write:
-                            bundles.adopt(self.store, bundle, data)
+                            bundles.write_bundle(self.store, bundle, data)
                         yield f"{part}/{name}"
 
     def _close(self) -> None:
@@ -371,11 +399,13 @@ class Replication(Intake):
             with self.attempt():
                 remove_tree(os.path.join(self.store.repairs_path, name))
         copies = [
-            site_lag.Copy(name, record.get("recorded_at"), record.get("verdict", ""))
+            site_lag.SiteBackup(name, record.get("recorded_at"), record.get("verdict", ""))
             for name, record in self.there.items()
         ]
         missing = [copy for copy in copies if copy.verdict != "failed" and copy.id in self.lacking]
-        site_lag.remember(self.store, site_lag.site(self.site, utc_text(time.time()), sorted(copies), missing))
+        site_lag.record_other_site(
+            self.store, site_lag.build_site_status(self.site, format_utc_time(time.time()), sorted(copies), missing)
+        )
 
     def _leave(self, name: str, code: str, why: str) -> None:
         """Report a backup for which nothing can be done. A failed copy there is the other site's problem."""

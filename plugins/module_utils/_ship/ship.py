@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""How a backup gets from the delivery host into the store.
+"""Ships backups from the delivery hosts into the store.
 
-1. :func:`ship` locks the store.
+1. :func:`ship_backups` locks the store.
 2. :meth:`Shipment.go` lists the sources and waits until their backups are complete (:mod:`deliveries`), and takes
    the newest ones that fit.
 3. :meth:`Shipment.bring` transfers each into ``incoming/``, checks it, publishes it in ``backups/`` and records it.
@@ -25,41 +25,41 @@ from dataclasses import replace
 from pathlib import Path
 
 from .._base.errors import Refused
-from .._base.filesystem.disk import landed_bytes, remove_tree
-from .._base.output.playbook_commands import command
-from .._base.parsers.json_documents import Problem, utc_seconds, utc_text
-from .._base.reasons import Reason, codes
+from .._base.filesystem.disk import count_written_bytes, remove_tree
+from .._base.output.playbook_commands import format_command
+from .._base.parsers.json_documents import DocumentProblem, format_utc_time, parse_utc_time
+from .._base.reasons import Reason, parse_accepted_codes
 from .._cluster.parsers import versions
-from .._sftp.endpoint import changed
+from .._sftp.endpoint import build_source_changed_error
 from .._store.archives import archive_check, sidecar_files
 from .._store.backups import backup_time, suspects
 from .._store.backups.backup_time import MAX_SKEW
-from .._store.backups.freshness import schedule_of, scheduled_start
-from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
-from .._store.backups.node_compatibility import describe
-from .._store.document_formats import as_reasons
+from .._store.backups.freshness import find_scheduled_start, parse_backup_schedule
+from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, SealedKeyCopy
+from .._store.backups.node_compatibility import build_backup_result
+from .._store.document_formats import convert_to_reasons
 from .._store.ledger import events
-from .._store.retention.free_space import Room, fitting, with_headroom
-from .._store.store import ClusterStore, identities
-from .._store.store_identity import next_id
+from .._store.retention.free_space import DiskSpace, add_headroom, count_fitting_backups
+from .._store.store import ClusterStore, read_store_identities
+from .._store.store_identity import build_next_id
 from . import arguments, source_checksums, source_clocks, staged_names
-from .deliveries import Arrivals, shown
-from .delivery_history import History, Waiting
-from .intake import Intake, Unfit, read_note
+from .deliveries import DeliveryCollector, escape_invalid_utf8
+from .delivery_history import DeliveryHistory, WaitingDelivery
+from .intake import IntakeRun, UnfitBackupError, read_optional_json
 from .screening import backup_owners, other_clusters, skipped_sources, split_deliveries
-from .screening.foreign_backups import Doubts
-from .screening.suspect_deliveries import Screening
+from .screening.foreign_backups import ForeignBackupCheck
+from .screening.suspect_deliveries import SuspectScreening
 from .sources import OVER_LIMIT_REMEDY, Delivery, Source
 
 #: Asks the operator's command which cluster the backup at a path belongs to.
 Identify = t.Optional[t.Callable[[str], str]]
 
 
-def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[bool, dict[str, t.Any]]:
+def ship_backups(options: arguments.Options, write: bool, identify: Identify) -> tuple[bool, dict[str, t.Any]]:
     """Ship every backup that the store lacks. Returns whether the store changed, and the results of the module."""
-    sources = arguments.sources(options)
+    sources = arguments.build_sources(options)
     cluster = options["cluster"]
-    clusters = identities(options["store"])
+    clusters = read_store_identities(options["store"])
     store = ClusterStore.open(
         options["store"],
         cluster["fingerprint"],
@@ -74,19 +74,23 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
             links.callback(source.link.close)
         run = Shipment(options, store, write, sources, identify)
         run.go()
-        skipped_sources.report(run, run.history, run.arrivals)
-        if write and store.identity.cluster_id not in clusters and store.unmake():
+        skipped_sources.report_skipped_sources(run, run.history, run.arrivals)
+        if write and store.identity.cluster_id not in clusters and store.delete_if_empty():
             with contextlib.suppress(OSError):
                 os.rmdir(store.path)
         elif write and not clusters:
             run.notes.append("This is a new store. If it had backups before, mount its disk.")
     excluded = [
-        {"host": source.endpoint.host, "path": shown(path), "pattern": pattern}
+        {"host": source.endpoint.host, "path": escape_invalid_utf8(path), "pattern": pattern}
         for source in sources
         for path, pattern in source.excluded.items()
     ]
     listed = [
-        {"place": source.endpoint.place, "path": source.path, "backups": {} if options["brief"] else _keys(found)}
+        {
+            "place": source.endpoint.place,
+            "path": source.path,
+            "backups": {} if options["brief"] else _map_names_to_keys(found),
+        }
         for source, found in run.arrivals.listed.items()
         if not write
     ]
@@ -101,29 +105,29 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
     return run.changed, returns
 
 
-def list_sources(options: arguments.Options) -> dict[str, t.Any]:
+def list_source_deliveries(options: arguments.Options) -> dict[str, t.Any]:
     """List the deliveries at the sources, and read the beginning of the newest. This needs no store.
 
     What a shipment would refuse for good is raised, and what it could be told to accept is in the notes.
     """
     listed = []
     defects: list[Reason] = []
-    for source in arguments.sources(options):
+    for source in arguments.build_sources(options):
         arguments.refuse_bad_path(source.path)
         with contextlib.closing(source.link):
             found = source.deliveries()
             for newest in [delivery for delivery in found if delivery.size][-1:]:
                 source.link.retry(newest.head)
-            split_deliveries.refuse(found)
-        listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
-        defects += _defects(found)
+            split_deliveries.refuse_split_file_parts(found)
+        listed.append({"place": source.endpoint.place, "path": source.path, "backups": _map_names_to_keys(found)})
+        defects += _list_defects(found)
     returns = {"at_sources": listed, "notes": [f"{one.code}: {one.message}" for one in defects if not one.hard]}
     if hard := [reason for reason in defects if reason.hard]:
         raise Refused(hard[0].message, hard[0].code, hard[0].remedy, hard, **returns)
     return returns
 
 
-def _defects(found: t.Sequence[Delivery]) -> list[Reason]:
+def _list_defects(found: t.Sequence[Delivery]) -> list[Reason]:
     """Return what is wrong with the deliveries of a source: for each code, the reason of the newest that has it."""
     largest: dict[str, int] = {}
     for delivery in sorted(found, key=lambda delivery: -delivery.size):
@@ -134,12 +138,12 @@ def _defects(found: t.Sequence[Delivery]) -> list[Reason]:
     return list({reason.code: reason for delivery in readable for reason in delivery.reasons}.values())
 
 
-def _keys(found: t.Iterable[Delivery]) -> dict[str, str]:
-    return {shown(delivery.name): delivery.key for delivery in found}
+def _map_names_to_keys(found: t.Iterable[Delivery]) -> dict[str, str]:
+    return {escape_invalid_utf8(delivery.name): delivery.key for delivery in found}
 
 
-class Shipment(Intake):
-    """One run of :func:`ship`."""
+class Shipment(IntakeRun):
+    """One run of :func:`ship_backups`."""
 
     def __init__(
         self, options: arguments.Options, store: ClusterStore, write: bool, sources: list[Source], identify: Identify
@@ -148,9 +152,12 @@ class Shipment(Intake):
         self.begin()
         self.identify = identify
         self.changed = False
-        self.history = History(store, lazy=options["brief"] and not write)
-        self.arrivals = Arrivals(self, sources, self.history)
-        self.cluster = {**options["cluster"], "members": [_member(node) for node in options["cluster"]["members"]]}
+        self.history = DeliveryHistory(store, lazy=options["brief"] and not write)
+        self.arrivals = DeliveryCollector(self, sources, self.history)
+        self.cluster = {
+            **options["cluster"],
+            "members": [_build_member(node) for node in options["cluster"]["members"]],
+        }
         self.observed = [event for event in store.ledger.chain().events if event.kind == "observed_members"]
         #: the new backups of this run
         self.filed: dict[Delivery, Manifest] = {}
@@ -166,8 +173,8 @@ class Shipment(Intake):
             # Only a transfer shows that a delivery is broken. A plan must not take it for good because it makes none.
             new = [delivery for delivery in new if not self._is_known_as_broken(delivery)]
         unasked = [delivery for delivery in new if delivery is not self.arrivals.requested]
-        self.screening = Screening(self.store, self.options, self.history, self.arrivals, unasked)
-        self.doubts = Doubts(self.options, self.history, self.arrivals, unasked)
+        self.screening = SuspectScreening(self.store, self.options, self.history, self.arrivals, unasked)
+        self.doubts = ForeignBackupCheck(self.options, self.history, self.arrivals, unasked)
         self.suspect: list[Manifest] = []
         ids = self._admit(self._worth_the_room(new))
         for delivery in sorted(found, key=self._may_repeat_the_requested):
@@ -200,7 +207,7 @@ class Shipment(Intake):
             if manifest.fingerprint not in (self.arrivals.mine, self.arrivals.production):
                 groups.setdefault((delivery.source, manifest.fingerprint), []).append(manifest)
         for (source, _cluster), filed in groups.items():
-            other_clusters.report_backups(self, self.history, source, filed)
+            other_clusters.report_other_cluster_backups(self, self.history, source, filed)
 
     def _note_waiting(self) -> None:
         """Note the newest delivery that stays at each source, so that a failover knows of it if its host is lost."""
@@ -210,14 +217,14 @@ class Shipment(Intake):
             self.history.waiting.pop(source.label, None)
             if last := next(filter(self._is_waiting, reversed(found)), None):
                 earliest, latest = (int(min(end, time.time())) for end in self.arrivals.written(last))
-                self.history.waiting[source.label] = Waiting(
+                self.history.waiting[source.label] = WaitingDelivery(
                     self.arrivals.find_owner(last), earliest, latest, last.size
                 )
 
     def _is_waiting(self, delivery: Delivery) -> bool:
         is_stored = delivery.key in self.settled or delivery.key in self.history.complete
         is_no_backup = not delivery.size or any(reason.code == "TOO_SMALL" for reason in delivery.reasons)
-        if is_stored or is_no_backup or self.history.whole_of(delivery):
+        if is_stored or is_no_backup or self.history.find_backup_of_remains(delivery):
             return False
         # One that grew after it was listed is stored with another key.
         return not any((filed.source, filed.name) == (delivery.source, delivery.name) for filed in self.filed)
@@ -259,19 +266,21 @@ class Shipment(Intake):
             return
         self.changed = True
         if not self.write:
-            expected = replace(expected, suspect=tuple(self.screening.at_source(delivery)))
+            expected = replace(expected, suspect=tuple(self.screening.check_at_source(delivery)))
             self._report(delivery, self._with_doubts(delivery, expected), already=False)
             return
 
         incoming = Path(self.store.incoming_path, backup_id)
-        with self.landed(incoming, _note(delivery), delivery.source.link, delivery.items) as sha256:
+        with self.landed(incoming, _build_transfer_note(delivery), delivery.source.link, delivery.items) as sha256:
             self._check_unchanged(delivery)
-            inside = [item for item in delivery.items if sidecar_files.is_sums(item.path, item.attributes.size)]
-            contradictions, beside = source_checksums.check(
+            inside = [
+                item for item in delivery.items if sidecar_files.is_checksum_file(item.path, item.attributes.size)
+            ]
+            contradictions, beside = source_checksums.check_source_checksums(
                 delivery, [*delivery.beside, *inside], incoming / "data", sha256
             )
             if contradictions:
-                raise Unfit(f"{delivery.name} does not match its checksum.", reasons=contradictions)
+                raise UnfitBackupError(f"{delivery.name} does not match its checksum.", reasons=contradictions)
             structure = self._check_structure(delivery, incoming / "data", list(sha256))
             manifest = replace(self._manifest(delivery, backup_id, sha256), structure=structure)
             self._check_cluster(manifest, incoming / "data")
@@ -287,8 +296,8 @@ class Shipment(Intake):
         self._report(delivery, manifest, already=False)
         self._check_order(delivery, manifest)
         self.history.add(manifest)
-        self.record(("shipped", backup_id, events.shipped_data(manifest)))
-        source_checksums.keep(Path(self.store.backups_path, backup_id), beside)
+        self.record(("shipped", backup_id, events.build_shipped_data(manifest)))
+        source_checksums.write_sidecar_files(Path(self.store.backups_path, backup_id), beside)
 
     def _add_generation(self, fingerprint: str) -> None:
         """Add a cluster of the event log to ``store.json``, before its first backup is stored."""
@@ -306,7 +315,7 @@ class Shipment(Intake):
 
     def _with_doubts(self, delivery: Delivery, manifest: Manifest) -> Manifest:
         """Return a manifest as suspect if another cluster may have made the backup. Warns if that is switched off."""
-        doubts = self.doubts.about(delivery, manifest.content)
+        doubts = self.doubts.check_delivery(delivery, manifest.content)
         rival = self.arrivals.places[delivery.source].rival
         is_identified = delivery is self.arrivals.requested or self.identify
         if rival and manifest.fingerprint == self.arrivals.mine and not doubts and not is_identified:
@@ -320,7 +329,7 @@ class Shipment(Intake):
     def _remembering_unfit(self, delivery: Delivery) -> t.Iterator[None]:
         try:
             yield
-        except Unfit as error:
+        except UnfitBackupError as error:
             self.history.unfit[delivery.key] = error.code
             raise
         self.history.unfit.pop(delivery.key, None)
@@ -343,36 +352,36 @@ class Shipment(Intake):
 
         Suspect ones then stay at the source, so that no backup is deleted or skipped for them.
         """
-        if self._fit(new) or "SUSPECT_NO_ROOM" in codes(self.options["accept"]):
+        if self._fit(new) or "SUSPECT_NO_ROOM" in parse_accepted_codes(self.options["accept"]):
             return new
         left = []
         for delivery in new:
-            problems = self.screening.at_source(delivery)
+            problems = self.screening.check_at_source(delivery)
             if self.screening.is_bloated(delivery) and not self._fit([delivery]):
                 problems.append(
-                    Problem("BLOATED", f"it has {delivery.size} bytes, far more than the backups before it")
+                    DocumentProblem("BLOATED", f"it has {delivery.size} bytes, far more than the backups before it")
                 )
             if problems:
                 left.append((delivery, problems))
         if not left:
             return new
         last, problems = left[-1]
-        name = _and_others(last.name, len(left))
+        name = _format_name_and_count(last.name, len(left))
         self.reasons.add(
             "STORE_FULL",
-            f"{name} is suspect and does not fit into the store: {suspects.explained(problems)}.",
+            f"{name} is suspect and does not fit into the store: {suspects.describe_suspicion(problems)}.",
             "Check the delivery host for an intruder. No backup is deleted for a suspect one. If it is good, enlarge "
-            f"the store, or accept it once: {command('ship_backups', dsm_accept='SUSPECT_NO_ROOM')}. After that, "
-            "prune_backups makes room again.",
+            f"the store, or accept it once: {format_command('ship_backups', dsm_accept='SUSPECT_NO_ROOM')}. "
+            "After that, prune_backups makes room again.",
         )
         suspect = dict(left)
         return [delivery for delivery in new if delivery not in suspect]
 
     def _fit(self, deliveries: t.Sequence[Delivery]) -> bool:
         free, inodes = self.store.free()
-        sizes = [Room(delivery.size, len(delivery.items)) for delivery in deliveries]
-        room = free + landed_bytes(self.store.incoming_path)
-        return fitting(sizes, room, inodes, self.options["headroom"]) == len(sizes)
+        sizes = [DiskSpace(delivery.size, len(delivery.items)) for delivery in deliveries]
+        room = free + count_written_bytes(self.store.incoming_path)
+        return count_fitting_backups(sizes, room, inodes, self.options["headroom"]) == len(sizes)
 
     def _report_suspects(self) -> None:
         """One reason for all backups that are suspect in the same way."""
@@ -381,9 +390,14 @@ class Shipment(Intake):
             kinds.setdefault(tuple(problem.code for problem in manifest.suspect), []).append(manifest)
         for problem_codes, alike in kinds.items():
             last = alike[-1]
-            name = _and_others(f"{last.id} ({last.source['path']})", len(alike))
-            what = f"{name} is kept, but suspect, so that nothing relies on it: {suspects.explained(last.suspect)}."
-            remedy = suspects.remedy(self.store.root, self.store.identity.cluster_id, last.id, last.suspect)
+            name = _format_name_and_count(f"{last.id} ({last.source['path']})", len(alike))
+            what = (
+                f"{name} is kept, but suspect, so that nothing relies on it: "
+                f"{suspects.describe_suspicion(last.suspect)}."
+            )
+            remedy = suspects.format_suspect_remedy(
+                self.store.root, self.store.identity.cluster_id, last.id, last.suspect
+            )
             # A run that requests backups goes on until one is beyond doubt.
             is_repeated = problem_codes == (suspects.IN_DOUBT,) and self.arrivals.requested
             are_of_others = all(manifest.fingerprint != self.arrivals.mine for manifest in alike)
@@ -396,22 +410,27 @@ class Shipment(Intake):
             if source.clock_skew is None or not source.endpoint.host:
                 continue
             self.history.clocks[source.endpoint.host] = source.clock_skew
-            warning = source_clocks.warning(source.endpoint.label, source.clock_skew)
+            warning = source_clocks.describe_clock_skew(source.endpoint.label, source.clock_skew)
             if warning and warning not in self.notes:
                 self.notes.append(warning)
 
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
         """Return the ids for the newest deliveries that fit, and discard unfinished transfers that are of no use."""
         incoming = Path(self.store.incoming_path)
-        used_ids = self.store.seen_ids()
-        unfinished = {name: read_note(incoming / name / "source.json") for name in self.store.incoming()}
-        landed = {name: landed_bytes(str(incoming / name)) for name in unfinished}
-        newest_first = [_wanted_room(delivery) for delivery in reversed(new)]
-        fit = self.room_for(newest_first, sum(landed.values()), skip=True)
+        used_ids = self.store.list_used_ids()
+        unfinished = {name: read_optional_json(incoming / name / "source.json") for name in self.store.incoming()}
+        landed = {name: count_written_bytes(str(incoming / name)) for name in unfinished}
+        newest_first = [_build_space_request(delivery) for delivery in reversed(new)]
+        fit = self.count_backups_that_fit(newest_first, sum(landed.values()), skip=True)
         coming = new[len(new) - fit :]
 
         # A delivery whose transfer was begun keeps its id, so that the transfer is continued.
-        ids = {delivery: name for delivery in coming for name in unfinished if unfinished[name] == _note(delivery)}
+        ids = {
+            delivery: name
+            for delivery in coming
+            for name in unfinished
+            if unfinished[name] == _build_transfer_note(delivery)
+        }
         others = {name: note for name, note in unfinished.items() if name not in ids.values()}
         free = self.store.free()[0] + sum(landed[name] for name in ids.values())
         if self.write:
@@ -420,7 +439,7 @@ class Shipment(Intake):
 
         highest = max(filter(BACKUP_ID.match, used_ids), default="")
         for delivery in coming:
-            highest = max(highest, ids.setdefault(delivery, next_id([highest], delivery.newest)))
+            highest = max(highest, ids.setdefault(delivery, build_next_id([highest], delivery.newest)))
         return ids
 
     def _discard(
@@ -433,7 +452,7 @@ class Shipment(Intake):
         :param notes: the note of each transfer, by its id
         :param landed: the bytes of each transfer
         """
-        need = with_headroom(sum(delivery.size for delivery in coming), self.options["headroom"])
+        need = add_headroom(sum(delivery.size for delivery in coming), self.options["headroom"])
         is_useful = {name: self._may_come(note, coming) for name, note in notes.items()}
         for name in sorted(notes, key=lambda name: (is_useful[name], name)):
             if is_useful[name] and need <= free:
@@ -449,7 +468,7 @@ class Shipment(Intake):
         """Add a note if no space will be left for another backup like the largest of this run."""
         free_afterwards = free - sum(delivery.size for delivery in coming)
         largest = max((delivery.size for delivery in coming), default=0)
-        if with_headroom(largest, self.options["headroom"]) > free_afterwards:
+        if add_headroom(largest, self.options["headroom"]) > free_afterwards:
             self.notes.append(
                 f"After this run, {free_afterwards} bytes are free in {self.store.path}: the next backup of {largest} "
                 "bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file system."
@@ -470,11 +489,11 @@ class Shipment(Intake):
         """Return whether the store has these files already, or had this content until retention deleted it."""
         if delivery is self.arrivals.requested:
             return False
-        if stored := self.history.same(manifest.content) or self._find_twin(delivery, manifest):
+        if stored := self.history.find_equal_backup(manifest.content) or self._find_twin(delivery, manifest):
             what = f"the same as {stored.id}"
         elif manifest.digest in self.history.deleted:
             what = "a backup that was deleted from the store earlier"
-        elif stored := self.history.containing(manifest):
+        elif stored := self.history.find_containing_backup(manifest):
             what = f"a fragment of {stored.id}, with {len(manifest.core)} of its {len(stored.core)} files"
         else:
             return False
@@ -492,7 +511,7 @@ class Shipment(Intake):
 
     def _check_number_of_files(self, delivery: Delivery, manifest: Manifest) -> None:
         """Warn if a new backup has fewer files than each of those before it."""
-        if usual := self.screening.usual_files(delivery.source, manifest):
+        if usual := self.screening.count_usual_files(delivery.source, manifest):
             self.notes.append(
                 f"PARTS_MISSING: {manifest.id} ({delivery.name}) may be incomplete: it has {len(manifest.core)} of the "
                 f"{usual} or more files that the backups before it have. Retention keeps the last of those until "
@@ -503,18 +522,18 @@ class Shipment(Intake):
         """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
         time.sleep(max(0.0, delivery.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
         if not delivery.source.still_has(delivery):
-            raise changed(delivery.name, "a second check had a different result")
+            raise build_source_changed_error(delivery.name, "a second check had a different result")
 
     def _check_structure(self, delivery: Delivery, data: Path, paths: list[str]) -> str:
         """Refuse an archive that is cut off, or that unpacks to too much. Returns what could be checked."""
-        structure, problems, _not_checked = archive_check.check(str(data), paths, remark=self.notes.append)
+        structure, problems, _not_checked = archive_check.check_completeness(str(data), paths, remark=self.notes.append)
         if broken := [problem for problem in problems if problem.code != archive_check.OVER_LIMIT]:
             remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
-            raise Unfit(f"{delivery.name} is not complete.", reasons=as_reasons(broken, remedy))
+            raise UnfitBackupError(f"{delivery.name} is not complete.", reasons=convert_to_reasons(broken, remedy))
         for code, message in problems:
             too_large = Reason(code, f"{delivery.name}: {message}.", OVER_LIMIT_REMEDY, hard=False)
-            if code not in codes(self.options["accept"]):
-                raise Unfit(too_large.message, code, reasons=[too_large])
+            if code not in parse_accepted_codes(self.options["accept"]):
+                raise UnfitBackupError(too_large.message, code, reasons=[too_large])
             self.accepted.append(too_large)
             delivery.reasons.append(too_large)
         return structure
@@ -523,13 +542,15 @@ class Shipment(Intake):
         """Refuse a backup if the operator's command does not recognise it, or if another cluster has the same one."""
         what = f"{manifest.source['path']} is not a backup of this cluster"
         if self.identify is not None:
-            with _harmless_path(manifest, data) as path:
+            with _provide_safe_path(manifest, data) as path:
                 output = self.identify(path)
             if not any(mark and mark in output for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
                 remedy = "Check sources, and run the command of identify_argv manually."
-                raise Unfit(f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy)
+                raise UnfitBackupError(
+                    f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy
+                )
         if other := self._of_other_clusters.get(manifest.digest):
-            raise Unfit(
+            raise UnfitBackupError(
                 f"{what}: it is backup {other.id} of cluster {other.cluster_id}.", "FOREIGN", "Correct sources."
             )
 
@@ -537,7 +558,9 @@ class Shipment(Intake):
     def _of_other_clusters(self) -> dict[str, Manifest]:
         """The backups of the other clusters in the store, by their digests."""
         others = [
-            identity for name, identity in identities(self.store.root).items() if name != self.store.identity.cluster_id
+            identity
+            for name, identity in read_store_identities(self.store.root).items()
+            if name != self.store.identity.cluster_id
         ]
         entries = [entry for identity in others for entry in ClusterStore(self.store.root, identity).entries()]
         return {entry.manifest.digest: entry.manifest for entry in reversed(entries) if entry.manifest}
@@ -546,13 +569,14 @@ class Shipment(Intake):
         """Say if a new backup is older than the one that came from its source before it."""
         at = delivery.source.endpoint.host, delivery.source.path
         last = next(
-            (other for other in reversed(self.history.manifests) if backup_owners.is_from(other.source, *at)), None
+            (other for other in reversed(self.history.manifests) if backup_owners.is_from_source(other.source, *at)),
+            None,
         )
         if not last or delivery.key in self.history.complete or delivery is self.arrivals.requested:
             return
-        taken = backup_time.of_manifest(manifest)
+        taken = backup_time.read_manifest_time(manifest)
         if backup_time.COPIED not in manifest.accepted and taken.is_before(
-            backup_time.of_manifest(last).earliest - MAX_SKEW
+            backup_time.read_manifest_time(last).earliest - MAX_SKEW
         ):
             self.notes.append(
                 f"{delivery.name} arrived after backup {last.id}, but counts as older: it was taken {taken.text}. "
@@ -570,11 +594,11 @@ class Shipment(Intake):
             if not (backup / source_checksums.BESIDE / Path(item.path).name).exists()
         ]
         if late and self.write and manifest.source["key"] == delivery.key:
-            wrong, beside = source_checksums.check(delivery, late, backup / "data", sha256)
+            wrong, beside = source_checksums.check_source_checksums(delivery, late, backup / "data", sha256)
             self.passes(
                 [replace(reason, message=f"{manifest.id} is stored. {reason.message}", hard=False) for reason in wrong]
             )
-            source_checksums.keep(backup, {} if wrong else beside)
+            source_checksums.write_sidecar_files(backup, {} if wrong else beside)
 
     # -- what is recorded about a backup ----------------------------------------------------------------------------
     def _manifest(self, delivery: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:
@@ -594,7 +618,9 @@ class Shipment(Intake):
             accepted.add("AUDIT_LOG")
         if (delivery.source, delivery.name) in self.arrivals.copies:
             accepted.add(backup_time.COPIED)
-        sealed_for = [Sealed(**{**node, "joined_at": node["joined_at"] or None}) for node in cluster["sealed_for"]]
+        sealed_for = [
+            SealedKeyCopy(**{**node, "joined_at": node["joined_at"] or None}) for node in cluster["sealed_for"]
+        ]
         files = [FileEntry(path, stat.size, stat.mtime, sha256[path]) for _source, path, stat in delivery.items]
         manifest = Manifest(
             cluster_id=self.store.identity.cluster_id,
@@ -602,7 +628,7 @@ class Shipment(Intake):
             generation=generation.generation if generation else 1,
             id=backup_id,
             sequence=int(backup_id.split("-")[0]),
-            published_at=utc_text(time.time()),
+            published_at=format_utc_time(time.time()),
             run_id=self.options["run_id"],
             version="" if release_is_unsure else cluster["version"],
             members=tuple(cluster["members"]),
@@ -620,12 +646,12 @@ class Shipment(Intake):
             return manifest
         if backup_time.COPIED in accepted:
             date = self.arrivals.copies[delivery.source, delivery.name]
-            return _with_start(manifest, utc_text(date)) if date else manifest
+            return _add_start(manifest, format_utc_time(date)) if date else manifest
         started = self._scheduled_start(delivery, written.earliest)
         if skew and (skew.is_wrong or skew.at_least != skew.at_most):
             # The times of its files only give the latest time.
-            started = started or utc_text(min(written.earliest, time.time()))
-        return _with_assumed_start(manifest, started, written.earliest)
+            started = started or format_utc_time(min(written.earliest, time.time()))
+        return _add_assumed_start(manifest, started, written.earliest)
 
     def _describe_cluster(self, fingerprint: str) -> dict[str, t.Any]:
         """Return the release, the members and the sealed copies of the cluster that made a backup."""
@@ -633,14 +659,14 @@ class Shipment(Intake):
             return {**self.cluster, "sealed_for": self.options["sealed_for"]}
         recorded = self.arrivals.recall(fingerprint)
         sealed_for = [{**node, "member": False} for node in recorded["sealed_for"] or self.options["sealed_for"]]
-        return {**recorded, "members": list(map(_member, recorded["members"])), "sealed_for": sealed_for}
+        return {**recorded, "members": list(map(_build_member, recorded["members"])), "sealed_for": sealed_for}
 
     def _scheduled_start(self, delivery: Delivery, written: float) -> str | None:
         """Return the last scheduled time before a delivery was written, unless that is the time of another backup."""
-        schedule = schedule_of(self.options["cron_schedule"])
+        schedule = parse_backup_schedule(self.options["cron_schedule"])
         if not schedule or not delivery.newest or written > time.time() + MAX_SKEW:
             return None
-        started = scheduled_start(schedule, written)
+        started = find_scheduled_start(schedule, written)
         owner = self.arrivals.find_owner(delivery)
         is_taken = any(
             (other.fingerprint, other.snapshot_started) == (owner, started) for other in self.history.manifests
@@ -657,9 +683,9 @@ class Shipment(Intake):
     def _may_have_another_release(self, cluster: arguments.Options, written: float) -> bool:
         """Return whether the cluster had another DSM release at its last record before a time, or at a later one."""
         records = [event for event in self.observed if event.data.get("fingerprint") == cluster["fingerprint"]]
-        earlier = sum(utc_seconds(event.time) <= written for event in records)
+        earlier = sum(parse_utc_time(event.time) <= written for event in records)
         releases = [str(event.data.get("version") or "") for event in records[max(0, earlier - 1) :]]
-        return any(versions.differ(release, cluster["version"]) for release in releases)
+        return any(versions.releases_differ(release, cluster["version"]) for release in releases)
 
     def _origin(self, delivery: Delivery, clock_skew: int | None) -> dict[str, t.Any]:
         """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""
@@ -680,7 +706,7 @@ class Shipment(Intake):
             self.filed[delivery] = manifest
         if manifest.suspect and not already:
             self.suspect.append(manifest)
-        backup = describe(manifest)
+        backup = build_backup_result(manifest)
         there = {item.path: item.source for item in delivery.items}
         backup["files"] = [{**file, "source_path": there.get(file["path"], delivery.name)} for file in backup["files"]]
         backup.update(published=already or self.write, already=already, place=delivery.source.endpoint.place)
@@ -689,20 +715,20 @@ class Shipment(Intake):
         self.backups.append(backup)
 
 
-def _with_assumed_start(manifest: Manifest, started: str | None, written: float) -> Manifest:
+def _add_assumed_start(manifest: Manifest, started: str | None, written: float) -> Manifest:
     """Add the earliest start of the snapshot, unless a node joined since: the backup would seem too old for it.
 
     The schedule does not prove that a node was a member at that time. Only a requested backup can prove it.
     """
     if started is None:
         return manifest
-    joins = [utc_seconds(node.joined_at) for node in manifest.sealed_for if node.joined_at]
-    if any(utc_seconds(started) - MAX_SKEW <= join <= written + MAX_SKEW for join in joins):
+    joins = [parse_utc_time(node.joined_at) for node in manifest.sealed_for if node.joined_at]
+    if any(parse_utc_time(started) - MAX_SKEW <= join <= written + MAX_SKEW for join in joins):
         return manifest
-    return _with_start(manifest, started)
+    return _add_start(manifest, started)
 
 
-def _with_start(manifest: Manifest, started: str) -> Manifest:
+def _add_start(manifest: Manifest, started: str) -> Manifest:
     """Add a start of the snapshot that no run has observed."""
     sealed_for = tuple(replace(node, member=False) for node in manifest.sealed_for)
     return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
@@ -716,21 +742,21 @@ def _look_alike(one: Delivery, other: Delivery) -> bool:
     return has_same_name and (one.size, one.newest) == (other.size, other.newest)
 
 
-def _wanted_room(delivery: Delivery) -> tuple[str, str, str, Room]:
-    """Return a delivery as :meth:`Intake.room_for` takes it: key, name, host and size."""
-    return delivery.key, delivery.name, delivery.source.endpoint.host, Room(delivery.size, len(delivery.items))
+def _build_space_request(delivery: Delivery) -> tuple[str, str, str, DiskSpace]:
+    """Return a delivery as :meth:`IntakeRun.count_backups_that_fit` takes it: key, name, host and size."""
+    return delivery.key, delivery.name, delivery.source.endpoint.host, DiskSpace(delivery.size, len(delivery.items))
 
 
-def _and_others(name: str, count: int) -> str:
+def _format_name_and_count(name: str, count: int) -> str:
     return f"{name}, like {count - 1} before it," if count > 1 else name
 
 
-def _member(node: arguments.Options) -> dict[str, t.Any]:
+def _build_member(node: arguments.Options) -> dict[str, t.Any]:
     addresses = [str(address) for address in node.get("addresses") or ()]
     return {"name": node["name"], "addresses": addresses, "host_id": str(node.get("host_id") or "")}
 
 
-def _note(delivery: Delivery) -> dict[str, str]:
+def _build_transfer_note(delivery: Delivery) -> dict[str, str]:
     """Return the note by which a later run recognises the unfinished transfer of a delivery."""
     return {
         "state": delivery.state,
@@ -741,13 +767,13 @@ def _note(delivery: Delivery) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def _harmless_path(manifest: Manifest, data: Path) -> t.Iterator[str]:
+def _provide_safe_path(manifest: Manifest, data: Path) -> t.Iterator[str]:
     """Yield the path of a backup for a command of the site. A file whose name could be code gets a link."""
     if manifest.archive is None:
         yield str(data)
         return
     delivered = manifest.archive.path
-    harmless = staged_names.of_files(manifest)[delivered]
+    harmless = staged_names.build_safe_file_names(manifest)[delivered]
     if harmless == delivered:
         yield str(data / delivered)
         return

@@ -12,16 +12,16 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
-from .._base.names import host_pattern, spellings
+from .._base.names import format_known_hosts_name, normalise_names
 from .._base.reasons import Reason, Reasons
-from .._cluster.event_log import EventLog, names_of
+from .._cluster.event_log import EventLog, list_node_aliases
 from .._cluster.log_records import (
     FoldedLog,
     JoinRecord,
 )
 from .._store.backups.suspects import IN_DOUBT
 from .buckets import bucket_settings
-from .screening.backup_owners import Place, refuse_foreign_places
+from .screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 
 Result = t.Mapping[str, t.Any]
 #: Notes of a shipment that begin with these codes are repeated in its summary.
@@ -34,7 +34,7 @@ _OPENS = {
 }
 
 
-def cluster(
+def build_cluster_options(
     folded: FoldedLog, seen: Result | None = None, only: FoldedLog | None = None, endpoints: t.Iterable[Result] = ()
 ) -> dict[str, t.Any]:
     """Return the cluster whose backups are shipped, and the nodes that can open them.
@@ -45,7 +45,7 @@ def cluster(
     :returns: ``cluster`` and ``sealed_for``, options of ``backup_ship``, and ``reasons`` why a run must query members
     """
     seen = seen or {}
-    if not folded and only and _has_one_of(EventLog(only), endpoints):
+    if not folded and only and _knows_any_endpoint(EventLog(only), endpoints):
         folded = only
     # The newest generation may be a recovery that is not accepted yet, which has no backups of its own.
     log = EventLog(folded)
@@ -57,13 +57,13 @@ def cluster(
             "generation": seen.get("generation") or log.generation(log.production).get("generation") or 1,
             "members": seen.get("nodes", log.members()) or [],
         },
-        "sealed_for": _sealed_for(log.joins, seen),
-        "reasons": [reason.as_dict() for reason in _alone_reasons(log)],
+        "sealed_for": _build_sealed_for(log.joins, seen),
+        "reasons": [reason.as_dict() for reason in _check_shipping_without_members(log)],
     }
 
 
-def former_cluster(folded: FoldedLog) -> dict[str, t.Any]:
-    """Return the production that was replaced last, as :func:`cluster` takes it in ``seen``; empty if there is none."""
+def find_former_production(folded: FoldedLog) -> dict[str, t.Any]:
+    """Return the production that was replaced last, if any, for ``seen`` of :func:`build_cluster_options`."""
     log = EventLog(folded)
     retired = [record for record in log.generations if log.is_retired(record["fingerprint"])]
     if not retired:
@@ -74,7 +74,7 @@ def former_cluster(folded: FoldedLog) -> dict[str, t.Any]:
     return {"fingerprint": former["fingerprint"], "version": releases[-1] if releases else "", "nodes": []}
 
 
-def rival_of(folded: FoldedLog, on_the_host: str) -> str:
+def find_rival_cluster(folded: FoldedLog, on_the_host: str) -> str:
     """Return the cluster whose waiting deliveries may be newer than the recovery on a host.
 
     That is production, or the one before it if the host has production itself. A member that was wiped since has not.
@@ -83,28 +83,28 @@ def rival_of(folded: FoldedLog, on_the_host: str) -> str:
     """
     log = EventLog(folded)
     is_production = on_the_host == log.production
-    former = former_cluster(folded) if is_production else {}
+    former = find_former_production(folded) if is_production else {}
     return str(former.get("fingerprint") or log.production or "")
 
 
-def _has_one_of(log: EventLog, endpoints: t.Iterable[Result]) -> bool:
+def _knows_any_endpoint(log: EventLog, endpoints: t.Iterable[Result]) -> bool:
     """Return whether the event log knows a member by the name or the address of one of the endpoints."""
     names: list[str] = []
     for endpoint in endpoints:
         names += [str(endpoint[key]) for key in ("name", "address") if endpoint.get(key)]
-    wanted = spellings(names)
+    wanted = normalise_names(names)
     members = [*log.members(), *log.newest_members]
-    return any(wanted & names_of(member) for member in members)
+    return any(wanted & list_node_aliases(member) for member in members)
 
 
-def _sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[dict[str, t.Any]]:
+def _build_sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[dict[str, t.Any]]:
     """Return the option ``sealed_for`` of ``backup_ship``: each DR node that has joined the cluster."""
     members = {node["name"] for node in seen.get("nodes") or ()}
     return [
         {
             "node": node,
             "platform_id": join.get("platform_id") or "",
-            "version": _sealed_release(join, seen, node in members),
+            "version": _find_sealed_release(join, seen, node in members),
             "joined_at": join.get("joined_at"),
             "member": node in members,
         }
@@ -112,7 +112,7 @@ def _sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[dict[st
     ]
 
 
-def _sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
+def _find_sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
     """Return the DSM release for which the node's copy of the master key is sealed.
 
     It is "" if a member may have been upgraded since it joined, because it then has another copy.
@@ -122,7 +122,7 @@ def _sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
     return "" if member and now and now != sealed else sealed
 
 
-def _alone_reasons(log: EventLog) -> list[Reason]:
+def _check_shipping_without_members(log: EventLog) -> list[Reason]:
     """Return the reasons why a run must query the members: the event log does not show who is a member when a snapshot
     starts.
     """
@@ -136,7 +136,7 @@ def _alone_reasons(log: EventLog) -> list[Reason]:
     return found
 
 
-def sources(
+def select_cluster_sources(
     given: t.Iterable[Result],
     hosts: t.Container[str],
     login: Result | None = None,
@@ -171,21 +171,21 @@ def sources(
     foreign_places: list[str] = []
     used: list[Result] = []
     managed: dict[str, Result] = {}
-    skipped = [_option(source, login) for source in former]
+    skipped = [_build_source_option(source, login) for source in former]
     for source in given:
-        host = _host(source)
-        location = place_of(source)
+        host = _format_host(source)
+        location = read_source_location(source)
         shown = ":".join(filter(None, location))
-        place = Place(log, shipped, fingerprint, location, accept)
+        place = SourceOwnership(log, shipped, fingerprint, location, accept)
         if place.is_used:
             used.append(source)
-        option = _option(source, login)
+        option = _build_source_option(source, login)
         skipped = [other for other in skipped if other != option]
         if place.is_foreign and not source.get("named_for"):
             foreign_places.append(shown)
             skipped.append(option)
             continue
-        option.update(_measured_at(host, hashes, skews))
+        option.update(_build_measured_options(host, hashes, skews))
         if option not in options:
             options.append(option)
             places.append(shown)
@@ -197,12 +197,12 @@ def sources(
         "places": places,
         "managed": list(managed.values()),
         "used": used,
-        "reasons": [refuse_foreign_places(foreign_places).as_dict()] if all_are_foreign else [],
+        "reasons": [build_foreign_sources_reason(foreign_places).as_dict()] if all_are_foreign else [],
         "skipped": skipped,
     }
 
 
-def _measured_at(host: str, hashes: Result | None, skews: Result | None) -> dict[str, t.Any]:
+def _build_measured_options(host: str, hashes: Result | None, skews: Result | None) -> dict[str, t.Any]:
     """Return the options ``hashes`` and ``clock_skew`` of a source, as far as its host has reported them."""
     measured = {}
     if hashes and host in hashes:
@@ -212,18 +212,20 @@ def _measured_at(host: str, hashes: Result | None, skews: Result | None) -> dict
     return measured
 
 
-def place_of(source: Result) -> tuple[str, str]:
+def read_source_location(source: Result) -> tuple[str, str]:
     """Return the host or bucket of a source as manifests name it, and its path."""
     if isinstance(source.get("bucket"), t.Mapping):
-        return bucket_settings.place(source["bucket"]), bucket_settings.pattern(str(source.get("path")))
+        return bucket_settings.format_bucket_address(source["bucket"]), bucket_settings.normalize_bucket_path(
+            str(source.get("path"))
+        )
     return str(source.get("address") or ""), str(source.get("path"))
 
 
-def _option(source: Result, login: Result) -> dict[str, t.Any]:
+def _build_source_option(source: Result, login: Result) -> dict[str, t.Any]:
     """Return a source of the inventory as an item of the option ``sources``."""
     option = {"path": source["path"], "layout": source.get("layout", "single")}
     if "address" in source:
-        option.update(login, host=source["address"], port=_port(source), user=source.get("user"))
+        option.update(login, host=source["address"], port=_read_port(source), user=source.get("user"))
     if source.get("audit_log"):
         option["audit_log"] = source["audit_log"]
     if source.get("named_for"):
@@ -236,36 +238,36 @@ def _option(source: Result, login: Result) -> dict[str, t.Any]:
     return option
 
 
-def _host(source: Result) -> str:
-    return host_pattern(source["address"], _port(source)) if source.get("address") else ""
+def _format_host(source: Result) -> str:
+    return format_known_hosts_name(source["address"], _read_port(source)) if source.get("address") else ""
 
 
-def _port(source: Result) -> int:
+def _read_port(source: Result) -> int:
     """Return the port of a source; 0 if it is not a number, so that the module refuses it with the name of the
     option."""
     port = str(source.get("port", 22)).strip()
     return int(port) if port.isdecimal() else 0
 
 
-def hashes(
+def plan_source_hashes(
     look: Result, given: t.Sequence[Result], managed: t.Sequence[Result], answers: t.Sequence[Result] | None = None
 ) -> dict[str, t.Any]:
     """The files to hash at the delivery hosts, and the hashes that these hosts returned.
 
     :param look: result of ``backup_ship`` in check mode, also of a failed run
     :param given: sources as the inventory has them
-    :param managed: as :func:`sources` returns them
+    :param managed: as :func:`select_cluster_sources` returns them
     :param answers: results of ``source_hash``, each with the managed source that was asked
     :returns: ``files`` to hash by host, their ``newest`` time, ``hosts`` that have some, ``found`` hashes by host and
         path, keys of ``complete`` backups, and ``reasons``: hosts that did not return all hashes, which stops nothing
     """
-    backups = _returns(look).get("backups", ())
+    backups = _read_results(look).get("backups", ())
     found = {}
     reasons = []
     files: dict[str, list[Result]] = {}
     for backup in backups:
         host = backup.get("place", backup["source"]["host"])
-        if backup["already"] or host not in map(_host, given):
+        if backup["already"] or host not in map(_format_host, given):
             continue
         for file in backup["files"]:
             to_hash = {"path": file["source_path"], "size": file["size"], "mtime": file["mtime"]}
@@ -273,26 +275,28 @@ def hashes(
     for source in managed:
         if "backups" not in look and source["address"] not in files:
             reasons.append(
-                _no_hash(source, "was not queried, because the sources could not be listed", look.get("msg"))
+                _build_no_hash_reason(
+                    source, "was not queried, because the sources could not be listed", look.get("msg")
+                )
             )
     for answer in answers or ():
         source = answer["__backup_ship_host"]
         left = answer.get("unhashed")
         if "hashes" not in answer:
             what = "is unreachable" if answer.get("unreachable") else "hashed nothing"
-            reasons.append(_no_hash(source, what, answer.get("msg")))
+            reasons.append(_build_no_hash_reason(source, what, answer.get("msg")))
             continue
         found[source["address"]] = answer["hashes"]
         if left:
             what = f"skipped {len(left)} of {len(left) + len(answer['hashes'])} files"
-            reasons.append(_no_hash(source, what, f"the first is {left[0]['code']}, {left[0]['message']}"))
+            reasons.append(_build_no_hash_reason(source, what, f"the first is {left[0]['code']}, {left[0]['message']}"))
     hosts = [source for source in managed if source["address"] in files]
     keys = [backup["source"]["key"] for backup in backups]
     newest = max((file["mtime"] for there in files.values() for file in there), default=0)
     return {"files": files, "newest": newest, "hosts": hosts, "found": found, "complete": keys, "reasons": reasons}
 
 
-def _no_hash(source: Result, what: str, why: t.Any) -> Result:
+def _build_no_hash_reason(source: Result, what: str, why: t.Any) -> Result:
     lines = str(why or "").strip().splitlines() or ["no reason was given"]
     return Reason(
         "NO_SOURCE_HASH",
@@ -302,28 +306,28 @@ def _no_hash(source: Result, what: str, why: t.Any) -> Result:
     ).as_dict()
 
 
-def _returns(result: Result) -> Result:
+def _read_results(result: Result) -> Result:
     """Return the results of ``backup_ship``. After a failure, they are its ``details``."""
     return result.get("details") or result
 
 
-def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, t.Any]:
+def build_shipment_report(result: Result, node: str = "", requested_at: str = "") -> dict[str, t.Any]:
     """Return the summary of a result of ``backup_ship``, also of a failed run.
 
     :param requested_at: the start of the snapshot that the run has waited for
     :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
         ``requested`` backup, or of one that is ``in_doubt`` instead, and ``lines`` for people
     """
-    returns = _returns(result)
+    returns = _read_results(result)
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_line, new)]
+    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_format_backup_line, new)]
     lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
     return {
-        **_requested(new, requested_at),
+        **_find_requested_backup(new, requested_at),
         "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],
@@ -331,7 +335,7 @@ def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, 
     }
 
 
-def _requested(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
+def _find_requested_backup(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
     """Return the ID of the backup that a run has waited for, under ``in_doubt`` if another cluster may have made it."""
     found = {"requested": "", "in_doubt": ""}
     for backup in new:
@@ -341,7 +345,7 @@ def _requested(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
     return found
 
 
-def _line(backup: Result) -> str:
+def _format_backup_line(backup: Result) -> str:
     """Return the line about a new backup: its size, its state, and which nodes can open it."""
     state = "stored" if backup["published"] else "to be stored"
     suspect = ", but suspect" if backup.get("suspect") else ""

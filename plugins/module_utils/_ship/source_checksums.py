@@ -14,9 +14,9 @@ import stat
 import typing as t
 from pathlib import Path
 
-from .._base.filesystem.disk import make_directory, pieces, write_to_store
+from .._base.filesystem.disk import make_directory, read_in_chunks, write_to_store
 from .._base.reasons import Reasons
-from .._sftp.endpoint import Item, Link
+from .._sftp.endpoint import ReconnectingLink, TransferFile
 from .._store.archives import sidecar_files
 from .sources import Delivery
 
@@ -28,8 +28,8 @@ _REMEDY = (
 )
 
 
-def check(
-    delivery: Delivery, files: t.Sequence[Item], data: Path, sha256: t.Mapping[str, str]
+def check_source_checksums(
+    delivery: Delivery, files: t.Sequence[TransferFile], data: Path, sha256: t.Mapping[str, str]
 ) -> tuple[Reasons, dict[str, bytes]]:
     """Compare the copy in ``data``, whose ``sha256`` is known by path, with its ``hashes`` and with checksum ``files``.
 
@@ -41,16 +41,16 @@ def check(
     kept: dict[str, bytes] = {}
     for item in sorted(files, key=lambda item: item.source):
         name = posixpath.basename(item.path)
-        text = _read(delivery.source.link, item)
-        claims = sidecar_files.claims(item.source, sidecar_files.read_sums(text), paths)
+        text = _read_sidecar(delivery.source.link, item)
+        claims = sidecar_files.match_checksums_to_files(item.source, sidecar_files.parse_checksum_file(text), paths)
         all_claims += [(item.source, file, values) for file, values in claims.items()]
         if item.path not in sha256 and (
-            claims or sidecar_files.signed(name) in (posixpath.basename(delivery.name), *kept)
+            claims or sidecar_files.find_signed_file(name) in (posixpath.basename(delivery.name), *kept)
         ):
             kept[name] = text
     for speaker, file, values in all_claims:
         for algorithm, value in dict(sorted(values)).items():
-            real = sha256[paths[file]] if algorithm == "sha256" else _hash(data / paths[file], algorithm)
+            real = sha256[paths[file]] if algorithm == "sha256" else _hash_file(data / paths[file], algorithm)
             if (algorithm, real) not in values:
                 reasons.add("SOURCE_HASH", f"{speaker} says {algorithm} {value} of {file}, which has {real}.", _REMEDY)
             elif algorithm == "sha256":
@@ -59,7 +59,7 @@ def check(
 
 
 @functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
-def _read(link: Link, item: Item) -> bytes:
+def _read_sidecar(link: ReconnectingLink, item: TransferFile) -> bytes:
     """Return a small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
     with contextlib.suppress(OSError):
         if stat.S_ISREG(item.attributes.mode):
@@ -67,15 +67,15 @@ def _read(link: Link, item: Item) -> bytes:
     return b""
 
 
-def _hash(path: Path, algorithm: str) -> str:
+def _hash_file(path: Path, algorithm: str) -> str:
     # In FIPS mode, MD5 is only allowed if it is not used for security.
     hasher = hashlib.new(algorithm, usedforsecurity=False)
-    for piece in pieces(str(path)):
+    for piece in read_in_chunks(str(path)):
         hasher.update(piece)
     return hasher.hexdigest()
 
 
-def keep(backup: Path, files: t.Mapping[str, bytes]) -> None:
+def write_sidecar_files(backup: Path, files: t.Mapping[str, bytes]) -> None:
     """Store files beside a backup, which is valid without them."""
     for name, content in files.items():
         for directory in (backup.parent, backup, backup / BESIDE):

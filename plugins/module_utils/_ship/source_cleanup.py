@@ -10,9 +10,9 @@ import posixpath
 import re
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
-from .._base.parsers.json_documents import SHA256, Problem
+from .._base.parsers.json_documents import SHA256, DocumentProblem
 from .._store.backups import backup_time
-from .._store.backups.manifest import path_problem
+from .._store.backups.manifest import check_relative_path
 from .buckets import bucket_settings
 
 #: The part of a source path behind the directory that deliveries arrive in.
@@ -21,7 +21,7 @@ _BUCKETS_STAY = "the store can only read a bucket, so let a lifecycle rule there
 Data = Mapping[str, Any]
 
 
-class File(NamedTuple):
+class SourceFile(NamedTuple):
     """One file at the source: absolute path, size (bytes), mtime (s) and SHA-256 (hex) that it must have."""
 
     path: str
@@ -30,62 +30,72 @@ class File(NamedTuple):
     sha256: str
 
 
-def plan(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[File], list[Problem]]]:
+def plan_source_cleanup(
+    options: Data, root: str, now: float
+) -> Iterator[tuple[Data, list[SourceFile], list[DocumentProblem]]]:
     """Yield the backups that the options of ``source_clean`` select, oldest first, with files and reasons to keep
     them."""
     mine = [backup for backup in options["backups"] if isinstance(backup.get("source"), dict)]
     mine = [backup for backup in mine if backup["source"].get("host") == options["host"]]
     newer = sum(not backup.get("suspect") for backup in mine)
-    for backup in _oldest_first(mine):
-        files, reasons = _files(backup, root)
+    for backup in _sort_oldest_first(mine):
+        files, reasons = _list_source_files(backup, root)
         if backup.get("suspect"):
-            reasons.append(Problem("SUSPECT", "it is suspect"))
+            reasons.append(DocumentProblem("SUSPECT", "it is suspect"))
         else:
             newer -= 1
         if backup.get("verified") is not True or backup.get("published") is not True:
-            reasons.append(Problem("NOT_VERIFIED", "the store has not verified it"))
+            reasons.append(DocumentProblem("NOT_VERIFIED", "the store has not verified it"))
         if newer < options["keep"]:
-            reasons.append(Problem("NEWEST", f"one of the {options['keep']} newest from this source"))
+            reasons.append(DocumentProblem("NEWEST", f"one of the {options['keep']} newest from this source"))
         age = now - max((file.mtime for file in files), default=now)
         if age <= options["older_than"]:
-            reasons.append(Problem("TOO_YOUNG", f"it is {age:.0f} s old, {options['older_than']:.0f} s are required"))
+            reasons.append(
+                DocumentProblem("TOO_YOUNG", f"it is {age:.0f} s old, {options['older_than']:.0f} s are required")
+            )
         if options["only"] is None or str(backup.get("id")) in options["only"]:
             yield {"id": str(backup.get("id")), "name": str(backup["source"].get("path"))}, files, reasons
 
 
-def _oldest_first(backups: Sequence[Data]) -> list[Data]:
-    def arrival(backup: Data) -> backup_time.Arrival:
+def _sort_oldest_first(backups: Sequence[Data]) -> list[Data]:
+    def arrival(backup: Data) -> backup_time.BackupArrival:
         is_whole = "sequence" in backup and all(map(_is_described, backup.get("files") or ()))
-        return backup_time.arrival_of(backup) if is_whole else backup_time.Arrival(int(backup.get("sequence", 0)), None)
+        return (
+            backup_time.read_arrival(backup)
+            if is_whole
+            else backup_time.BackupArrival(int(backup.get("sequence", 0)), None)
+        )
 
-    position = backup_time.positions(map(arrival, backups))
+    position = backup_time.compute_backup_positions(map(arrival, backups))
     return sorted(backups, key=lambda backup: position[int(backup.get("sequence", 0))])
 
 
-def _files(backup: Data, root: str) -> tuple[list[File], list[Problem]]:
+def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[DocumentProblem]]:
     """Return the files of a backup at the source, and the reasons if their paths cannot be determined."""
     name = str(backup["source"].get("path"))
     layout = backup["source"].get("layout")
     listed = backup.get("files")
     if layout not in ("single", "per_node"):
-        return [], [Problem("LAYOUT", f"layout {layout} does not show where each file was")]
+        return [], [DocumentProblem("LAYOUT", f"layout {layout} does not show where each file was")]
     if not listed or not all(map(_is_described, listed)):
-        return [], [Problem("NOT_DESCRIBED", "size, time and SHA-256 of its files are missing")]
+        return [], [DocumentProblem("NOT_DESCRIBED", "size, time and SHA-256 of its files are missing")]
     alone = len(listed) == 1 and posixpath.basename(name) == listed[0]["path"]
     files = [
-        File(name if alone else f"{name}/{item['path']}", item["size"], item["mtime"], item["sha256"])
+        SourceFile(name if alone else f"{name}/{item['path']}", item["size"], item["mtime"], item["sha256"])
         for item in listed
     ]
-    outside = [file.path for file in files if not file.path.startswith(f"{root}/") or path_problem(file.path[1:])]
-    return files, [Problem("OUTSIDE", f"{path} is not below {root}") for path in outside]
+    outside = [
+        file.path for file in files if not file.path.startswith(f"{root}/") or check_relative_path(file.path[1:])
+    ]
+    return files, [DocumentProblem("OUTSIDE", f"{path} is not below {root}") for path in outside]
 
 
 def _is_described(item: Any) -> bool:
-    typed = isinstance(item, dict) and all(map(isinstance, map(item.get, File._fields), (str, int, int, str)))
-    return typed and not path_problem(item["path"]) and bool(SHA256.match(item["sha256"]))
+    typed = isinstance(item, dict) and all(map(isinstance, map(item.get, SourceFile._fields), (str, int, int, str)))
+    return typed and not check_relative_path(item["path"]) and bool(SHA256.match(item["sha256"]))
 
 
-def summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None = None) -> dict[str, Any]:
+def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None = None) -> dict[str, Any]:
     """Return the ``places`` to clean, and from the results there the ``removed`` ids and a line for what ``stays``.
 
     A place has an inventory ``name`` (by default ``store``), an address ``host`` and the directory ``root``.
@@ -94,7 +104,7 @@ def summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None 
     stays = []
     for source in sources:
         if source.get("bucket"):
-            stays.append(f"kept: {bucket_settings.place(source['bucket'])} ({_BUCKETS_STAY})")
+            stays.append(f"kept: {bucket_settings.format_bucket_address(source['bucket'])} ({_BUCKETS_STAY})")
         else:
             places.append((source.get("name", store), source.get("address", ""), _BELOW.sub("", str(source["path"]))))
     removed: set[str] = set()

@@ -9,45 +9,45 @@ from __future__ import annotations
 import typing as t
 
 from .._store.backups.backup_time import MAX_SKEW
-from .._store.backups.freshness import spoken
+from .._store.backups.freshness import format_age
 
 Result = t.Mapping[str, t.Any]
 
 
-def hosts_to_ask(managed: t.Sequence[Result], store: str) -> list[Result]:
+def list_clock_hosts(managed: t.Sequence[Result], store: str) -> list[Result]:
     """Return the hosts whose clocks are read one after the other: the sources, between two readings on the store."""
     on_store = {"name": store, "address": ""}
     return [on_store, *managed, on_store] if managed else []
 
 
-def skews(answers: t.Sequence[Result]) -> dict[str, int]:
+def compute_clock_skews(answers: t.Sequence[Result]) -> dict[str, int]:
     """Return the seconds by which the clock of each source is ahead. One that did not tell its time is left out.
 
-    :param answers: results of ``date +%s`` on :func:`hosts_to_ask`
+    :param answers: results of ``date +%s`` on :func:`list_clock_hosts`
     """
-    times = [_time_in(answer) for answer in answers]
+    times = [_read_time(answer) for answer in answers]
     if not times or times[0] is None or times[-1] is None:
         return {}
     found = {}
     for answer, time in zip(answers[1:-1], times[1:-1]):
         if time is not None:
-            found[answer["__backup_ship_host"]["address"]] = difference(time, times[0], times[-1])
+            found[answer["__backup_ship_host"]["address"]] = compute_clock_skew(time, times[0], times[-1])
     return found
 
 
-def _time_in(answer: Result) -> int | None:
+def _read_time(answer: Result) -> int | None:
     printed = str(answer.get("stdout") or "").strip()
     return int(printed) if printed.isdecimal() else None
 
 
-def difference(time: int, before: int, after: int) -> int:
+def compute_clock_skew(time: int, before: int, after: int) -> int:
     """Return how far a clock is ahead at least, which was read between two times of the store."""
     if time > after:
         return time - after
     return min(0, time - before)
 
 
-class Skew(t.NamedTuple):
+class ClockSkew(t.NamedTuple):
     """How far a clock was ahead (s) when it dated a file. The two differ if it was set around that time."""
 
     at_least: int
@@ -55,7 +55,7 @@ class Skew(t.NamedTuple):
     is_wrong: bool = False  # the clock was set back by an unknown amount: the file is dated in the future
 
 
-class Clock(t.NamedTuple):
+class SourceClock(t.NamedTuple):
     """What is known about the clock of a source. It may have been set since the last shipment."""
 
     measured: int | None  # how far it is ahead now
@@ -63,7 +63,7 @@ class Clock(t.NamedTuple):
     last_shipment: float | None  # when the last backup came from there
     now: float
 
-    def skew_at(self, mtime: int, later: t.Iterable[int] = ()) -> Skew | None:
+    def skew_at(self, mtime: int, later: t.Iterable[int] = ()) -> ClockSkew | None:
         """Return how far the clock was ahead when it dated a file, or None if it was never measured.
 
         Those differences count by which the file was written between the last shipment and now.
@@ -76,18 +76,18 @@ class Clock(t.NamedTuple):
         fitting = [skew for skew in known if self._fits(mtime - skew)]
         if not fitting and self._fits(mtime):
             # The clock is right again, or was.
-            return Skew(0, 0)
+            return ClockSkew(0, 0)
         if not fitting:
             is_wrong = self.measured is not None and mtime - self.measured > self.now + MAX_SKEW
-            return Skew(known[0], known[0], is_wrong)
+            return ClockSkew(known[0], known[0], is_wrong)
         if max(fitting) - min(fitting) <= MAX_SKEW:
-            return Skew(fitting[0], fitting[0])
+            return ClockSkew(fitting[0], fitting[0])
         at_least, at_most = min(fitting), max(fitting)
         if self.measured == at_most:
             # A clock that was set forward keeps the order of files, so this one is older than those with higher times.
             after_the_step = [time - at_most for time in later if not self._fits(time - at_least)]
             at_least = max([at_least, *(mtime - time + 1 for time in after_the_step)])
-        return Skew(min(at_least, at_most), at_most)
+        return ClockSkew(min(at_least, at_most), at_most)
 
     def _fits(self, written: float) -> bool:
         if self.last_shipment is None:
@@ -95,12 +95,12 @@ class Clock(t.NamedTuple):
         return self.last_shipment - MAX_SKEW <= written <= self.now + MAX_SKEW
 
 
-def warning(host: str, skew: int | None) -> str:
+def describe_clock_skew(host: str, skew: int | None) -> str:
     """Return a sentence about a clock that differs by more than synchronised clocks do, else an empty text."""
     if skew is None or abs(skew) <= MAX_SKEW:
         return ""
     direction = "ahead of" if skew > 0 else "behind"
     return (
-        f"CLOCK_SKEW: the clock of {host} is {spoken(abs(skew))} {direction} that of the store. The times of backups "
-        "follow the store. Correct the clock that is wrong (timedatectl set-ntp true)."
+        f"CLOCK_SKEW: the clock of {host} is {format_age(abs(skew))} {direction} that of the store. "
+        "The times of backups follow the store. Correct the clock that is wrong (timedatectl set-ntp true)."
     )

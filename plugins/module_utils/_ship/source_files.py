@@ -13,11 +13,11 @@ import stat
 import typing as t
 from pathlib import Path
 
-from .._base.parsers.json_documents import Problem
-from .source_cleanup import File
+from .._base.parsers.json_documents import DocumentProblem
+from .source_cleanup import SourceFile
 
 
-class State(t.NamedTuple):
+class FileState(t.NamedTuple):
     """Identity, size and times (ns) of a file. Any write to the file, or replacing it, changes at least one of them,
     even if size and mtime are made to look the same."""
 
@@ -29,16 +29,16 @@ class State(t.NamedTuple):
     links: int
 
 
-def state(path: str) -> State | None:
+def read_file_state(path: str) -> FileState | None:
     """Return the current state of the file at a path; None if it cannot be read."""
     try:
         found = os.lstat(path)
     except OSError:
         return None
-    return State(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, found.st_ctime_ns, found.st_nlink)
+    return FileState(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, found.st_ctime_ns, found.st_nlink)
 
 
-def sha256_of(path: str, size: int, mtime: int | None) -> str | Problem:
+def hash_source_file(path: str, size: int, mtime: int | None) -> str | DocumentProblem:
     """Return the SHA-256 (hex) of a file, or why it has none.
 
     It must be a regular file with this size and time (s; None: any) before it is read and afterwards.
@@ -58,23 +58,31 @@ def sha256_of(path: str, size: int, mtime: int | None) -> str | Problem:
         finally:
             os.close(file)
     except FileNotFoundError:
-        return Problem("GONE", f"{path} no longer exists")
+        return DocumentProblem("GONE", f"{path} no longer exists")
     except OSError as error:
-        return Problem("UNREADABLE", f"{path} cannot be read: {error.strerror}")
-    return hasher.hexdigest() if same else Problem("CHANGED", f"{path} has another type, size or time than expected")
+        return DocumentProblem("UNREADABLE", f"{path} cannot be read: {error.strerror}")
+    return (
+        hasher.hexdigest()
+        if same
+        else DocumentProblem("CHANGED", f"{path} has another type, size or time than expected")
+    )
 
 
-def difference(file: File) -> Problem | None:
+def check_source_file(file: SourceFile) -> DocumentProblem | None:
     """Return how a file differs from its copy in the store. A host may show another mtime after a clock change."""
-    if _by_link(file):
-        return Problem("LINK", f"a symbolic link points to {file.path}")
-    found = sha256_of(file.path, file.size, None)
-    if isinstance(found, Problem):
+    if _is_behind_link(file):
+        return DocumentProblem("LINK", f"a symbolic link points to {file.path}")
+    found = hash_source_file(file.path, file.size, None)
+    if isinstance(found, DocumentProblem):
         return found
-    return None if found == file.sha256 else Problem("CHANGED", f"{file.path} differs from the transferred file")
+    return (
+        None if found == file.sha256 else DocumentProblem("CHANGED", f"{file.path} differs from the transferred file")
+    )
 
 
-def remove(name: str, files: t.Mapping[File, State | None], root: str) -> list[Problem]:
+def delete_delivery_files(
+    name: str, files: t.Mapping[SourceFile, FileState | None], root: str
+) -> list[DocumentProblem]:
     """Remove the files of the delivery ``name``, then its own directories if they are empty. Returns what stopped it.
 
     ``files``: each with its state from before it was read. If one has changed or cannot be removed, the rest stays.
@@ -82,14 +90,14 @@ def remove(name: str, files: t.Mapping[File, State | None], root: str) -> list[P
     # The first pass only checks, so that a changed file keeps the whole delivery.
     for removing in (False, True):
         for file, before in files.items():
-            now = state(file.path)
-            if before is None or now is None or not _same(before, now) or _by_link(file):
-                return [Problem("CHANGED", f"{file.path} is no longer the file that was read")]
+            now = read_file_state(file.path)
+            if before is None or now is None or not _is_unchanged(before, now) or _is_behind_link(file):
+                return [DocumentProblem("CHANGED", f"{file.path} is no longer the file that was read")]
             try:
                 if removing:
                     os.unlink(file.path)
             except OSError as error:
-                return [Problem("REMOVE_FAILED", f"{file.path} cannot be removed: {error.strerror or error}")]
+                return [DocumentProblem("REMOVE_FAILED", f"{file.path} cannot be removed: {error.strerror or error}")]
     for directory in sorted({above for file in files for above in Path(file.path).parents}, reverse=True):
         if f"{directory}/".startswith(f"{name}/") and str(directory).startswith(f"{root}/"):
             with contextlib.suppress(OSError):
@@ -97,11 +105,11 @@ def remove(name: str, files: t.Mapping[File, State | None], root: str) -> list[P
     return []
 
 
-def _by_link(file: File) -> bool:
+def _is_behind_link(file: SourceFile) -> bool:
     return os.path.realpath(os.path.dirname(file.path)) != os.path.dirname(file.path)
 
 
-def _same(before: State, now: State) -> bool:
+def _is_unchanged(before: FileState, now: FileState) -> bool:
     """Return whether a file is unchanged.
 
     Removing another hard link to it only changes its ctime. On some mounts the inode may change at any time: there an

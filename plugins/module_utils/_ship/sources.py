@@ -18,15 +18,15 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.errors import DsmError, Refused
-from .._base.output.playbook_commands import defused, reads_like_a_command
-from .._base.parsers.json_documents import digest
+from .._base.output.playbook_commands import escape_command_lookalikes, reads_like_a_command
+from .._base.parsers.json_documents import hash_json
 from .._base.reasons import Reason
-from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
-from .._sftp.sftp import Attributes, Piece
+from .._sftp.endpoint import ReadSession, ReconnectingLink, TransferEndpoint, TransferFile, build_source_read_error
+from .._sftp.sftp import FileAttributes, FilePiece
 from .._store.archives import sidecar_files, sstable
 from .._store.backups import suspects
-from .._store.backups.manifest import path_problem
-from .glob import WILD, Glob, Match
+from .._store.backups.manifest import check_relative_path
+from .glob import WILD, Glob, GlobMatch
 from .screening import merged_backups
 
 #: Limits for levels of directories and for entries of a backup: no delivery may keep the store busy forever.
@@ -72,18 +72,18 @@ _SOFT = {
 class Source:
     """One item of the option ``sources``, and the connection to it."""
 
-    endpoint: Endpoint
+    endpoint: TransferEndpoint
     path: str
     layout: str = "single"
     hashes: t.Mapping[str, str] = field(default_factory=dict)
     clock_skew: int | None = None
     exclude: tuple[str, ...] = sidecar_files.EXCLUDE
     shared_with_audit_log: bool = False
-    #: see :class:`backup_owners.Naming`. If it is empty, deliveries of other clusters stay at the source.
+    #: see :class:`backup_owners.SourceNaming`. If it is empty, deliveries of other clusters stay at the source.
     named_for: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
-        self.link = Link(self.endpoint)
+        self.link = ReconnectingLink(self.endpoint)
         self.label = f"{self.endpoint.label}:{self.path}"
         #: the paths that the last listing has excluded, each with its pattern
         self.excluded: dict[str, str] = {}
@@ -108,7 +108,7 @@ class Source:
     def _listed(self, only: t.Collection[str], within: str = "") -> list[Delivery]:
         def afresh() -> list[Delivery]:
             self.link.session.forget()
-            return discover(self.link.session, self, only, within)
+            return discover_deliveries(self.link.session, self, only, within)
 
         found = self.link.retry(afresh)
         if self.clock_skew is None:
@@ -116,7 +116,9 @@ class Source:
         return found
 
 
-def discover(session: Session, source: Source, only: t.Collection[str] = (), within: str = "") -> list[Delivery]:
+def discover_deliveries(
+    session: ReadSession, source: Source, only: t.Collection[str] = (), within: str = ""
+) -> list[Delivery]:
     """Return all backups of a source, oldest first; with ``only``, just those of these names.
 
     :param within: a path beside which nothing is listed
@@ -127,14 +129,14 @@ def discover(session: Session, source: Source, only: t.Collection[str] = (), wit
         source.audit_logs = sorted(audit_logs)
         source.excluded = {**glob.excluded, **dict.fromkeys(source.audit_logs, "*audit*")}
     matches = [match for match in glob.matches if match.path not in audit_logs]
-    groups = _by_delivery(source, matches)
-    beside = _sidecars_by_path(matches, glob.sidecars)
+    groups = _group_by_delivery(source, matches)
+    beside = _match_sidecars(matches, glob.sidecars)
     wanted = set(only or groups)
     found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
     return sorted(found, key=lambda delivery: (delivery.newest, delivery.name))
 
 
-def _by_delivery(source: Source, matches: t.Iterable[Match]) -> dict[str, list[Match]]:
+def _group_by_delivery(source: Source, matches: t.Iterable[GlobMatch]) -> dict[str, list[GlobMatch]]:
     """Return the matches that form each delivery in the layout of a source, by the name of the delivery."""
     groups = collections.defaultdict(list)
     for match in matches:
@@ -147,7 +149,9 @@ def _by_delivery(source: Source, matches: t.Iterable[Match]) -> dict[str, list[M
     return groups
 
 
-def _sidecars_by_path(matches: t.Iterable[Match], sidecars: t.Mapping[str, dict[str, Item]]) -> dict[str, list[Item]]:
+def _match_sidecars(
+    matches: t.Iterable[GlobMatch], sidecars: t.Mapping[str, dict[str, TransferFile]]
+) -> dict[str, list[TransferFile]]:
     """Return the sidecar files that may belong to each match, by its path. ``sidecars``: by directory and name."""
     names = collections.defaultdict(list)
     for match in matches:
@@ -156,7 +160,7 @@ def _sidecars_by_path(matches: t.Iterable[Match], sidecars: t.Mapping[str, dict[
             names[directory].append(name)
     by_path = {}
     for directory, by_name in sidecars.items():
-        for name, own in sidecar_files.beside(by_name, names[directory]).items():
+        for name, own in sidecar_files.match_sidecars_to_deliveries(by_name, names[directory]).items():
             by_path[posixpath.join(directory, name)] = [by_name[sidecar] for sidecar in own]
     return by_path
 
@@ -167,7 +171,7 @@ def _is_audit_log(path: str, pattern: str) -> bool:
     return any(suspects.is_audit_log(name) and "audit" not in part.lower() for name, part in parts)
 
 
-def _is_sidecar(file: Match | Item) -> bool:
+def _is_sidecar(file: GlobMatch | TransferFile) -> bool:
     is_file = stat.S_IFMT(file.attributes.mode) not in (0, stat.S_IFDIR)
     return is_file and sidecar_files.is_sidecar(posixpath.basename(file.path), file.attributes.size)
 
@@ -176,7 +180,12 @@ class Delivery:
     """One backup at a source, as it was when it was listed. ``name`` is its path there."""
 
     def __init__(
-        self, session: Session, source: Source, name: str, matches: list[Match], beside: t.Mapping[str, list[Item]]
+        self,
+        session: ReadSession,
+        source: Source,
+        name: str,
+        matches: list[GlobMatch],
+        beside: t.Mapping[str, list[TransferFile]],
     ) -> None:
         self.source = source
         self.name = name
@@ -184,7 +193,7 @@ class Delivery:
         self._visited = 0
         self._directories: set[str] = set()
         self.listed = time.monotonic()
-        self.items: list[Item] = []
+        self.items: list[TransferFile] = []
         self.reasons: list[Reason] = []
         self._collect(matches)
         self.items.sort(key=lambda item: item.path)
@@ -198,26 +207,28 @@ class Delivery:
         self.newest = max(times)
         self.key = self.identity(self.core)
         #: changes with any sign that a file was written
-        self.state = digest([self.key, [item.attributes.etag or item.attributes.changed_ns for item in self.core]])
+        self.state = hash_json([self.key, [item.attributes.etag or item.attributes.changed_ns for item in self.core]])
         #: SHA-256 of the files that were hashed at the source, by their path there
         self.hashes = {item.source: source.hashes[item.source] for item in self.items if item.source in source.hashes}
         self.parts = self._count_nodes(matches) if source.layout == "per_node" else 1
         self._check_files()
-        self.reasons += self.mixture()
+        self.reasons += self.check_merged_backups()
 
-    def identity(self, items: t.Iterable[Item]) -> str:
+    def identity(self, items: t.Iterable[TransferFile]) -> str:
         """Return the hash of its host and name, and of path, size and time of these files."""
         files = [[item.path, item.attributes.size, item.attributes.mtime] for item in items]
-        return digest({"host": self.source.endpoint.place, "name": self.name, "files": files})
+        return hash_json({"host": self.source.endpoint.place, "name": self.name, "files": files})
 
-    def mixture(self) -> list[Reason]:
+    def check_merged_backups(self) -> list[Reason]:
         """Return a reason if this looks like several backups that the path of the source does not tell apart."""
         if len(self.core) < 2:
             return []
         pattern = posixpath.dirname(self.source.path) if self.source.layout == "per_node" else self.source.path
         is_named_by_wildcard = self.source.layout != "together" and not WILD.isdisjoint(pattern)
-        files = [merged_backups.File(item.path, item.attributes.size, item.attributes.mtime) for item in self.core]
-        return merged_backups.reasons(self.name, files, is_named_by_wildcard)
+        files = [
+            merged_backups.DeliveredFile(item.path, item.attributes.size, item.attributes.mtime) for item in self.core
+        ]
+        return merged_backups.check_single_backup(self.name, files, is_named_by_wildcard)
 
     @property
     def is_archived(self) -> bool:
@@ -237,22 +248,24 @@ class Delivery:
     def head(self) -> bytes:
         """Read the beginning of its largest file."""
         largest = max(self.items, key=lambda item: item.attributes.size)
-        pieces = iter([Piece(largest.source, 0, min(HEAD, largest.attributes.size), listed=largest.attributes)])
+        pieces = iter([FilePiece(largest.source, 0, min(HEAD, largest.attributes.size), listed=largest.attributes)])
         try:
             return b"".join(data for _piece, data in self.source.link.session.fetch(lambda _most: next(pieces, None)))
         except OSError as error:
-            raise at_source(error) from None
+            raise build_source_read_error(error) from None
 
     def refuse(self, code: str, message: str) -> None:
         """Add a reason against this backup."""
-        self.reasons.append(Reason(code, f"{defused(message)}.", _HARD.get(code) or _SOFT[code], code in _HARD))
+        self.reasons.append(
+            Reason(code, f"{escape_command_lookalikes(message)}.", _HARD.get(code) or _SOFT[code], code in _HARD)
+        )
 
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
         """Refuse it if any of these paths is far smaller than the ``largest`` one beside it."""
-        for name in sidecar_files.implausible(sizes, largest):
+        for name in sidecar_files.list_too_small_files(sizes, largest):
             self.refuse("TOO_SMALL", f"{name} has {sizes[name]} bytes, the largest one in its directory {largest}")
 
-    def _collect(self, matches: list[Match]) -> None:
+    def _collect(self, matches: list[GlobMatch]) -> None:
         # If the matches are in several directories, paths below the common one tell their files apart.
         common = posixpath.commonpath([posixpath.dirname(match.path) for match in matches])
         for path, left, attributes, why in matches:
@@ -264,24 +277,24 @@ class Delivery:
             else:
                 self._visit(path, attributes)
 
-    def _visit(self, path: str, attributes: Attributes) -> None:
+    def _visit(self, path: str, attributes: FileAttributes) -> None:
         """Take a regular file, a link to one of the same backup, or all that is in a directory."""
         self._visited += 1
         relative = posixpath.relpath(path, self._base)
-        problem = "reads like a command" if reads_like_a_command(relative) else path_problem(path.strip("/"))
+        problem = "reads like a command" if reads_like_a_command(relative) else check_relative_path(path.strip("/"))
         if self._visited >= MOST_ENTRIES:
             if self._visited == MOST_ENTRIES:
                 self.refuse("TOO_MANY_FILES", f"{self._root} has {MOST_ENTRIES} or more entries")
         elif problem:
             self.refuse("BAD_NAME", f"{path!r}: its name {problem}")
         elif stat.S_ISREG(attributes.mode):
-            self.items.append(Item(path, relative, attributes))
+            self.items.append(TransferFile(path, relative, attributes))
         elif stat.S_ISLNK(attributes.mode):
             with contextlib.suppress(OSError):
                 target = self._session.realpath(path)
                 attributes = self._session.lstat(target)
                 if stat.S_ISREG(attributes.mode) and target.startswith(f"{self._session.realpath(self._root)}/"):
-                    self.items.append(Item(target, relative, attributes))
+                    self.items.append(TransferFile(target, relative, attributes))
                     return
             self.refuse("SYMLINK_OUTSIDE", f"{path} is a symbolic link, and not to a file of this backup")
         elif not stat.S_ISDIR(attributes.mode):
@@ -297,18 +310,22 @@ class Delivery:
         system = tuple(pattern for pattern in self.source.exclude if pattern in sidecar_files.SYSTEM)
         unfinished = tuple(pattern for pattern in self.source.exclude if pattern in sidecar_files.UNFINISHED)
         try:
-            entries = [entry for entry in self._session.listdir(path) if not sidecar_files.excluded(entry[0], system)]
+            entries = [
+                entry
+                for entry in self._session.listdir(path)
+                if not sidecar_files.find_exclude_pattern(entry[0], system)
+            ]
         except OSError as error:
             self.refuse("SOURCE_UNREADABLE", f"{path} cannot be listed: {error.strerror}")
             return
         if not entries:
             self.refuse("EMPTY_PART", f"the directory {path} is empty")
         for name, attributes in entries:
-            if sidecar_files.excluded(name, unfinished):
+            if sidecar_files.find_exclude_pattern(name, unfinished):
                 self.refuse("UNFINISHED_PART", f"{path}/{name} has the name of an incomplete file")
             self._visit(f"{path}/{name}", attributes)
 
-    def _count_nodes(self, matches: list[Match]) -> int:
+    def _count_nodes(self, matches: list[GlobMatch]) -> int:
         """Return how many nodes delivered their part, a directory or a file.
 
         If there are both, only directories count: otherwise a marker file could hide that the directory of a node is
@@ -350,10 +367,10 @@ class Delivery:
 
     def _may_be_empty(self, path: str, table: t.Mapping[str, int]) -> bool:
         """Return whether Cassandra's list of a table has this file. The size of the list usually shows this already."""
-        contents = sstable.contents_of(path)
-        if contents not in table or sstable.names_all(contents, table):
+        contents = sstable.find_toc_path(path)
+        if contents not in table or sstable.toc_lists_all_files(contents, table):
             return contents in table
         try:
-            return path.rpartition("-")[2] in sstable.components(self._session.read(contents, sstable.LONGEST_CONTENTS))
+            return path.rpartition("-")[2] in sstable.parse_toc(self._session.read(contents, sstable.LONGEST_CONTENTS))
         except OSError:
             return False

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The names under which the files of a backup get to commands of the site. Pure.
+"""Gives the files of a backup names that are safe to pass to a command of the site. Pure.
 
 Whoever can deliver a file chooses its name, and a command may hand that name to a shell. So characters that mean
 something there become underscores. All others stay, because the vendor's restore may depend on them.
@@ -20,24 +20,24 @@ from .._store.backups.manifest import Manifest
 _MAY_BE_CODE = re.compile(r"""[$`;&|<>()'"\\*?\[\]{}!#]|^[-~]|(?<= )[-~]""")
 
 
-def of_files(manifest: Manifest) -> dict[str, str]:
+def build_safe_file_names(manifest: Manifest) -> dict[str, str]:
     """Return the new path of each file, by its path in the backup."""
     if manifest.archive:
         # This name becomes part of a command, where a blank would begin another word.
-        return {manifest.archive.path: _harmless(manifest.archive.path).replace(" ", "_")}
-    return of_tree(file.path for file in manifest.files)
+        return {manifest.archive.path: _make_name_safe(manifest.archive.path).replace(" ", "_")}
+    return build_safe_tree_names(file.path for file in manifest.files)
 
 
-def of_tree(paths: t.Iterable[str]) -> dict[str, str]:
+def build_safe_tree_names(paths: t.Iterable[str]) -> dict[str, str]:
     """Return the new path of each file. No two files or directories get the same one."""
     files = list(paths)
     entries = {path.rsplit("/", depth)[0] for path in files for depth in range(path.count("/") + 1)}
     renamed = {"": ""}
     taken: set[str] = set()
     # Directories come before their contents, and names that stay before those that might take their place.
-    for entry in sorted(entries, key=lambda entry: (entry.count("/"), _harmless_end(entry) != entry, entry)):
+    for entry in sorted(entries, key=lambda entry: (entry.count("/"), _make_last_name_safe(entry) != entry, entry)):
         directory, _slash, name = entry.rpartition("/")
-        new = f"{renamed[directory]}/{_harmless(name)}".lstrip("/")
+        new = f"{renamed[directory]}/{_make_name_safe(name)}".lstrip("/")
         while new in taken:
             new += "_"
         taken.add(new)
@@ -45,11 +45,11 @@ def of_tree(paths: t.Iterable[str]) -> dict[str, str]:
     return {path: renamed[path] for path in files}
 
 
-def _harmless(name: str) -> str:
-    visible = "".join("_" if text_encoding.is_unseen(character) else character for character in name)
+def _make_name_safe(name: str) -> str:
+    visible = "".join("_" if text_encoding.is_invisible(character) else character for character in name)
     return _MAY_BE_CODE.sub("_", visible)
 
 
-def _harmless_end(path: str) -> str:
+def _make_last_name_safe(path: str) -> str:
     directory, slash, name = path.rpartition("/")
-    return f"{directory}{slash}{_harmless(name)}"
+    return f"{directory}{slash}{_make_name_safe(name)}"

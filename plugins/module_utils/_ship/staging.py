@@ -17,15 +17,15 @@ from dataclasses import asdict, replace
 from pathlib import PurePosixPath
 
 from .._base.errors import Refused, Unreadable
-from .._base.filesystem.disk import pieces
-from .._base.output.playbook_commands import command
-from .._sftp.endpoint import Link
-from .._sftp.meter import Meter
-from .._sftp.sftp import Attributes, Sftp
-from .._store.backups.backup_status import distinct
-from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, dump, tree_digest
-from .._store.backups.node_compatibility import describe
-from .._store.options import follow
+from .._base.filesystem.disk import read_in_chunks
+from .._base.output.playbook_commands import format_command
+from .._sftp.endpoint import ReconnectingLink
+from .._sftp.meter import TransferMeter
+from .._sftp.sftp import FileAttributes, SftpSession
+from .._store.backups.backup_status import list_distinct_backups
+from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, compute_tree_digest, dump_manifest
+from .._store.backups.node_compatibility import build_backup_result
+from .._store.options import build_progress_logger
 from .._store.store import ClusterStore
 from . import arguments, staged_names
 from .sources import DEEPEST
@@ -35,53 +35,57 @@ _GRACE = 604800.0
 _ELSEWHERE = "Use an absolute path of a directory that the user can write to, and that no other process writes to."
 
 
-def newest(store: ClusterStore) -> str:
+def find_newest_usable_backup(store: ClusterStore) -> str:
     """Return the newest backup whose last verification did not fail.
 
     A damaged event log may hide failures, and is refused.
     """
-    store.ledger.trusted()
-    found = distinct(entry for entry in store.entries() if entry.usable)
+    store.ledger.require_intact()
+    found = list_distinct_backups(entry for entry in store.entries() if entry.usable)
     if not found:
-        remedy = f"Ship one first: {command('ship_backups')}."
+        remedy = f"Ship one first: {format_command('ship_backups')}."
         raise Refused(f"{store.path} has no usable backup.", "NOT_PUBLISHED", remedy)
     return found[-1].id
 
 
-def stage(options: arguments.Options, write: bool) -> tuple[bool, dict[str, t.Any]]:
+def stage_backup(options: arguments.Options, write: bool) -> tuple[bool, dict[str, t.Any]]:
     """Copy a backup to a node unless it is there. Returns whether the node changed, and the results of the module."""
     push = options["push"]
     fingerprint = (options["cluster"] or {}).get("fingerprint") or ""
     mistakes = [] if fingerprint or options["cluster_id"] else ["set cluster_id or cluster to select the cluster"]
-    arguments.check(options, {"push": push}, mistakes if push["host"] else [*mistakes, "push.host is empty"])
-    if why := arguments.path_mistake(push["path"]):
+    arguments.require_valid_options(
+        options, {"push": push}, mistakes if push["host"] else [*mistakes, "push.host is empty"]
+    )
+    if why := arguments.check_absolute_path(push["path"]):
         raise Refused(f"The target directory {push['path']!r} cannot be used: it {why}.", "BAD_TARGET", _ELSEWHERE)
     store = ClusterStore.require(options["store"], cluster_id=options["cluster_id"] or "", fingerprint=fingerprint)
-    backup_id = newest(store) if options["id"] == "newest" else options["id"]
-    with contextlib.closing(Link(arguments.endpoint(push, options))) as link, store.reading(backup_id):
-        copy = _Copy(link, store, backup_id, options)
+    backup_id = find_newest_usable_backup(store) if options["id"] == "newest" else options["id"]
+    with contextlib.closing(ReconnectingLink(arguments.build_endpoint(push, options))) as link, store.reading(
+        backup_id
+    ):
+        copy = _StagedCopy(link, store, backup_id, options)
         # Without a lock, another run would delete the unfinished copy of this one as a leftover.
         lock = store.staging(backup_id, f"{link.endpoint.place}:{copy.top}") if write else contextlib.nullcontext()
         try:
             with lock, copy.meter.timing(f"{backup_id} to {link.endpoint.label}", copy.manifest.bytes):
-                changed = link.retry(lambda: copy.bring(write), attempts=5)
+                changed = link.retry(lambda: copy.copy_to_node(write), attempts=5)
         except OSError as error:
             what = f"{link.endpoint.label}: {error.filename or copy.top}: {error.strerror}."
             raise Refused(what, "BAD_TARGET", _ELSEWHERE) from None
-    staged = {**described(copy.manifest, copy.target), "host": push["host"]}
+    staged = {**build_staged_result(copy.manifest, copy.target), "host": push["host"]}
     return changed, {"cluster_id": staged["cluster_id"], "staged": staged, **copy.meter.returns()}
 
 
-def described(manifest: Manifest, directory: str) -> dict[str, t.Any]:
+def build_staged_result(manifest: Manifest, directory: str) -> dict[str, t.Any]:
     """Return the copy of a backup in a directory of the node, with the names that its files have there."""
-    names = staged_names.of_files(manifest)
+    names = staged_names.build_safe_file_names(manifest)
     files = [replace(file, path=names[file.path]) for file in manifest.files]
     archive = files[0] if manifest.archive else None
     return {
-        **describe(manifest),
+        **build_backup_result(manifest),
         "files": [asdict(file) for file in files],
         "archive": archive.path if archive else None,
-        "sha256": archive.sha256 if archive else tree_digest(files),
+        "sha256": archive.sha256 if archive else compute_tree_digest(files),
         "directory": directory,
         "manifest_path": f"{directory}/manifest.json",
         "path": f"{directory}/data/{archive.path}" if archive else f"{directory}/data",
@@ -92,39 +96,39 @@ def read_published_file(directory: str, backup_id: str, file: FileEntry) -> t.It
     """Read a file of a backup in the store. Raises :class:`Unreadable` if it changed since it was published."""
     hasher = hashlib.sha256()
     with contextlib.suppress(OSError):
-        for piece in pieces(os.path.join(directory, file.path)):
+        for piece in read_in_chunks(os.path.join(directory, file.path)):
             hasher.update(piece)
             yield bytes(piece)
     if hasher.hexdigest() != file.sha256:
         what = f"The copy of {backup_id} in the store is damaged: {file.path} is not what was stored."
-        remedy = f"Record the damage, so that a failover takes another backup: {command('verify_backups')}."
+        remedy = f"Record the damage, so that a failover takes another backup: {format_command('verify_backups')}."
         raise Unreadable(what, "CORRUPT", remedy)
 
 
-class _Copy:
+class _StagedCopy:
     """The copy of one backup on one node."""
 
-    def __init__(self, link: Link, store: ClusterStore, backup_id: str, options: arguments.Options) -> None:
+    def __init__(self, link: ReconnectingLink, store: ClusterStore, backup_id: str, options: arguments.Options) -> None:
         self.link = link
-        self.manifest = store.published(backup_id)
+        self.manifest = store.require_manifest(backup_id)
         self.data = store.data_path(backup_id)
-        self.meter = Meter(follow("backup_ship"), options["rate_limit"])
+        self.meter = TransferMeter(build_progress_logger("backup_ship"), options["rate_limit"])
         self.headroom = options["headroom"]
         self.top = posixpath.normpath(options["push"]["path"])
         self.target = f"{self.top}/{backup_id}"
         self.partial = f"{self.top}/.{backup_id}.incoming"
-        self.document = dump(self.manifest)
-        names = staged_names.of_files(self.manifest)
+        self.document = dump_manifest(self.manifest)
+        names = staged_names.build_safe_file_names(self.manifest)
         self.files = {f"data/{names[file.path]}": file for file in self.manifest.files}
         self.files["manifest.json"] = FileEntry("", len(self.document), 0, hashlib.sha256(self.document).hexdigest())
         self.directories = sorted({str(above) for path in self.files for above in PurePosixPath(path).parents} - {"."})
 
-    def bring(self, write: bool) -> bool:
+    def copy_to_node(self, write: bool) -> bool:
         """Copy the backup into a hidden directory, and rename that. Returns False if the node has it already.
 
         An unfinished copy is not continued: reading it back would take as long as sending it again.
         """
-        self.sftp = t.cast(Sftp, self.link.session)
+        self.sftp = t.cast(SftpSession, self.link.session)
         if self._is_complete(self.target) and all(map(self._is_right, self.files)):
             return False
         leftovers = dict(self._leftovers())
@@ -211,7 +215,7 @@ class _Copy:
             return bool(self.sftp.lstat(path))
         return False
 
-    def _tree(self, top: str, below: str = "") -> t.Iterator[tuple[str, Attributes]]:
+    def _tree(self, top: str, below: str = "") -> t.Iterator[tuple[str, FileAttributes]]:
         """Yield all relative paths in a directory, with the content of each directory first. Links are not followed."""
         if below.count("/") > DEEPEST + 2:
             raise OSError(0, "it has more nested directories than staging creates", top)

@@ -10,12 +10,12 @@ import json
 import shlex
 
 
-def on_store(module: str, **options: str) -> str:
+def format_store_command(module: str, **options: str) -> str:
     """Return the command that runs a module of this collection with these options."""
-    arguments = " ".join(f"{name}={_quoted(value)}" for name, value in options.items())
+    arguments = " ".join(f"{name}={_quote_value(value)}" for name, value in options.items())
     return f"ansible -i inventory dsm_store -b -m kmsops.fortanix_dsm.{module} -a {shlex.quote(arguments)}"
 
 
-def _quoted(value: str) -> str:
+def _quote_value(value: str) -> str:
     """Quote a value for Ansible, which splits the arguments again after the shell."""
     return value if shlex.quote(value) == value else json.dumps(value, ensure_ascii=False)

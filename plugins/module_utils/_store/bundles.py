@@ -20,17 +20,19 @@ from dataclasses import asdict, dataclass
 
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.filesystem.disk import make_directory, read_bytes, write_to_store
-from .._base.parsers.json_documents import Invalid, Problem, utc_text
+from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time
 from . import bundle_rules, store_identity
 from .backups.manifest import ID
-from .document_formats import COUNT, HASH, TIME, Document
-from .store import ClusterStore, names_in
+from .document_formats import COUNT, HASH, TIME, DocumentFormat
+from .store import ClusterStore, list_directory
 
 PARTS = ("config", "secrets")
 LARGEST = bundle_rules.LARGEST
 FILE = "bundle.cms"
 _ORIGIN = {"cluster_id": str, "fingerprint": str, "stored_at": TIME, "run_id": str}
-_DOCUMENT = Document("kmsops.fortanix_dsm/part", {**_ORIGIN, "part": str, "id": ID, "bytes": COUNT, "sha256": HASH})
+_DOCUMENT = DocumentFormat(
+    "kmsops.fortanix_dsm/part", {**_ORIGIN, "part": str, "id": ID, "bytes": COUNT, "sha256": HASH}
+)
 
 
 @dataclass(frozen=True)
@@ -47,38 +49,38 @@ class Bundle:
     sha256: str
 
 
-def parse(data: bytes, *, cluster_id: str, part: str, bundle_id: str) -> Bundle:
-    """Parse ``part.json``. Raises :class:`Invalid`."""
+def parse_bundle(data: bytes, *, cluster_id: str, part: str, bundle_id: str) -> Bundle:
+    """Parse ``part.json``. Raises :class:`InvalidDocumentError`."""
     return Bundle(**_DOCUMENT.parse(data, f"{part} {bundle_id}", cluster_id=cluster_id, part=part, id=bundle_id)[0])
 
 
-def bundles(store: ClusterStore, part: str) -> list[Bundle]:
+def list_bundles(store: ClusterStore, part: str) -> list[Bundle]:
     """Return the bundles with a valid ``part.json``, oldest first."""
     found = []
-    for name in names_in(store.path, part):
-        with contextlib.suppress(FileNotFoundError, Invalid, DsmError):
+    for name in list_directory(store.path, part):
+        with contextlib.suppress(FileNotFoundError, InvalidDocumentError, DsmError):
             data = read_bytes(os.path.join(store.path, part, name, "part.json"))
-            found.append(parse(data, cluster_id=store.identity.cluster_id, part=part, bundle_id=name))
+            found.append(parse_bundle(data, cluster_id=store.identity.cluster_id, part=part, bundle_id=name))
     return found
 
 
-def states(store: ClusterStore) -> dict[str, dict[str, str]]:
+def read_bundle_states(store: ClusterStore) -> dict[str, dict[str, str]]:
     """Return the fingerprint of each generation -> part -> ``ok``, ``missing`` or ``failed``. Reads every byte."""
-    newest = {(bundle.fingerprint, part): bundle for part in PARTS for bundle in bundles(store, part)}
+    newest = {(bundle.fingerprint, part): bundle for part in PARTS for bundle in list_bundles(store, part)}
     generations = [generation.fingerprint for generation in store.identity.generations]
     return {
-        fingerprint: {part: _state(store, newest.get((fingerprint, part))) for part in PARTS}
+        fingerprint: {part: _read_bundle_state(store, newest.get((fingerprint, part))) for part in PARTS}
         for fingerprint in generations
     }
 
 
-def missing(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[Problem]:
+def check_required_bundles(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[DocumentProblem]:
     """Return why a backup with these states of its parts is incomplete."""
     lacking = (part for part in required if parts.get(part) != "ok")
-    return [Problem("INCOMPLETE", f"part {part} is {parts.get(part, 'missing')}") for part in lacking]
+    return [DocumentProblem("INCOMPLETE", f"part {part} is {parts.get(part, 'missing')}") for part in lacking]
 
 
-def _state(store: ClusterStore, bundle: Bundle | None) -> str:
+def _read_bundle_state(store: ClusterStore, bundle: Bundle | None) -> str:
     if bundle is None:
         return "missing"
     try:
@@ -88,13 +90,17 @@ def _state(store: ClusterStore, bundle: Bundle | None) -> str:
     return "ok" if hashlib.sha256(data).hexdigest() == bundle.sha256 else "failed"
 
 
-def wanted(store: ClusterStore, part: str, listed: t.Iterable[str], *, only_repair: bool) -> frozenset[str]:
+def select_bundles_to_copy(
+    store: ClusterStore, part: str, listed: t.Iterable[str], *, only_repair: bool
+) -> frozenset[str]:
     """Return which bundles to copy from another site: damaged ones and, unless ``only_repair``, missing ones."""
-    lacking = frozenset(listed) - {bundle.id for bundle in bundles(store, part) if _state(store, bundle) == "ok"}
-    return lacking.intersection(names_in(store.path, part)) if only_repair else lacking
+    lacking = frozenset(listed) - {
+        bundle.id for bundle in list_bundles(store, part) if _read_bundle_state(store, bundle) == "ok"
+    }
+    return lacking.intersection(list_directory(store.path, part)) if only_repair else lacking
 
 
-def adopt(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
+def write_bundle(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
     """Store a bundle under its id. Raises :class:`Unreadable` (CORRUPT)."""
     if len(data) != bundle.bytes or hashlib.sha256(data).hexdigest() != bundle.sha256:
         raise Unreadable(
@@ -109,14 +115,14 @@ def adopt(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
     write_to_store(os.path.join(directory, "part.json"), _DOCUMENT.dump(asdict(bundle)))
 
 
-def put(
+def store_bundle_file(
     store: ClusterStore, part: str, source: str, fingerprint: str, run_id: str, write: bool
 ) -> tuple[Bundle | None, Bundle]:
     """Store a bundle unless the newest one of its generation is the same. Returns the newest one before and after.
 
     Raises :class:`Refused` (SOURCE_UNREADABLE, SOURCE_EMPTY, TOO_LARGE, NOT_ENCRYPTED, UNKNOWN_GENERATION, LOCKED).
     """
-    data = _readable(source)
+    data = _read_encrypted_bundle(source)
     if store.identity.generation_of(fingerprint) is None:
         raise Refused(
             f"The store has no generation {fingerprint[:16]} of cluster {store.identity.cluster_id}.",
@@ -124,24 +130,24 @@ def put(
             "Use the fingerprint from cluster_info, or omit it for the newest generation.",
         )
     sha256 = hashlib.sha256(data).hexdigest()
-    before = {bundle.fingerprint: bundle for bundle in bundles(store, part)}.get(fingerprint)
-    if before is not None and before.sha256 == sha256 and _state(store, before) == "ok":
+    before = {bundle.fingerprint: bundle for bundle in list_bundles(store, part)}.get(fingerprint)
+    if before is not None and before.sha256 == sha256 and _read_bundle_state(store, before) == "ok":
         return before, before
     now = time.time()
-    name = store_identity.next_id(names_in(store.path, part), int(now))
+    name = store_identity.build_next_id(list_directory(store.path, part), int(now))
     cluster_id = store.identity.cluster_id
-    bundle = Bundle(cluster_id, part, name, fingerprint, utc_text(now), run_id, len(data), sha256)
+    bundle = Bundle(cluster_id, part, name, fingerprint, format_utc_time(now), run_id, len(data), sha256)
     if write:
         with store.locked(True):
             try:
-                adopt(store, bundle, data)
+                write_bundle(store, bundle, data)
             except DsmError:
                 shutil.rmtree(os.path.join(store.path, part, name), ignore_errors=True)
                 raise
     return before, bundle
 
 
-def _readable(source: str) -> bytes:
+def _read_encrypted_bundle(source: str) -> bytes:
     """Return the bytes of an encrypted bundle."""
     try:
         if os.stat(source).st_size > LARGEST:

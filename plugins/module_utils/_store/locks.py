@@ -15,16 +15,16 @@ import time
 import typing as t
 
 from .._base.errors import Refused
-from .._base.filesystem.disk import UNSUPPORTED, read_bytes, unsupported
-from .._base.parsers.json_documents import load, utc_seconds
-from .._base.process.supervisor import boot_id, start_time
+from .._base.filesystem.disk import UNSUPPORTED, build_file_system_error, read_bytes
+from .._base.parsers.json_documents import parse_json_object, parse_utc_time
+from .._base.process.supervisor import read_boot_id, read_process_start_time
 
 #: Attempts, 50 ms apart, before a lock counts as busy: a run in check mode or a pin holds it for a moment.
 _ATTEMPTS = 5
 
 
 @contextlib.contextmanager
-def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused | None = None) -> t.Iterator[int]:
+def hold_file_lock(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused | None = None) -> t.Iterator[int]:
     """Open and lock a file or a directory. Waits for other holders, or raises ``busy``.
 
     On NFS, an exclusive lock of a file needs ``flags`` that allow writing. Raises STORE_FILE_SYSTEM without locks.
@@ -41,7 +41,7 @@ def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused |
                 held = False
             except OSError as error:
                 if error.errno in (*UNSUPPORTED, errno.EBADF):
-                    raise unsupported(path, "lock it", error) from None
+                    raise build_file_system_error(path, "lock it", error) from None
                 raise
             if held:
                 yield descriptor
@@ -54,7 +54,7 @@ def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused |
 
 
 @contextlib.contextmanager
-def where_supported() -> t.Iterator[None]:
+def ignore_unsupported_locks() -> t.Iterator[None]:
     """Go on without a lock on a file system that has none: a recovery can still read a store there."""
     try:
         yield
@@ -67,11 +67,11 @@ def refuse_older_release(directory: str, code: str) -> None:
     """Refuse while a run of release 0.2 or older works here, as a timer can after an upgrade. It has a lock file."""
     path = os.path.join(directory, "lock")
     try:
-        lease = load(read_bytes(path), path)
+        lease = parse_json_object(read_bytes(path), path)
         if lease["host"] == socket.gethostname():
-            held = (lease["boot_id"], lease["started"]) == (boot_id(), start_time(lease["pid"]))
+            held = (lease["boot_id"], lease["started"]) == (read_boot_id(), read_process_start_time(lease["pid"]))
         else:
-            held = utc_seconds(lease["expires"]) > time.time()
+            held = parse_utc_time(lease["expires"]) > time.time()
         who = f"run {lease['run_id'] or '?'}, process {lease['pid']} on {lease['host']}"
     except FileNotFoundError:
         return

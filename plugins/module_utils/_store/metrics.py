@@ -11,14 +11,19 @@ import time
 
 from .._base.errors import DsmError, Refused
 from .._base.filesystem.disk import read_bytes, write_to_store
-from .._base.parsers.json_documents import Invalid, canonical, load, utc_seconds
+from .._base.parsers.json_documents import (
+    InvalidDocumentError,
+    encode_canonical_json,
+    parse_json_object,
+    parse_utc_time,
+)
 from .backups import backup_time, freshness
 from .bundles import PARTS
-from .metrics_text import gauges
+from .metrics_text import format_gauges
 from .retention import leftovers
-from .retention.free_space import Room, with_headroom
-from .retention.prune import Needed, decide
-from .retention.retention_policy import Policy
+from .retention.free_space import DiskSpace, add_headroom
+from .retention.prune import Needed, plan_pruning
+from .retention.retention_policy import RetentionPolicy
 from .store import ClusterStore
 
 PREFIX = "kmsops_dsm_store_"
@@ -42,7 +47,7 @@ _HELP = {
 }
 
 
-def check_path(path: str | None) -> None:
+def require_metrics_path(path: str | None) -> None:
     """Raise :class:`Refused` (BAD_METRICS) if ``path`` is unsuitable for a metrics file. Called before any change."""
     if path is not None and not (
         os.path.isabs(path) and path.endswith(".prom") and os.path.isdir(os.path.dirname(path))
@@ -54,14 +59,14 @@ def check_path(path: str | None) -> None:
         )
 
 
-def write(store: ClusterStore, path: str, needed: Needed) -> None:
+def write_store_metrics(store: ClusterStore, path: str, needed: Needed) -> None:
     """Write the metrics of a store, readable for all. Backups count as in pruning, and unknown values are left out."""
     now = time.time()
     entries = store.entries()
-    free = Room(*store.free())
-    policy = _last_policy(store)
-    assumed = policy or Policy(keep=1)
-    plan = decide(store, entries, assumed, needed, free)
+    free = DiskSpace(*store.free())
+    policy = _read_last_policy(store)
+    assumed = policy or RetentionPolicy(keep=1)
+    plan = plan_pruning(store, entries, assumed, needed, free)
     good = {item.content for item in plan.items if item.counts}
     failed = sum(item.verdict == "failed" for item in plan.items)
     suspect = sum(item.suspect and item.verdict != "failed" for item in plan.items)
@@ -74,13 +79,13 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
         "free_bytes": free.bytes,
         "written_timestamp_seconds": now,
     }
-    for last in freshness.latest(entry for entry in entries if entry.content in good)[-1:]:
+    for last in freshness.list_newest_manifests(entry for entry in entries if entry.content in good)[-1:]:
         found["last_success_bytes"] = last.bytes
-        found["last_success_timestamp_seconds"] = utc_seconds(last.published_at)
-        found["last_success_age_seconds"] = max(0.0, now - utc_seconds(last.published_at))
-        found["last_success_taken_timestamp_seconds"] = backup_time.of_manifest(last).earliest
+        found["last_success_timestamp_seconds"] = parse_utc_time(last.published_at)
+        found["last_success_age_seconds"] = max(0.0, now - parse_utc_time(last.published_at))
+        found["last_success_taken_timestamp_seconds"] = backup_time.read_manifest_time(last).earliest
         # Until retention has run, nothing is known to make room for another backup like this one.
-        found["missing_bytes"] = max(0, with_headroom(last.bytes, assumed.headroom) - free.bytes)
+        found["missing_bytes"] = max(0, add_headroom(last.bytes, assumed.headroom) - free.bytes)
         found["missing_inodes"] = max(0, len(last.files) - free.files)
     if policy:
         found["missing_bytes"], found["missing_inodes"] = plan.missing
@@ -88,26 +93,26 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
     if plan.next_expiry:
         found["next_expiry_timestamp_seconds"] = plan.next_expiry
     if oldest := min((entry.record.get("verified_at") or "" for entry in entries if entry.content), default=""):
-        found["least_recent_read_timestamp_seconds"] = utc_seconds(oldest)
-    leftovers.sweep_beside(path)
-    write_to_store(path, gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
+        found["least_recent_read_timestamp_seconds"] = parse_utc_time(oldest)
+    leftovers.delete_leftovers_beside(path)
+    write_to_store(path, format_gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
 
 
-def remember_policy(store: ClusterStore, policy: Policy) -> None:
-    if policy == _last_policy(store):
+def record_retention_policy(store: ClusterStore, policy: RetentionPolicy) -> None:
+    if policy == _read_last_policy(store):
         return
     remembered = {"schema": 1, **policy._asdict()}
     if not policy.keep_history:
         # Timers may run an older release, which ignores a file with a key that it does not know.
         del remembered["keep_history"]
-    write_to_store(os.path.join(store.path, "retention.json"), canonical(remembered))
+    write_to_store(os.path.join(store.path, "retention.json"), encode_canonical_json(remembered))
 
 
-def _last_policy(store: ClusterStore) -> Policy | None:
+def _read_last_policy(store: ClusterStore) -> RetentionPolicy | None:
     try:
-        value = load(read_bytes(os.path.join(store.path, "retention.json")), "retention.json")
+        value = parse_json_object(read_bytes(os.path.join(store.path, "retention.json")), "retention.json")
         schema = value.pop("schema", None)
-        policy = Policy(**value)
+        policy = RetentionPolicy(**value)
         return policy if schema == 1 and set(policy.require) <= set(PARTS) and not any(policy.problems()) else None
-    except (FileNotFoundError, DsmError, Invalid, TypeError):
+    except (FileNotFoundError, DsmError, InvalidDocumentError, TypeError):
         return None

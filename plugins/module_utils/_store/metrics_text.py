@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import Mapping
 
 
-def gauges(prefix: str, help_: Mapping[str, str], clusters: Mapping[str, Mapping[str, float]]) -> str:
+def format_gauges(prefix: str, help_: Mapping[str, str], clusters: Mapping[str, Mapping[str, float]]) -> str:
     """Return gauges with their help, in the order of ``help_``; one sample for each cluster that has a value."""
     lines = []
     for name, text in help_.items():

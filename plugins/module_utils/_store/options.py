@@ -16,7 +16,7 @@ from .store import ClusterStore
 ONE_NAME = [("cluster_id", "fingerprint")]
 
 
-def store_spec(*groups: str) -> dict[str, t.Any]:
+def build_store_spec(*groups: str) -> dict[str, t.Any]:
     """Return the options of the doc fragment ``store`` and of its variations: ``cluster``, ``new``, ...."""
     options: dict[str, dict[str, t.Any]] = {
         "cluster": {"cluster_id": {"type": "str"}, "fingerprint": {"type": "str"}},
@@ -31,7 +31,7 @@ def store_spec(*groups: str) -> dict[str, t.Any]:
     return spec
 
 
-def transfer_spec() -> dict[str, t.Any]:
+def build_transfer_spec() -> dict[str, t.Any]:
     """Return the options of the doc fragment ``transfer``."""
     return {
         "headroom": {"type": "float", "default": 0.1},
@@ -42,7 +42,7 @@ def transfer_spec() -> dict[str, t.Any]:
     }
 
 
-def login_spec() -> dict[str, t.Any]:
+def build_login_spec() -> dict[str, t.Any]:
     """Return the options of an SSH login."""
     return {
         "port": {"type": "int", "default": 22},
@@ -53,7 +53,7 @@ def login_spec() -> dict[str, t.Any]:
     }
 
 
-def bucket_spec() -> dict[str, t.Any]:
+def build_bucket_spec() -> dict[str, t.Any]:
     """Return the options of a bucket."""
     return {
         "type": {"type": "str", "choices": ["s3", "azure"], "required": True},
@@ -67,22 +67,22 @@ def bucket_spec() -> dict[str, t.Any]:
     }
 
 
-def chosen(params: t.Mapping[str, t.Any]) -> dict[str, str]:
+def read_cluster_options(params: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Return the cluster that the options name, as arguments of :class:`ClusterStore`."""
     return {name: params.get(name) or "" for name in ONE_NAME[0]}
 
 
-def chosen_store(params: t.Mapping[str, t.Any]) -> ClusterStore:
+def open_chosen_store(params: t.Mapping[str, t.Any]) -> ClusterStore:
     """Return the part of the store that the options name. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER)."""
-    return ClusterStore.require(params["store"], **chosen(params))
+    return ClusterStore.require(params["store"], **read_cluster_options(params))
 
 
-def follow(module: str) -> t.Callable[[str], None]:
+def build_progress_logger(module: str) -> t.Callable[[str], None]:
     """Log the progress of a transfer (``journalctl -t kmsops-...``): a module returns its result only at the end."""
 
     def say(line: str) -> None:
         syslog.openlog(f"kmsops-{module.replace('_', '-')}", syslog.LOG_PID, syslog.LOG_DAEMON)
         syslog.syslog(syslog.LOG_INFO, line)
-        progress.keep(line)
+        progress.write_progress_line(line)
 
     return say

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Short forms of the catalogue and of the state of the event log, for plans. Pure.
+"""Packs the list of backups and shortens the state of the event log, so that plans get them quickly. Pure.
 
 Ansible copies and inspects every value of a result many times, which takes far longer than reading the store. So the
 catalogue travels as one text, in which facts that many backups share stand once. Its format is private.
@@ -19,36 +19,36 @@ from .._cluster.log_records import (
     BackupRecord,
     FoldedLog,
 )
-from .backups.backup_status import Entry
+from .backups.backup_status import BackupEntry
 from .backups.manifest import Manifest
-from .backups.node_compatibility import Pair
+from .backups.node_compatibility import BackupNodePair
 
 Result = t.Mapping[str, t.Any]
 
 
-def pack(cluster_id: str, entries: t.Iterable[Entry]) -> list[t.Any]:
+def pack_backups(cluster_id: str, entries: t.Iterable[BackupEntry]) -> list[t.Any]:
     """Return the published backups of a cluster as runs: facts, and a row for each backup in a row that has them."""
     published = [(entry, entry.manifest) for entry in entries if entry.manifest]
     runs = []
-    for _key, with_same_facts in itertools.groupby(published, lambda backup: _key_of(*backup)):
+    for _key, with_same_facts in itertools.groupby(published, lambda backup: _build_group_key(*backup)):
         backups = list(with_same_facts)
-        facts = {**_facts(*backups[0]), "cluster_id": cluster_id}
-        runs.append([facts, [_row(entry, manifest) for entry, manifest in backups]])
+        facts = {**_build_shared_facts(*backups[0]), "cluster_id": cluster_id}
+        runs.append([facts, [_build_row(entry, manifest) for entry, manifest in backups]])
     return runs
 
 
-def _pair(pair: Pair) -> dict[str, t.Any]:
+def _pack_pair(pair: BackupNodePair) -> dict[str, t.Any]:
     """Return whether a node opens a backup. The planner needs the codes of the doubts: it can dispel some."""
     return {"node": pair.node, "kind": pair.kind, "reasons": [{"code": reason.code} for reason in pair.reasons]}
 
 
-def _key_of(entry: Entry, manifest: Manifest) -> tuple[object, ...]:
-    pairs = [_pair(pair) for pair in entry.pairs]
+def _build_group_key(entry: BackupEntry, manifest: Manifest) -> tuple[object, ...]:
+    pairs = [_pack_pair(pair) for pair in entry.pairs]
     own = manifest.fingerprint, manifest.version, manifest.members, manifest.sealed_for, manifest.snapshot_source
     return (*own, entry.verdict, entry.notes.pin, entry.suspect, pairs)
 
 
-def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
+def _build_shared_facts(entry: BackupEntry, manifest: Manifest) -> dict[str, t.Any]:
     return {
         "published": True,
         "fingerprint": manifest.fingerprint,
@@ -61,17 +61,17 @@ def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
         "pin": entry.notes.as_dict()["pin"],
         "suspect": [problem._asdict() for problem in entry.suspect],
         # A changed manifest is followed by the pairs from the event log.
-        "pairs": [_pair(pair) for pair in entry.pairs[: len(manifest.sealed_for)]],
+        "pairs": [_pack_pair(pair) for pair in entry.pairs[: len(manifest.sealed_for)]],
     }
 
 
-def _row(entry: Entry, manifest: Manifest) -> list[t.Any]:
+def _build_row(entry: BackupEntry, manifest: Manifest) -> list[t.Any]:
     own = [entry.id, manifest.digest, manifest.bytes, manifest.published_at, manifest.snapshot_started]
     source = [manifest.source["host"], manifest.source["path"]]
     return [*own, *entry.first, manifest.ledger["sequence"], entry.taken, *source]
 
 
-def unpacked(result: Result) -> Result:
+def unpack_backups(result: Result) -> Result:
     """Return a result of ``backup_info`` with ``backups`` as far as plans read them, if it has them packed.
 
     In place of ``files``, each backup has the time that follows from them in ``taken``.
@@ -98,7 +98,7 @@ def unpacked(result: Result) -> Result:
     return {**result, "backups": backups, "packed": ""}
 
 
-def shortened(folded: FoldedLog) -> FoldedLog:
+def shorten_event_log(folded: FoldedLog) -> FoldedLog:
     """Return the state of an event log without deleted backups, and without those that tell nothing new.
 
     Of backups in a row with the same cluster, directory and verdict, the first and the last stay. So do those that
@@ -107,14 +107,14 @@ def shortened(folded: FoldedLog) -> FoldedLog:
     kept = {generation.get("backup") for generation in folded["generations"]} | {
         cluster["restored"] for cluster in folded["clusters"].values()
     }
-    for _key, same in itertools.groupby(sorted(folded["backups"].items()), lambda item: _origin(item[1])):
+    for _key, same in itertools.groupby(sorted(folded["backups"].items()), lambda item: _build_origin_key(item[1])):
         names = [name for name, _record in same]
         kept.update((names[0], names[-1]))
     backups = {name: record for name, record in folded["backups"].items() if name in kept}
     return {**folded, "backups": backups, "pruned": {}}
 
 
-def _origin(record: BackupRecord) -> tuple[object, ...]:
+def _build_origin_key(record: BackupRecord) -> tuple[object, ...]:
     source = record.get("source") or {}
     directory = posixpath.dirname(str(source.get("path")))
     return record.get("fingerprint"), source.get("host"), directory, record.get("verdict"), record.get("suspect")

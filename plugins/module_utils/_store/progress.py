@@ -17,15 +17,15 @@ FILE_VARIABLE = "KMSOPS_PROGRESS_FILE"
 LONGEST = 300
 
 
-def keep(line: str) -> None:
+def write_progress_line(line: str) -> None:
     """Replace the line in the file, if there is to be one. No transfer fails because of it."""
     if path := os.environ.get(FILE_VARIABLE):
         with contextlib.suppress(OSError):
-            os.pwrite(_created(path), line.encode("utf-8", "replace")[-LONGEST:].ljust(LONGEST), 0)
+            os.pwrite(_create_file(path), line.encode("utf-8", "replace")[-LONGEST:].ljust(LONGEST), 0)
 
 
 @functools.lru_cache(maxsize=None)
-def _created(path: str) -> int:
+def _create_file(path: str) -> int:
     """Return the descriptor of a new file that lasts as long as this process. The controller reads it without sudo."""
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     atexit.register(_remove, path)

@@ -13,9 +13,19 @@ from __future__ import annotations
 from typing import Any, Iterable, Mapping, Sequence
 
 from .._base.errors import Refused
-from .._base.parsers.json_documents import Problem, digest
-from .ledger.events import COPIED_FROM, ORIGIN, READ_FROM, REPAIRED, Chain, Event, is_recovery, read, understood
-from .store_identity import StoreIdentity, store_problems
+from .._base.parsers.json_documents import DocumentProblem, hash_json
+from .ledger.events import (
+    COPIED_FROM,
+    ORIGIN,
+    READ_FROM,
+    REPAIRED,
+    Event,
+    EventChain,
+    is_recovery,
+    parse_event_log,
+    sanitize_event,
+)
+from .store_identity import StoreIdentity, check_store_owner
 
 #: Kinds of events about copies, which are not replicated.
 OF_COPIES = frozenset(("shipped", "verified", "pruned", "no_room"))
@@ -23,7 +33,7 @@ _REMEDY = "Check other and store, and set cluster_id. To keep a second cluster h
 Clusters = Mapping[str, StoreIdentity]
 
 
-def choose(mine: Clusters, theirs: Clusters, options: Mapping[str, Any]) -> StoreIdentity:
+def choose_cluster_to_replicate(mine: Clusters, theirs: Clusters, options: Mapping[str, Any]) -> StoreIdentity:
     """Return the cluster of the other store that the options of ``backup_replicate`` mean."""
     name = options["cluster_id"]
     fingerprint = options["fingerprint"]
@@ -37,14 +47,16 @@ def choose(mine: Clusters, theirs: Clusters, options: Mapping[str, Any]) -> Stor
     if len(meant) != 1:
         raise Refused(f"The other store holds {', '.join(theirs)}; specify which to use.", "UNKNOWN_CLUSTER", _REMEDY)
     if meant[0].cluster_id not in mine:
-        for problem in store_problems(mine, meant[0].generations[-1].fingerprint, may_create=options["new_cluster"]):
+        for problem in check_store_owner(mine, meant[0].generations[-1].fingerprint, may_create=options["new_cluster"]):
             raise Refused(f"The other store cannot be replicated: {problem.message}.", problem.code, _REMEDY)
         if options["state"] == "repaired":
             raise Refused(f"This store has no backups of {meant[0].cluster_id} to repair.", "UNKNOWN_CLUSTER", _REMEDY)
     return meant[0]
 
 
-def merged(mine: StoreIdentity | None, theirs: StoreIdentity, *, site: str, now: str, run_id: str) -> StoreIdentity:
+def merge_identities(
+    mine: StoreIdentity | None, theirs: StoreIdentity, *, site: str, now: str, run_id: str
+) -> StoreIdentity:
     """Return this store's identity, plus the generations that only the other store has."""
     identity = mine if mine is not None else StoreIdentity(theirs.cluster_id, ())
     for known, other in zip(identity.generations, theirs.generations):
@@ -63,23 +75,23 @@ def merged(mine: StoreIdentity | None, theirs: StoreIdentity, *, site: str, now:
     return identity
 
 
-def follow(seen: bytes, theirs: bytes) -> tuple[Chain, list[Problem]]:
+def check_other_event_log(seen: bytes, theirs: bytes) -> tuple[EventChain, list[DocumentProblem]]:
     """Return the other store's event log, and why it is not trusted: it is damaged, or lacks events that it had at the
     last check (``seen``).
     """
-    chain = read(theirs)
+    chain = parse_event_log(theirs)
     if chain.problems:
         message = f"the event log of the other store is damaged after {len(chain.events)} events"
-        return chain, [Problem("OTHER_LEDGER_BROKEN", message)]
-    if not theirs.startswith(seen) and not _repaired(read(seen).events, chain.events):
+        return chain, [DocumentProblem("OTHER_LEDGER_BROKEN", message)]
+    if not theirs.startswith(seen) and not _repairs_explain_loss(parse_event_log(seen).events, chain.events):
         message = (
             f"the event log of the other store does not have all {seen.count(10)} events that it had at the last check"
         )
-        return chain, [Problem("OTHER_LEDGER_ROLLED_BACK", message)]
+        return chain, [DocumentProblem("OTHER_LEDGER_ROLLED_BACK", message)]
     return chain, []
 
 
-def taken_over(mine: Iterable[Event], theirs: Iterable[Event]) -> list[tuple[str, str, dict[str, Any]]]:
+def select_events_to_replicate(mine: Iterable[Event], theirs: Iterable[Event]) -> list[tuple[str, str, dict[str, Any]]]:
     """Return the kind, subject and data of the events to replicate: those about the cluster that are not recorded here
     yet.
 
@@ -87,15 +99,15 @@ def taken_over(mine: Iterable[Event], theirs: Iterable[Event]) -> list[tuple[str
     """
     mine = list(mine)
     theirs = list(theirs)
-    known = {name for event in mine for name in (event.hash, _origin(event)["hash"])}
+    known = {name for event in mine for name in (event.hash, _read_origin(event)["hash"])}
     repaired = any(map(_says_repaired, (*mine, *theirs)))
     if repaired:
-        known.update(map(_content_hash, filter(None, map(understood, mine))))
+        known.update(map(_hash_content, filter(None, map(sanitize_event, mine))))
     served = {event.data.get("fingerprint") for event in mine if repaired and is_recovery(event)}
     taken = []
-    for event in filter(None, map(understood, theirs)):
-        origin = _origin(event)
-        if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _content_hash(event) in known):
+    for event in filter(None, map(sanitize_event, theirs)):
+        origin = _read_origin(event)
+        if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _hash_content(event) in known):
             continue
         # A repair of the other event log replaced a lost event, of which this store may know more.
         is_replacement = event.data["fingerprint"] in served if is_recovery(event) else READ_FROM in event.data
@@ -110,25 +122,25 @@ def _says_repaired(event: Event) -> bool:
     return event.kind == "verified" and event.subject == REPAIRED
 
 
-def _content_hash(event: Event) -> str:
+def _hash_content(event: Event) -> str:
     """Return a hash of an event's content and first recording.
 
     A repair of the event log changes the event's own hash and number, but not this one.
     """
     data = {name: value for name, value in event.data.items() if name not in (ORIGIN, COPIED_FROM)}
-    origin = _origin(event)
-    return digest([event.kind, event.subject, data, origin.get("time"), origin.get("run_id")])
+    origin = _read_origin(event)
+    return hash_json([event.kind, event.subject, data, origin.get("time"), origin.get("run_id")])
 
 
-def _repaired(seen: Sequence[Event], now: Sequence[Event]) -> bool:
+def _repairs_explain_loss(seen: Sequence[Event], now: Sequence[Event]) -> bool:
     """Return whether the repairs that an event log records since the last check explain all events that it lost."""
-    before = set(map(_content_hash, seen))
-    after = set(map(_content_hash, now))
-    lost = [event.data.get("lost") for event in now if _says_repaired(event) and _content_hash(event) not in before]
+    before = set(map(_hash_content, seen))
+    after = set(map(_hash_content, now))
+    lost = [event.data.get("lost") for event in now if _says_repaired(event) and _hash_content(event) not in before]
     return bool(lost) and len(before - after) <= sum(count for count in lost if isinstance(count, int))
 
 
-def _origin(event: Event) -> dict[str, Any]:
+def _read_origin(event: Event) -> dict[str, Any]:
     """Return where an event was first recorded. Its hash there identifies it in every store."""
     carried = event.data.get(ORIGIN)
     if isinstance(carried, dict) and isinstance(carried.get("hash"), str):
@@ -136,7 +148,7 @@ def _origin(event: Event) -> dict[str, Any]:
     return {"sequence": event.sequence, "hash": event.hash, "time": event.time, "run_id": event.run_id}
 
 
-def report(result: Mapping[str, Any]) -> list[str]:
+def format_replication_report(result: Mapping[str, Any]) -> list[str]:
     """Return the result of a run as text: each backup and bundle, then how new each site is, then the notes.
 
     :param result: result of module ``backup_replicate``

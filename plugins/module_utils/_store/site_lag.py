@@ -13,12 +13,20 @@ from typing import Any, Iterable, NamedTuple, Sequence
 
 from .._base.errors import DsmError
 from .._base.filesystem.disk import read_bytes, write_to_store
-from .._base.parsers.json_documents import Invalid, Problem, digest, load, utc_seconds, utc_text, with_checksum
-from .backups.backup_status import Entry, published
+from .._base.parsers.json_documents import (
+    DocumentProblem,
+    InvalidDocumentError,
+    encode_with_checksum,
+    format_utc_time,
+    hash_json,
+    parse_json_object,
+    parse_utc_time,
+)
+from .backups.backup_status import BackupEntry, group_published_backups
 from .store import ClusterStore
 
 
-class Copy(NamedTuple):
+class SiteBackup(NamedTuple):
     """One backup at one site: id, time of publication there (UTC, None if unknown), and its last verdict."""
 
     id: str
@@ -26,7 +34,7 @@ class Copy(NamedTuple):
     verdict: str
 
 
-class Site(NamedTuple):
+class SiteStatus(NamedTuple):
     """How new the backups of one site are. Times are UTC text."""
 
     site: str
@@ -41,7 +49,9 @@ class Site(NamedTuple):
     missing_since: str | None
 
 
-def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Copy] = ()) -> Site:
+def build_site_status(
+    name: str, looked_at: str, copies: Sequence[SiteBackup], missing: Sequence[SiteBackup] = ()
+) -> SiteStatus:
     """Return the status of a site.
 
     ``copies``: oldest first. ``missing``: its good copies that this store should have.
@@ -49,7 +59,7 @@ def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Co
     good = [copy for copy in copies if copy.verdict == "ok"]
     last = copies[-1] if copies else None
     verified = good[-1] if good else None
-    return Site(
+    return SiteStatus(
         site=name,
         looked_at=looked_at,
         copies=len(copies),
@@ -63,43 +73,43 @@ def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Co
     )
 
 
-def remember(store: ClusterStore, found: Site) -> None:
+def record_other_site(store: ClusterStore, found: SiteStatus) -> None:
     """Store the status of the other site."""
-    write_to_store(os.path.join(store.path, "other.json"), with_checksum({"schema": 1, **found._asdict()}))
+    write_to_store(os.path.join(store.path, "other.json"), encode_with_checksum({"schema": 1, **found._asdict()}))
 
 
-def other_site(store: ClusterStore) -> Site | None:
+def read_other_site(store: ClusterStore) -> SiteStatus | None:
     """Return the stored status of the other site; None if there is none or it cannot be read."""
     try:
-        value = load(read_bytes(os.path.join(store.path, "other.json")), "other.json")
-        return Site(**value) if value.pop("checksum") == digest(value) and value.pop("schema") == 1 else None
-    except (FileNotFoundError, Invalid, DsmError, KeyError, TypeError):
+        value = parse_json_object(read_bytes(os.path.join(store.path, "other.json")), "other.json")
+        return SiteStatus(**value) if value.pop("checksum") == hash_json(value) and value.pop("schema") == 1 else None
+    except (FileNotFoundError, InvalidDocumentError, DsmError, KeyError, TypeError):
         return None
 
 
-def sites(store: ClusterStore, entries: Iterable[Entry] = ()) -> list[dict[str, Any]]:
+def list_site_statuses(store: ClusterStore, entries: Iterable[BackupEntry] = ()) -> list[dict[str, Any]]:
     """Return the status of this site, where equal backups count once, and the stored status of the other site."""
     copies = []
-    for equal in published(entries or store.entries()):
+    for equal in group_published_backups(entries or store.entries()):
         best = min(equal, key=lambda entry: entry.verdict != "ok")
-        copies.append(Copy(best.id, equal[0].first[1], best.verdict))
-    own = site(socket.gethostname(), utc_text(time.time()), copies)
-    both = filter(None, (own, other_site(store)))
+        copies.append(SiteBackup(best.id, equal[0].first[1], best.verdict))
+    own = build_site_status(socket.gethostname(), format_utc_time(time.time()), copies)
+    both = filter(None, (own, read_other_site(store)))
     return [{"cluster_id": store.identity.cluster_id, "here": status is own, **status._asdict()} for status in both]
 
 
-def lag_problems(other: Site | None, now: float, max_lag: float) -> list[Problem]:
+def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) -> list[DocumentProblem]:
     """Return why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN,
     BEHIND."""
     if other is None:
-        return [Problem("NOT_REPLICATED", "this store has never replicated from the other one")]
+        return [DocumentProblem("NOT_REPLICATED", "this store has never replicated from the other one")]
     found = []
-    age = now - utc_seconds(other.looked_at)
+    age = now - parse_utc_time(other.looked_at)
     if age > max_lag:
         message = f"{other.site} was last checked {age:.0f} s ago; {max_lag:.0f} s are allowed"
-        found.append(Problem("UNSEEN", message))
-    behind = now - utc_seconds(other.missing_since) if other.missing_since else 0.0
+        found.append(DocumentProblem("UNSEEN", message))
+    behind = now - parse_utc_time(other.missing_since) if other.missing_since else 0.0
     if other.missing and (behind > max_lag or not other.missing_since):
         since = f"the oldest for {behind:.0f} s" if other.missing_since else "and it is unknown since when"
-        found.append(Problem("BEHIND", f"{other.missing} backups of {other.site} are not here, {since}"))
+        found.append(DocumentProblem("BEHIND", f"{other.missing} backups of {other.site} are not here, {since}"))
     return found

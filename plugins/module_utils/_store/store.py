@@ -22,27 +22,30 @@ import typing as t
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.filesystem.atomic_write import sync_directory
 from .._base.filesystem.disk import make_directory, read_bytes, remove_tree, sync_tree, write_to_store
-from .._base.output.playbook_commands import prepare
-from .._base.parsers.json_documents import SHA256, Invalid, Problem, utc_text
+from .._base.output.playbook_commands import format_prepare_command
+from .._base.parsers.json_documents import SHA256, DocumentProblem, InvalidDocumentError, format_utc_time
 from .._base.reasons import Reason
 from . import store_identity
 from .backups import manifest as manifests
-from .backups.backup_status import Entry, judged
+from .backups.backup_status import BackupEntry, apply_event_log
 from .backups.manifest import BACKUP_ID, CLUSTER_ID, Manifest
-from .document_formats import as_reasons
+from .document_formats import convert_to_reasons
 from .ledger import events
 from .ledger.ledger_file import LedgerFile
-from .locks import flocked, refuse_older_release, where_supported
+from .locks import hold_file_lock, ignore_unsupported_locks, refuse_older_release
 from .retention import pins
 
 #: Names of a manifest: while its backup is published, and while it is being deleted.
 MANIFEST, REMOVED = "manifest.json", "removed.json"
 #: Subdirectory of a backup under repair: the damaged data, kept until the good data is in place.
 BAD = "bad"
-_IF_EMPTY = f"If it had backups, check its path and its mount. A new store gets the first one from this: {prepare()}"
+_IF_EMPTY = (
+    "If it had backups, check its path and its mount. A new store gets the first one from this: "
+    f"{format_prepare_command()}"
+)
 
 
-def names_in(*path: str) -> list[str]:
+def list_directory(*path: str) -> list[str]:
     """Return the sorted names in a directory, which may be missing."""
     try:
         return sorted(os.listdir(os.path.join(*path)))
@@ -50,7 +53,7 @@ def names_in(*path: str) -> list[str]:
         return []
 
 
-def identities(root: str) -> dict[str, store_identity.StoreIdentity]:
+def read_store_identities(root: str) -> dict[str, store_identity.StoreIdentity]:
     """Return the clusters in a store, by cluster id. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
     try:
         names = sorted(os.listdir(root))
@@ -63,8 +66,8 @@ def identities(root: str) -> dict[str, store_identity.StoreIdentity]:
             found[name] = store_identity.parse_identity(read_bytes(path), name)
         except FileNotFoundError:
             continue
-        except Invalid as error:
-            reasons = as_reasons(error.problems, "Restore store.json from another copy of the store.")
+        except InvalidDocumentError as error:
+            reasons = convert_to_reasons(error.problems, "Restore store.json from another copy of the store.")
             raise Unreadable(f"{path} cannot be trusted.", f"STORE_{reasons[0].code}", reasons=reasons) from None
     return found
 
@@ -89,7 +92,7 @@ class ClusterStore:
 
         Returns None if there is no such cluster.
         """
-        known = identities(root)
+        known = read_store_identities(root)
         for name, identity in known.items():
             found = cls(root, identity)
             if name == cluster_id or (len(known) == 1 and not cluster_id and not fingerprint):
@@ -103,7 +106,7 @@ class ClusterStore:
         """Like :meth:`find`, but raises :class:`Refused` (UNKNOWN_CLUSTER) if there is no such cluster."""
         found = cls.find(root, cluster_id=cluster_id, fingerprint=fingerprint)
         if found is None:
-            known = ", ".join(identities(root))
+            known = ", ".join(read_store_identities(root))
             if not known:
                 raise Refused(f"The store {root} has no backup yet.", "UNKNOWN_CLUSTER", _IF_EMPTY)
             wanted = cluster_id or fingerprint[:16]
@@ -135,17 +138,21 @@ class ClusterStore:
         store = cls.find(root, fingerprint=fingerprint) or cls(root, store_identity.StoreIdentity(fingerprint[:16], ()))
         if store.identity.generation_of(fingerprint):
             return store
-        origin = {"run_id": run_id, "added_at": utc_text(time.time()), "because": "first"}
+        origin = {"run_id": run_id, "added_at": format_utc_time(time.time()), "because": "first"}
         if event := store._adding(fingerprint):
             data = event.data
             because = f"restored {data['backup']}" if "backup" in data else f"declared by {data.get('by')}"
             origin = {"run_id": event.run_id, "added_at": event.time, "because": because}
-        elif problems := store_identity.store_problems(identities(root), fingerprint, may_create=new_cluster):
+        elif problems := store_identity.check_store_owner(
+            read_store_identities(root), fingerprint, may_create=new_cluster
+        ):
             remedy = (
                 "Check store and the member that was queried. After a recovery, the event log must have its event "
                 "'restored' (drill: false) first. To keep a second cluster in this store, set new_cluster: true once."
             )
-            raise Refused("This store belongs to a different cluster.", "ANOTHER_CLUSTER", remedy, as_reasons(problems))
+            raise Refused(
+                "This store belongs to a different cluster.", "ANOTHER_CLUSTER", remedy, convert_to_reasons(problems)
+            )
         store.identity = store.identity.with_generation(fingerprint, uid=uid, members=tuple(members), **origin)
         if create:
             store.save_identity()
@@ -160,9 +167,9 @@ class ClusterStore:
         make_directory(self.path)
         write_to_store(os.path.join(self.path, "store.json"), store_identity.dump_identity(self.identity))
 
-    def unmake(self) -> bool:
+    def delete_if_empty(self) -> bool:
         """Delete ``store.json`` if the cluster has no other files. Returns whether it did. Requires the lock."""
-        if not set(os.listdir(self.path)) <= {"store.json", "incoming"} or names_in(self.incoming_path):
+        if not set(os.listdir(self.path)) <= {"store.json", "incoming"} or list_directory(self.incoming_path):
             return False
         remove_tree(self.incoming_path)
         os.unlink(os.path.join(self.path, "store.json"))
@@ -190,61 +197,71 @@ class ClusterStore:
         return os.path.lexists(self.path_of(backup_id, MANIFEST))
 
     def backup_names(self) -> list[str]:
-        return names_in(self.backups_path)
+        return list_directory(self.backups_path)
 
     def incoming(self) -> list[str]:
-        return list(filter(BACKUP_ID.match, names_in(self.incoming_path)))
+        return list(filter(BACKUP_ID.match, list_directory(self.incoming_path)))
 
     def repairs(self) -> list[str]:
-        return list(filter(BACKUP_ID.match, names_in(self.repairs_path)))
+        return list(filter(BACKUP_ID.match, list_directory(self.repairs_path)))
 
-    def seen_ids(self) -> list[str]:
+    def list_used_ids(self) -> list[str]:
         """Return all backup ids that were ever used here, according to the directories and the event log."""
         state = self.ledger.state()
         return [*self.backup_names(), *self.incoming(), *state.backups, *state.pruned]
 
-    def entries(self, names: t.Sequence[str] = (), document: str = MANIFEST) -> list[Entry]:
+    def entries(self, names: t.Sequence[str] = (), document: str = MANIFEST) -> list[BackupEntry]:
         """Return directories of ``backups/``, by default all in the order of their ids."""
         found = [self._read(name, document) for name in names or self.backup_names()]
         state = self.ledger.state()
         damaged = bool(self.ledger.chain().problems)
-        return [judged(entry, state, damaged) if BACKUP_ID.match(entry.id) else entry for entry in found]
+        return [apply_event_log(entry, state, damaged) if BACKUP_ID.match(entry.id) else entry for entry in found]
 
-    def entry(self, name: str, document: str = MANIFEST) -> Entry:
+    def entry(self, name: str, document: str = MANIFEST) -> BackupEntry:
         """Return one directory of ``backups/``. With :data:`REMOVED`, as it would be if its deletion was undone."""
         return self.entries([name], document)[0]
 
-    def _read(self, name: str, document: str) -> Entry:
-        entry = Entry(name, "failed", None, [])
+    def _read(self, name: str, document: str) -> BackupEntry:
+        entry = BackupEntry(name, "failed", None, [])
         cluster_id = self.identity.cluster_id
         try:
             if not BACKUP_ID.match(name):
-                raise Invalid([Problem("UNKNOWN", f"{self.path_of(name)} was not created by this collection")])
-            manifest = manifests.parse(read_bytes(self.path_of(name, document)), cluster_id=cluster_id, backup_id=name)
+                raise InvalidDocumentError(
+                    [DocumentProblem("UNKNOWN", f"{self.path_of(name)} was not created by this collection")]
+                )
+            manifest = manifests.parse_manifest(
+                read_bytes(self.path_of(name, document)), cluster_id=cluster_id, backup_id=name
+            )
             generation = self.identity.generation_of(manifest.fingerprint)
             if generation is None or generation.generation != manifest.generation:
-                raise Invalid([Problem("FOREIGN", f"{name} has a generation that is not in store.json")])
+                raise InvalidDocumentError(
+                    [DocumentProblem("FOREIGN", f"{name} has a generation that is not in store.json")]
+                )
             entry.state = "published"
             entry.manifest = manifest
         except FileNotFoundError:
             entry.state = "incomplete"
-            entry.problems = [Problem("NO_MANIFEST", f"{name} has no manifest")]
+            entry.problems = [DocumentProblem("NO_MANIFEST", f"{name} has no manifest")]
             if os.path.lexists(self.path_of(name, REMOVED)) or name in self.ledger.state().pruned:
                 entry.state = "removing"
-                entry.problems = [Problem("REMOVING", f"{name} is not completely deleted")]
-        except (Unreadable, Invalid) as error:
-            entry.problems = error.problems if isinstance(error, Invalid) else [Problem(error.code, error.message)]
+                entry.problems = [DocumentProblem("REMOVING", f"{name} is not completely deleted")]
+        except (Unreadable, InvalidDocumentError) as error:
+            entry.problems = (
+                error.problems
+                if isinstance(error, InvalidDocumentError)
+                else [DocumentProblem(error.code, error.message)]
+            )
         notes = self.path_of(name, "notes.json")
         try:
-            entry.notes = pins.parse(read_bytes(notes), cluster_id, name)
+            entry.notes = pins.parse_backup_notes(read_bytes(notes), cluster_id, name)
         except FileNotFoundError:
             pass
-        except (Unreadable, Invalid) as error:
+        except (Unreadable, InvalidDocumentError) as error:
             if not os.path.isfile(self.path_of(name)):
-                entry.problems.append(Problem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
+                entry.problems.append(DocumentProblem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
         return entry
 
-    def published(self, backup_id: str) -> Manifest:
+    def require_manifest(self, backup_id: str) -> Manifest:
         """Return the manifest of a published backup. Raises :class:`Refused` (NOT_PUBLISHED) or :class:`Unreadable`."""
         if not self._has(backup_id):
             known = ", ".join([entry.id for entry in self.entries() if entry.manifest][-10:]) or "none"
@@ -254,13 +271,13 @@ class ClusterStore:
         if entry.manifest is None:
             code = "NOT_PUBLISHED" if entry.state == "incomplete" else "BAD_MANIFEST"
             remedy = "Choose another backup, or transfer it again."
-            raise Unreadable(f"Backup {backup_id} cannot be used.", code, remedy, as_reasons(entry.problems))
+            raise Unreadable(f"Backup {backup_id} cannot be used.", code, remedy, convert_to_reasons(entry.problems))
         return entry.manifest
 
     def _has(self, backup_id: str) -> bool:
         return bool(BACKUP_ID.match(backup_id)) and os.path.isdir(self.path_of(backup_id))
 
-    def lacking(self, entry: Entry) -> Problem | None:
+    def check_file_sizes(self, entry: BackupEntry) -> DocumentProblem | None:
         """Return the first file of a backup that is missing or has another size.
 
         With UNREADABLE, it may be complete.
@@ -272,18 +289,18 @@ class ClusterStore:
                 status = os.lstat(self.path_of(entry.id, "data", item.path))
             except OSError as error:
                 code = "MISSING_FILE" if isinstance(error, (FileNotFoundError, NotADirectoryError)) else "UNREADABLE"
-                return Problem(code, f"{entry.id}: {item.path}: {error.strerror}")
+                return DocumentProblem(code, f"{entry.id}: {item.path}: {error.strerror}")
             if not stat.S_ISREG(status.st_mode) or status.st_size != item.size:
-                return Problem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its stored state")
+                return DocumentProblem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its stored state")
         return None
 
-    def other_ledger(self) -> bytes:
+    def read_other_event_log(self) -> bytes:
         """Return the event log of the other site at the last check; empty if there is none."""
         with contextlib.suppress(FileNotFoundError):
             return read_bytes(os.path.join(self.path, "other.jsonl"))
         return b""
 
-    def lost_history(self, entries: t.Iterable[Entry]) -> list[Reason]:
+    def lost_history(self, entries: t.Iterable[BackupEntry]) -> list[Reason]:
         """Return a soft reason if the event that a manifest follows is neither in this event log nor in the other
         site's.
 
@@ -293,7 +310,7 @@ class ClusterStore:
         lost = {manifest.ledger["hash"] for manifest in own if manifest.ledger["sequence"]}
         lost -= {event.hash for event in self.ledger.chain().events}
         if lost:
-            lost -= {event.hash for event in events.read(self.other_ledger()).events}
+            lost -= {event.hash for event in events.parse_event_log(self.read_other_event_log()).events}
         for manifest in own:
             if manifest.ledger["hash"] in lost:
                 number = manifest.ledger["sequence"]
@@ -306,7 +323,7 @@ class ClusterStore:
         """Publish the data of a finished transfer. Requires the lock. Raises :class:`Refused` (BAD_MANIFEST)."""
         self._install(os.path.join(self.incoming_path, manifest.id), manifest)
 
-    def exchange(self, manifest: Manifest) -> None:
+    def replace_backup(self, manifest: Manifest) -> None:
         """Replace a damaged or lost backup with the copy in :attr:`repairs_path`. If this is killed, the backup is
         still damaged, and the repair can be repeated. Raises :class:`Refused` (BEING_READ, BAD_MANIFEST)."""
         with self.changing(manifest.id):
@@ -314,13 +331,13 @@ class ClusterStore:
 
     def _install(self, source: str, manifest: Manifest) -> None:
         name = manifest.id
-        document = manifests.dump(manifest)
+        document = manifests.dump_manifest(manifest)
         try:
-            manifests.parse(document, cluster_id=self.identity.cluster_id, backup_id=name)
-        except Invalid as error:
+            manifests.parse_manifest(document, cluster_id=self.identity.cluster_id, backup_id=name)
+        except InvalidDocumentError as error:
             remedy = "The transferred data is kept. Fix the clock of the source or the option, then run this again."
             message = f"{name} cannot be stored: its manifest would be invalid."
-            raise Refused(message, "BAD_MANIFEST", remedy, as_reasons(error.problems)) from None
+            raise Refused(message, "BAD_MANIFEST", remedy, convert_to_reasons(error.problems)) from None
         refuse_older_release(self.path, "LEASE_LOST")
         sync_tree(os.path.join(source, "data"))
         make_directory(self.backups_path)
@@ -338,7 +355,7 @@ class ClusterStore:
         remove_tree(self.path_of(name, BAD))
         remove_tree(source)
 
-    def take_back(self) -> None:
+    def undo_partial_publications(self) -> None:
         """Turn what a killed run published only in part into unfinished transfers again. Raises after trying all."""
         errors: list[Exception] = []
         for name in self.incoming():
@@ -347,7 +364,7 @@ class ClusterStore:
                 if self.has_manifest(name):
                     remove_tree(incoming)
                 elif self._has(name):
-                    if os.path.isdir(self.data_path(name)) and "data" not in names_in(incoming):
+                    if os.path.isdir(self.data_path(name)) and "data" not in list_directory(incoming):
                         os.rename(self.data_path(name), os.path.join(incoming, "data"))
                     remove_tree(self.path_of(name))
             except (DsmError, OSError) as error:
@@ -355,20 +372,20 @@ class ClusterStore:
         if errors:
             raise errors[0]
 
-    def note(
+    def annotate_backup(
         self, backup_id: str, state: str, annotation: pins.Annotation, write: bool
-    ) -> tuple[pins.Notes, pins.Notes]:
+    ) -> tuple[pins.BackupNotes, pins.BackupNotes]:
         """Pin, unpin, release or annotate a backup, also during a transfer. Returns the notes before and after."""
         with self.reading(backup_id):
             if not self._has(backup_id) or self._read(backup_id, MANIFEST).state == "removing":
-                self.published(backup_id)
-            with flocked(self.backups_path, fcntl.LOCK_EX):
+                self.require_manifest(backup_id)
+            with hold_file_lock(self.backups_path, fcntl.LOCK_EX):
                 entry = self._read(backup_id, MANIFEST)
-                for code, message in entry.having("NOTES_UNREADABLE"):
+                for code, message in entry.select_problems("NOTES_UNREADABLE"):
                     raise Unreadable(message, code, "Read the file, delete it, and set its pins and notes again.")
                 after = entry.notes.changed(state, annotation)
                 if write and after is not entry.notes:
-                    document = pins.dump(after, self.identity.cluster_id, backup_id)
+                    document = pins.dump_backup_notes(after, self.identity.cluster_id, backup_id)
                     write_to_store(self.path_of(backup_id, "notes.json"), document)
         return entry.notes, after
 
@@ -382,7 +399,7 @@ class ClusterStore:
         busy = Refused("This part of the store is locked by another run.", "LOCKED", remedy)
         with contextlib.ExitStack() as held:
             try:
-                held.enter_context(flocked(self.path, fcntl.LOCK_EX if write else fcntl.LOCK_SH, busy=busy))
+                held.enter_context(hold_file_lock(self.path, fcntl.LOCK_EX if write else fcntl.LOCK_SH, busy=busy))
             except FileNotFoundError:
                 if write:
                     # A run that had nothing to store has just removed the directory.
@@ -404,8 +421,8 @@ class ClusterStore:
     def _hold(self, backup_id: str, operation: int, busy: Refused | None) -> contextlib.ExitStack:
         held = contextlib.ExitStack()
         if BACKUP_ID.match(backup_id):
-            with contextlib.suppress(FileNotFoundError, NotADirectoryError), where_supported():
-                held.enter_context(flocked(self.path_of(backup_id), operation, os.O_DIRECTORY, busy))
+            with contextlib.suppress(FileNotFoundError, NotADirectoryError), ignore_unsupported_locks():
+                held.enter_context(hold_file_lock(self.path_of(backup_id), operation, os.O_DIRECTORY, busy))
         return held
 
     @contextlib.contextmanager
@@ -420,12 +437,12 @@ class ClusterStore:
         busy = Refused(f"Another run is copying backup {backup_id} to {place}.", "LOCKED", remedy)
         with contextlib.ExitStack() as held:
             operation = fcntl.LOCK_EX
-            with contextlib.suppress(OSError), where_supported():
-                held.enter_context(flocked(own, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT, busy))
+            with contextlib.suppress(OSError), ignore_unsupported_locks():
+                held.enter_context(hold_file_lock(own, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT, busy))
                 operation = fcntl.LOCK_SH
             # A directory, because NFS locks a file exclusively only if it can be written.
-            with contextlib.suppress(OSError), where_supported():
-                held.enter_context(flocked(self.data_path(backup_id), operation, os.O_DIRECTORY, busy))
+            with contextlib.suppress(OSError), ignore_unsupported_locks():
+                held.enter_context(hold_file_lock(self.data_path(backup_id), operation, os.O_DIRECTORY, busy))
             try:
                 yield
             finally:

@@ -9,13 +9,13 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any, Iterable, Mapping, Sequence
 
-from .._base.parsers.json_documents import Problem, utc_text
+from .._base.parsers.json_documents import DocumentProblem, format_utc_time
 from .backups.manifest import BACKUP_ID
-from .document_formats import HASH, TIME, Document, require
+from .document_formats import HASH, TIME, DocumentFormat, require_conditions
 
 _ORIGIN = {"run_id": str, "added_at": TIME, "because": str}
 _GENERATION = {"generation": int, "fingerprint": HASH, "uid": str, "members": [str], **_ORIGIN}
-_DOCUMENT = Document("kmsops.fortanix_dsm/store", {"cluster_id": str, "generations": [_GENERATION]})
+_DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/store", {"cluster_id": str, "generations": [_GENERATION]})
 
 
 @dataclass(frozen=True)
@@ -55,11 +55,11 @@ def dump_identity(identity: StoreIdentity) -> bytes:
 
 
 def parse_identity(data: bytes, directory: str) -> StoreIdentity:
-    """Parse ``store.json`` of the cluster directory with this name. Raises :class:`Invalid`."""
+    """Parse ``store.json`` of the cluster directory with this name. Raises :class:`InvalidDocumentError`."""
     value, _checksum = _DOCUMENT.parse(data, "store.json", cluster_id=directory)
     found = tuple(Generation(**dict(fields, members=tuple(fields["members"]))) for fields in value["generations"])
     numbers = list(range(1, len({generation.fingerprint for generation in found}) + 1))
-    require(
+    require_conditions(
         "store.json",
         (found, "EMPTY", "it has no generation"),
         (
@@ -72,19 +72,21 @@ def parse_identity(data: bytes, directory: str) -> StoreIdentity:
     return StoreIdentity(directory, found)
 
 
-def next_id(seen: Iterable[str], newest_mtime: int) -> str:
+def build_next_id(seen: Iterable[str], newest_mtime: int) -> str:
     """Return the id of the next backup: the highest number seen plus one, and the time of the delivery as
     information."""
     numbers = [int(match.group(1)) for match in map(BACKUP_ID.match, seen) if match]
-    return f"{max(numbers, default=0) + 1:08d}-{stamp(newest_mtime)}"
+    return f"{max(numbers, default=0) + 1:08d}-{format_id_time(newest_mtime)}"
 
 
-def stamp(seconds: int) -> str:
+def format_id_time(seconds: int) -> str:
     """Format a time like ``20261122T005300Z``, limited to the years 1970 to 9999."""
-    return utc_text(max(seconds, 0)).replace("-", "").replace(":", "")
+    return format_utc_time(max(seconds, 0)).replace("-", "").replace(":", "")
 
 
-def store_problems(identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool) -> Sequence[Problem]:
+def check_store_owner(
+    identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool
+) -> Sequence[DocumentProblem]:
     """Return why backups of the cluster with ``fingerprint`` must not go into a store of ``identities``; empty if they
     may.
     """
@@ -94,4 +96,4 @@ def store_problems(identities: Mapping[str, StoreIdentity], fingerprint: str, *,
         f"{name} (now {identity.generations[-1].fingerprint[:16]})" for name, identity in identities.items()
     )
     message = f"this store belongs to {known}; the requested cluster has the fingerprint {fingerprint[:16]}..."
-    return [Problem("ANOTHER_CLUSTER", message)]
+    return [DocumentProblem("ANOTHER_CLUSTER", message)]

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The catalogue of a store, for playbooks and for people."""
+"""Builds the results of module ``backup_info``: the clusters and backups of a store, and their table for people."""
 
 from __future__ import annotations
 
@@ -13,38 +13,40 @@ import typing as t
 
 from .._base.output import tables
 from . import packed_catalogue
-from .backups.backup_status import Entry
-from .backups.node_compatibility import describe
-from .bundles import missing, states
-from .site_lag import sites
-from .store import ClusterStore, identities
+from .backups.backup_status import BackupEntry
+from .backups.node_compatibility import build_backup_result
+from .bundles import check_required_bundles, read_bundle_states
+from .site_lag import list_site_statuses
+from .store import ClusterStore, read_store_identities
 
 #: Keys of the manifest in a list without details.
 _LISTED = ("sequence", "bytes", "version", "published_at", "snapshot_started")
 _HEADING = ("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "WORTH TO")
 
 
-def info(
+def read_store_info(
     root: str, cluster_id: str, fingerprint: str, details: bool = True, require: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
     """Return values of ``backup_info``. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
     found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
-    for store in _stores(root, cluster_id, fingerprint):
+    for store in _open_stores(root, cluster_id, fingerprint):
         entries = store.entries()
-        parts = states(store)
+        parts = read_bundle_states(store)
         for entry in entries:
             own_parts = parts[entry.manifest.fingerprint] if entry.manifest else {}
-            found["backups"].append(_described(store, entry, details, own_parts, require))
+            found["backups"].append(_build_backup_item(store, entry, details, own_parts, require))
         found["clusters"].append(dataclasses.asdict(store.identity))
         found["incoming"] += store.incoming()
-        found["sites"] += sites(store, entries)
-    return {**found, "table": tables.lines(_HEADING, map(_row, found["backups"]))}
+        found["sites"] += list_site_statuses(store, entries)
+    return {**found, "table": tables.format_table(_HEADING, map(_format_row, found["backups"]))}
 
 
-def brief_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
-    """Like :func:`info`, with the backups in the form that only plans read."""
-    stores = _stores(root, cluster_id, fingerprint)
-    runs = [run for store in stores for run in packed_catalogue.pack(store.identity.cluster_id, store.entries())]
+def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
+    """Like :func:`read_store_info`, with the backups in the form that only plans read."""
+    stores = _open_stores(root, cluster_id, fingerprint)
+    runs = [
+        run for store in stores for run in packed_catalogue.pack_backups(store.identity.cluster_id, store.entries())
+    ]
     return {
         "clusters": [dataclasses.asdict(store.identity) for store in stores],
         "incoming": [name for store in stores for name in store.incoming()],
@@ -53,18 +55,18 @@ def brief_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]
     }
 
 
-def _stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
+def _open_stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
     if cluster_id or fingerprint:
         return [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
-    return [ClusterStore(root, identity) for identity in identities(root).values()]
+    return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
 
 
-def _described(
-    store: ClusterStore, entry: Entry, details: bool, parts: t.Mapping[str, str], require: t.Sequence[str]
+def _build_backup_item(
+    store: ClusterStore, entry: BackupEntry, details: bool, parts: t.Mapping[str, str], require: t.Sequence[str]
 ) -> dict[str, t.Any]:
     manifest = entry.manifest
     notes = entry.notes.as_dict()
-    lacks = missing(parts, require)
+    lacks = check_required_bundles(parts, require)
     item: dict[str, t.Any] = {
         "id": entry.id,
         "cluster_id": store.identity.cluster_id,
@@ -89,7 +91,7 @@ def _described(
     if details:
         data = store.data_path(entry.id)
         archive = manifest.archive
-        item.update(describe(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
+        item.update(build_backup_result(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
         item.update(first_published=entry.arrival, suspect=[problem._asdict() for problem in entry.suspect])
     else:
         item.update({name: getattr(manifest, name) for name in _LISTED})
@@ -97,7 +99,7 @@ def _described(
     return item
 
 
-def _row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+def _format_row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     state = "incomplete" if item["verdict"] != "failed" and not item["complete"] else item["state"]
     started = item.get("snapshot_started") or "unknown"
     pin = item["pin"]["who"] if item["pin"] else "-"

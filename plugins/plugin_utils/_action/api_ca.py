@@ -14,7 +14,7 @@ from ...module_utils._base.filesystem import text_encoding
 from ...module_utils._base.parsers import pem
 
 
-def options(arguments: t.Mapping[str, t.Any], host: str, path: str, by_default: bool) -> dict[str, t.Any]:
+def build_ca_options(arguments: t.Mapping[str, t.Any], host: str, path: str, by_default: bool) -> dict[str, t.Any]:
     """Return the options that replace ``ca_path`` with the contents of the file, or none if it is not needed.
 
     :param path: the file on the controller
@@ -31,7 +31,7 @@ def options(arguments: t.Mapping[str, t.Any], host: str, path: str, by_default: 
     except OSError:
         return {}
     try:
-        return {"ca_path": None, "ca_pem": pem.certificates(data)}
+        return {"ca_path": None, "ca_pem": pem.normalise_certificates(data)}
     except ValueError:
         # The module reports what is wrong with the file. For an empty one, it needs a line end to notice it.
-        return {"ca_path": None, "ca_pem": text_encoding.decode(data) or "\n"}
+        return {"ca_path": None, "ca_pem": text_encoding.decode_text(data) or "\n"}

@@ -18,13 +18,13 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ...module_utils._base.module import Shell, result_of
+from ...module_utils._base.module import ModuleContext, build_module_result
 from ...modules import health_info
 
 Data = t.Dict[str, t.Any]
 
 
-def is_possible(environment: t.Iterable[t.Any] | None) -> bool:
+def can_probe_in_thread(environment: t.Iterable[t.Any] | None) -> bool:
     """Return whether a thread does what the module would.
 
     It cannot have the ``environment`` of a task. On macOS, looking up a name can crash a forked process.
@@ -46,7 +46,7 @@ def probe_endpoints(arguments: Data) -> Data:
     if checked.error_messages:
         return {}
     try:
-        shell = Shell(checked.validated_parameters)
-        return result_of(health_info.body(shell), shell)
+        shell = ModuleContext(checked.validated_parameters)
+        return build_module_result(health_info.probe_endpoints(shell), shell)
     except Exception:
         return {}

@@ -24,7 +24,7 @@ from .._output import summary, transfer_progress
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
 from . import api_ca, controller_probe, observation_reuse
-from .module_table import MODULES, Kind
+from .module_table import MODULES, ModuleKind
 from .observation_cache import ObservationCache
 from .stopwatch import Stopwatch
 
@@ -64,21 +64,26 @@ class ModuleAction(ActionBase):
         self._module = str(self._task.action).rpartition(".")[2]
         self._handling = MODULES[self._module]
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
-        self._task.args, unclear = duration_settings.convert_options(self._task.args, self._vars)
+        self._task.args, unclear = duration_settings.convert_duration_options(self._task.args, self._vars)
         if unclear and not self._handling.reports_unclear_durations:
-            return {**result, **duration_settings.refused(unclear).as_result(), "failed": True, "changed": False}
+            return {
+                **result,
+                **duration_settings.build_duration_error(unclear).as_result(),
+                "failed": True,
+                "changed": False,
+            }
         if unclear:
             self._task.args["unclear"] = [reason.as_dict() for reason in unclear]
-        handlers: dict[Kind, t.Callable[[], Data]] = {
-            Kind.REPORTS: self._report,
-            Kind.PROBES: self._probe,
-            Kind.CHANGES_CLUSTER: self._change_cluster,
-            Kind.CHANGES_STORE: self._change_store,
-            Kind.SHIPS: self._ship,
-            Kind.LISTS_BACKUPS: self._list_backups,
-            Kind.USES_CANARY: self._use_canary,
-            Kind.COUNTS_COPIES: self._count_copies,
-            Kind.UNRELATED: self._call,
+        handlers: dict[ModuleKind, t.Callable[[], Data]] = {
+            ModuleKind.REPORTS: self._report,
+            ModuleKind.PROBES: self._probe,
+            ModuleKind.CHANGES_CLUSTER: self._change_cluster,
+            ModuleKind.CHANGES_STORE: self._change_store,
+            ModuleKind.SHIPS: self._ship,
+            ModuleKind.LISTS_BACKUPS: self._list_backups,
+            ModuleKind.USES_CANARY: self._use_canary,
+            ModuleKind.COUNTS_COPIES: self._count_copies,
+            ModuleKind.UNRELATED: self._call,
         }
         if self._variable(WAITS_FOR_SITE):
             Stopwatch().note_attempt(self._task._uuid)
@@ -106,14 +111,14 @@ class ModuleAction(ActionBase):
         """Return the state that a module reports, and keep it unless the module fails or runs in the background."""
         if self._variable(BEGINS_OBSERVATION):
             self._cache.note_observation(self._task._uuid)
-        question = observation_reuse.question_of_report(self._module, self._task.args)
-        appends = observation_reuse.appends(self._task.args)
+        question = observation_reuse.build_report_cache_key(self._module, self._task.args)
+        appends = observation_reuse.appends_event(self._task.args)
         if question and not appends and (known := self._known_report(question)):
             return known
         try:
             result = self._call()
         except AnsibleConnectionFailure as error:
-            why = summary.reason(str(error))
+            why = summary.describe_ssh_failure(str(error))
             self._cache.note_silence(self._host, why)
             if self._module == "ledger":
                 # The next plan must not count on a store that was lost since it was read.
@@ -125,7 +130,7 @@ class ModuleAction(ActionBase):
             self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
             as_if_read = {"changed": False, "events": []} if appends else {}
-            self._cache.put(self._module, self._host, {**_reported(result), **as_if_read}, question)
+            self._cache.put(self._module, self._host, {**_strip_ansible_keys(result), **as_if_read}, question)
         elif self._module == "cluster_info" and result.get("failed"):
             self._cache.put("failed", self._host, {"msg": str(result.get("msg") or "")})
         return result
@@ -134,12 +139,16 @@ class ModuleAction(ActionBase):
         """Take the list of backups out of a result of ``ledger``, and keep it as if ``backup_info`` had run."""
         arguments = {"store": self._task.args.get("store"), "cluster_id": log["cluster_id"], "brief": True}
         listed = {**log.pop("catalogue"), "changed": False}
-        self._cache.put("backup_info", self._host, listed, observation_reuse.question_of_list(arguments, log))
+        self._cache.put(
+            "backup_info", self._host, listed, observation_reuse.build_backup_list_cache_key(arguments, log)
+        )
         log["has_listed"] = True
 
     def _probe(self) -> Data:
         """Return what the endpoints answer to a host. If the task allows that, the controller asks them meanwhile."""
-        if not self._variable(CONTROLLER_PROBES_TOO) or not controller_probe.is_possible(self._task.environment):
+        if not self._variable(CONTROLLER_PROBES_TOO) or not controller_probe.can_probe_in_thread(
+            self._task.environment
+        ):
             return self._report()
         if self._host == "localhost":
             return self._cache.take("probed_ahead", self._vars["inventory_hostname"]) or self._report()
@@ -153,17 +162,19 @@ class ModuleAction(ActionBase):
     def _known_report(self, question: str) -> Data:
         """Return a result from what this run already knows, if the task allows that. Otherwise it is empty."""
         speaker = self._variable(SPOKEN_FOR_BY)
-        if speaker and observation_reuse.speaks_for(self._cache, speaker, self._host):
+        if speaker and observation_reuse.share_healthy_cluster(self._cache, speaker, self._host):
             return self._not_queried(speaker)
         max_age = float(self._variable(REUSE) or 0)
         if not max_age:
             return {}
         known = self._cache.recall(self._module, self._host, question, max_age)
-        if known is not None and (self._module != "ledger" or observation_reuse.is_about(known, self._task.args)):
+        if known is not None and (
+            self._module != "ledger" or observation_reuse.is_log_of_cluster(known, self._task.args)
+        ):
             return known
         if (why := self._cache.silence(self._host, max_age)) is not None:
             return self._silence(why)
-        if other := observation_reuse.healthy_member(self._cache, self._variable(ONE_OF) or (), max_age):
+        if other := observation_reuse.find_healthy_member(self._cache, self._variable(ONE_OF) or (), max_age):
             return self._not_queried(other)
         return {}
 
@@ -179,14 +190,14 @@ class ModuleAction(ActionBase):
             remedy = "Omit testimony, and run cluster_info (and ledger) for the required hosts before this."
             message = f"testimony is collected from the results of this run and cannot be set. {remedy}"
             return dict(Refused(message, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
-        observations = {"testimony": self._cache.for_guards()} if gets_observations else {}
+        observations = {"testimony": self._cache.build_testimony()} if gets_observations else {}
         try:
             result = self._call(**observations)
         finally:
             if not self._task.check_mode:
                 self._cache.note_change()
         if self._task.check_mode:
-            self._cache.put(self._module, self._host, _reported(result))
+            self._cache.put(self._module, self._host, _strip_ansible_keys(result))
         return result
 
     def _change_store(self) -> Data:
@@ -197,11 +208,11 @@ class ModuleAction(ActionBase):
 
     def _ship(self) -> Data:
         if not self._task.check_mode:
-            with transfer_progress.following(self._task, self._connection):
+            with transfer_progress.follow_transfer(self._task, self._connection):
                 return self._change_store()
         result = self._change_store()
         # If there are no deliveries, it fails, but has listed them.
-        self._cache.put(self._module, self._host, _reported(result))
+        self._cache.put(self._module, self._host, _strip_ansible_keys(result))
         return result
 
     def _list_backups(self) -> Data:
@@ -209,14 +220,14 @@ class ModuleAction(ActionBase):
         arguments = self._task.args
         question = ""
         if arguments.get("brief"):
-            question = observation_reuse.question_of_list(arguments, self._cache.last("ledger", self._host))
+            question = observation_reuse.build_backup_list_cache_key(arguments, self._cache.last("ledger", self._host))
             max_age = float(self._variable(REUSE) or 0)
             if max_age and (known := self._cache.recall(self._module, self._host, question, max_age)):
                 return known
         result = self._call()
         serves_plans = arguments.get("brief") or boolean(arguments.get("details", True), strict=False)
         if serves_plans and not result.get("failed"):
-            self._cache.put(self._module, self._host, _reported(result), question)
+            self._cache.put(self._module, self._host, _strip_ansible_keys(result), question)
         return result
 
     def _use_canary(self) -> Data:
@@ -227,22 +238,22 @@ class ModuleAction(ActionBase):
         writings = list(self._cache.last(self._module, address).get("writings", ()))
         if wrote and result.get("writing"):
             writings.append(result["writing"])
-        kept = {**_reported(result), "wrote": wrote, "checked": checked, "writings": writings}
+        kept = {**_strip_ansible_keys(result), "wrote": wrote, "checked": checked, "writings": writings}
         self._cache.put(self._module, address, kept)
         return result
 
     def _count_copies(self) -> Data:
         result = self._call()
-        self._cache.put(self._module, "", _reported(result))
+        self._cache.put(self._module, "", _strip_ansible_keys(result))
         return result
 
     def _call(self, **more: t.Any) -> Data:
         """Return the result of running the module on its host."""
         arguments = {**self._task.args, **more}
         if arguments.get("ca_path") or self._handling.gets_api_ca:
-            given = Settings(self._vars, self._templar.template).of_play(["dsm_api_ca"]).get("dsm_api_ca")
-            path = controller_files.path(given, self._vars.get("ansible_inventory_sources") or ())
-            arguments.update(api_ca.options(arguments, self._host, path, self._handling.gets_api_ca))
+            given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
+            path = controller_files.find_controller_file(given, self._vars.get("ansible_inventory_sources") or ())
+            arguments.update(api_ca.build_ca_options(arguments, self._host, path, self._handling.gets_api_ca))
         result: Data = self._execute_module(
             module_name=f"kmsops.fortanix_dsm.{self._module}",
             module_args=arguments,
@@ -255,6 +266,6 @@ class ModuleAction(ActionBase):
         return self._templar.template(self._vars.get(name))
 
 
-def _reported(result: t.Mapping[str, t.Any]) -> Data:
+def _strip_ansible_keys(result: t.Mapping[str, t.Any]) -> Data:
     """Return what a module reported, without what Ansible adds."""
     return {key: value for key, value in result.items() if key not in _OF_ANSIBLE}

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""What the controller does around each module, besides running it. ``module_action.py`` carries it out."""
+"""The table of what the controller does around each module, besides running it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import enum
 import typing as t
 
 
-class Kind(enum.Enum):
+class ModuleKind(enum.Enum):
     """What a run of a module means for the observations of this run."""
 
     #: Reports a state, which is kept. For such a module, a host that does not respond is a result, too.
@@ -36,10 +36,10 @@ class Kind(enum.Enum):
     UNRELATED = enum.auto()
 
 
-class Handling(t.NamedTuple):
+class ModuleHandling(t.NamedTuple):
     """The row of one module."""
 
-    kind: Kind
+    kind: ModuleKind
     #: It can destroy data, so it gets the observations of this run in its option ``testimony``.
     gets_observations: bool = False
     #: It queries the API of its own node, so it gets the contents of ``dsm_api_ca`` unless the task names a CA.
@@ -51,40 +51,44 @@ class Handling(t.NamedTuple):
 
 
 MODULES = {
-    "appliance_info": Handling(Kind.UNRELATED, gets_api_ca=True),
-    "backup_config": Handling(Kind.UNRELATED),
-    "backup_info": Handling(Kind.LISTS_BACKUPS),
-    "backup_part": Handling(Kind.CHANGES_STORE),
-    "backup_pin": Handling(Kind.CHANGES_STORE),
-    "backup_prune": Handling(Kind.CHANGES_STORE),
-    "backup_replicate": Handling(Kind.CHANGES_STORE),
-    "backup_run": Handling(Kind.UNRELATED),
-    "backup_ship": Handling(Kind.SHIPS),
-    "backup_table": Handling(Kind.CHANGES_STORE, reports_unclear_durations=True),
-    "backup_verify": Handling(Kind.CHANGES_STORE),
-    "canary": Handling(Kind.USES_CANARY),
-    "cluster_copies": Handling(Kind.COUNTS_COPIES),
-    "cluster_create": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, vendor_seconds="command_seconds"),
-    "cluster_info": Handling(Kind.REPORTS, gets_api_ca=True),
-    "cluster_join": Handling(Kind.CHANGES_CLUSTER),
-    "cluster_remove": Handling(Kind.CHANGES_CLUSTER, gets_observations=True),
-    "cluster_reset": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True),
-    "cluster_wait_for": Handling(Kind.CHANGES_CLUSTER, gets_api_ca=True, vendor_seconds="elapsed"),
-    "datacenter_label": Handling(Kind.CHANGES_CLUSTER),
-    "delivery_trial": Handling(Kind.CHANGES_STORE),
-    "drill": Handling(Kind.CHANGES_STORE),
-    "evidence": Handling(Kind.CHANGES_STORE),
-    "generation_label": Handling(Kind.UNRELATED),
-    "health_info": Handling(Kind.PROBES),
-    "join_token": Handling(Kind.UNRELATED),
-    "ledger": Handling(Kind.REPORTS),
-    "node_firewall": Handling(Kind.UNRELATED),
-    "node_notes": Handling(Kind.UNRELATED),
-    "read_only_probe": Handling(Kind.UNRELATED),
-    "report_page": Handling(Kind.UNRELATED),
-    "report_readiness": Handling(Kind.REPORTS),
-    "restore": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True, vendor_seconds="seconds"),
-    "source_clean": Handling(Kind.CHANGES_STORE),
-    "source_hash": Handling(Kind.UNRELATED),
-    "store_access": Handling(Kind.UNRELATED),
+    "appliance_info": ModuleHandling(ModuleKind.UNRELATED, gets_api_ca=True),
+    "backup_config": ModuleHandling(ModuleKind.UNRELATED),
+    "backup_info": ModuleHandling(ModuleKind.LISTS_BACKUPS),
+    "backup_part": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "backup_pin": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "backup_prune": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "backup_replicate": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "backup_run": ModuleHandling(ModuleKind.UNRELATED),
+    "backup_ship": ModuleHandling(ModuleKind.SHIPS),
+    "backup_table": ModuleHandling(ModuleKind.CHANGES_STORE, reports_unclear_durations=True),
+    "backup_verify": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "canary": ModuleHandling(ModuleKind.USES_CANARY),
+    "cluster_copies": ModuleHandling(ModuleKind.COUNTS_COPIES),
+    "cluster_create": ModuleHandling(
+        ModuleKind.CHANGES_CLUSTER, gets_observations=True, vendor_seconds="command_seconds"
+    ),
+    "cluster_info": ModuleHandling(ModuleKind.REPORTS, gets_api_ca=True),
+    "cluster_join": ModuleHandling(ModuleKind.CHANGES_CLUSTER),
+    "cluster_remove": ModuleHandling(ModuleKind.CHANGES_CLUSTER, gets_observations=True),
+    "cluster_reset": ModuleHandling(ModuleKind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True),
+    "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, gets_api_ca=True, vendor_seconds="elapsed"),
+    "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER),
+    "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "drill": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "generation_label": ModuleHandling(ModuleKind.UNRELATED),
+    "health_info": ModuleHandling(ModuleKind.PROBES),
+    "join_token": ModuleHandling(ModuleKind.UNRELATED),
+    "ledger": ModuleHandling(ModuleKind.REPORTS),
+    "node_firewall": ModuleHandling(ModuleKind.UNRELATED),
+    "node_notes": ModuleHandling(ModuleKind.UNRELATED),
+    "read_only_probe": ModuleHandling(ModuleKind.UNRELATED),
+    "report_page": ModuleHandling(ModuleKind.UNRELATED),
+    "report_readiness": ModuleHandling(ModuleKind.REPORTS),
+    "restore": ModuleHandling(
+        ModuleKind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True, vendor_seconds="seconds"
+    ),
+    "source_clean": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "source_hash": ModuleHandling(ModuleKind.UNRELATED),
+    "store_access": ModuleHandling(ModuleKind.UNRELATED),
 }

@@ -22,7 +22,7 @@ import typing as t
 
 from ansible import constants as C
 
-from ...module_utils._plan.observe.host_reports import Reports
+from ...module_utils._plan.observe.host_reports import ModuleReports
 
 #: Seconds for which a collected state is valid.
 MAX_AGE = 120.0
@@ -30,14 +30,14 @@ MAX_AGE = 120.0
 _OPTIONAL = ("release", "schedule", "create_config")
 
 
-def _ends_with_a_change(entry: t.Mapping[str, t.Any]) -> bool:
+def _expires_on_change(entry: t.Mapping[str, t.Any]) -> bool:
     """Return whether a result says nothing once a cluster has changed. A restore brings the app that was refused."""
     result = entry.get("result") or {}
     is_failed_write = entry["kind"] == "canary" and bool(result.get("wrote") and result.get("failed"))
     return is_failed_write or entry["kind"] == "cluster_copies"
 
 
-class Window(t.NamedTuple):
+class ObservationWindow(t.NamedTuple):
     """The times after which results count for a plan.
 
     All plans on the way to one goal have the window of the first. Slow steps make nothing expire, and what an earlier
@@ -48,7 +48,7 @@ class Window(t.NamedTuple):
     silences: float = 0.0
 
 
-WHOLE_RUN = Window()
+WHOLE_RUN = ObservationWindow()
 
 
 class ObservationCache:
@@ -131,7 +131,7 @@ class ObservationCache:
             json.dump({"kind": kind, "host": host, "at": self._clock(), **more}, handle, default=str)
         os.replace(handle.name, self._path(kind, host))
 
-    def for_guards(self) -> dict[str, t.Any]:
+    def build_testimony(self) -> dict[str, t.Any]:
         """Return the option ``testimony``, with the valid results. ``outdated``: older than the last change."""
         changed = self._changed()
         found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
@@ -148,7 +148,7 @@ class ObservationCache:
                 found["witnesses"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
         return found
 
-    def window(self, expires: bool = True, just_observed: bool = False) -> Window:
+    def window(self, expires: bool = True, just_observed: bool = False) -> ObservationWindow:
         """Return the window for the first plan of a goal. It begins after the last change of a cluster.
 
         :param expires: whether only the results of the last :data:`MAX_AGE` seconds count
@@ -159,14 +159,14 @@ class ObservationCache:
         moment = observation["at"] if observation else self._clock()
         oldest = moment - MAX_AGE if expires else 0.0
         # No change of a cluster starts a host.
-        return Window(results=max(oldest, self._changed()), silences=oldest)
+        return ObservationWindow(results=max(oldest, self._changed()), silences=oldest)
 
-    def for_plans(self, window: Window) -> Reports:
+    def collect_reports(self, window: ObservationWindow) -> ModuleReports:
         """Return the last results by module and host.
 
         ``silent`` has the hosts that did not respond or could not run ``cluster_info``, each with the ``msg`` if known.
         """
-        found: dict[str, dict[str, t.Any]] = {kind: {} for kind in Reports.__annotations__}
+        found: dict[str, dict[str, t.Any]] = {kind: {} for kind in ModuleReports.__annotations__}
         for entry in self._entries():
             if entry["at"] <= (window.silences if entry["kind"] == "silent" else window.results):
                 # A host that has responded since is not silent any more.
@@ -178,10 +178,10 @@ class ObservationCache:
             if kind in ("silent", "cluster_info"):
                 found["silent"].pop(host, None)
                 found["cluster_info"].pop(host, None)
-            if kind in found and (not _ends_with_a_change(entry) or entry["at"] > self._changed()):
+            if kind in found and (not _expires_on_change(entry) or entry["at"] > self._changed()):
                 found[kind][host] = entry.get("result", {})
         # The keys are taken from the type, and the results are JSON that modules wrote.
-        return t.cast(Reports, found)
+        return t.cast(ModuleReports, found)
 
     def _entries(self) -> list[dict[str, t.Any]]:
         """Return all entries, the oldest first."""
@@ -189,6 +189,6 @@ class ObservationCache:
         return sorted(found, key=lambda entry: float(entry["at"]))
 
 
-def reported_cluster(host: str) -> str:
+def read_reported_fingerprint(host: str) -> str:
     """Return the fingerprint of the cluster that a host has reported last in this run, or ""."""
     return str(ObservationCache().last("cluster_info", host).get("fingerprint") or "")

@@ -21,32 +21,32 @@ Data = t.Dict[str, t.Any]
 _ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv")
 
 
-def question(arguments: t.Mapping[str, t.Any]) -> str:
+def build_cache_key(arguments: t.Mapping[str, t.Any]) -> str:
     """Return the arguments of a module that its answer depends on, as text to compare."""
     essential = {name: value for name, value in arguments.items() if name not in _ADDITIONS and value not in (None, {})}
     return json.dumps(essential, sort_keys=True, default=str)
 
 
-def question_of_report(module: str, arguments: t.Mapping[str, t.Any]) -> str:
+def build_report_cache_key(module: str, arguments: t.Mapping[str, t.Any]) -> str:
     """Return the question that a module answers with its report. It is empty if no later task may reuse the report."""
     if module == "cluster_info":
-        return question({"kubeconfig": variables.default_of("dsm_kubeconfig"), **arguments})
-    if module == "ledger" and (appends(arguments) or arguments.get("events", True) is False):
-        return question({"store": arguments.get("store")})
+        return build_cache_key({"kubeconfig": variables.find_variable_default("dsm_kubeconfig"), **arguments})
+    if module == "ledger" and (appends_event(arguments) or arguments.get("events", True) is False):
+        return build_cache_key({"store": arguments.get("store")})
     return ""
 
 
-def question_of_list(arguments: t.Mapping[str, t.Any], log: t.Mapping[str, t.Any]) -> str:
+def build_backup_list_cache_key(arguments: t.Mapping[str, t.Any], log: t.Mapping[str, t.Any]) -> str:
     """Return the question that a list of backups answers. Each new event in the log makes it another one."""
-    return question({**arguments, "head": (log.get("head") or {}).get("hash")})
+    return build_cache_key({**arguments, "head": (log.get("head") or {}).get("hash")})
 
 
-def appends(arguments: t.Mapping[str, t.Any]) -> bool:
+def appends_event(arguments: t.Mapping[str, t.Any]) -> bool:
     """Return whether a task appends an event to the log. It has to run, and returns the log as a read would."""
     return arguments.get("state") == "appended"
 
 
-def is_about(log: t.Mapping[str, t.Any], arguments: t.Mapping[str, t.Any]) -> bool:
+def is_log_of_cluster(log: t.Mapping[str, t.Any], arguments: t.Mapping[str, t.Any]) -> bool:
     """Return whether an event log that was read earlier belongs to the cluster that a task requests."""
     if not log.get("known") or arguments.get("cluster_id") not in (None, log["cluster_id"]):
         return False
@@ -54,7 +54,7 @@ def is_about(log: t.Mapping[str, t.Any], arguments: t.Mapping[str, t.Any]) -> bo
     return not wanted or bool(EventLog(log["folded"]).generation(wanted))
 
 
-def healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: float) -> str | None:
+def find_healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: float) -> str | None:
     """Return the first of these hosts that has lately described a healthy cluster, or None."""
     for host in hosts:
         if member_responses.is_healthy_member(cache.recall("cluster_info", host, None, max_age) or {}):
@@ -62,8 +62,8 @@ def healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: flo
     return None
 
 
-def speaks_for(cache: ObservationCache, speaker: str, host: str) -> bool:
+def share_healthy_cluster(cache: ObservationCache, speaker: str, host: str) -> bool:
     """Return whether two hosts were healthy members of one cluster when they were last asked."""
-    reports = cache.for_plans(WHOLE_RUN)["cluster_info"]
+    reports = cache.collect_reports(WHOLE_RUN)["cluster_info"]
     both = [reports.get(speaker, {}), reports.get(host, {})]
     return all(map(member_responses.is_healthy_member, both)) and both[0]["fingerprint"] == both[1]["fingerprint"]

@@ -13,27 +13,27 @@ import re
 import typing as t
 
 from ...module_utils._base import names
-from ...module_utils._base.module import reported_identity_reasons
+from ...module_utils._base.module import check_reported_identity
 from ...module_utils._base.settings import appliance, site_task_files, unreadable_variables, variables
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._lifecycle.firewall import firewall_policy
 from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS
-from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, against_away_steps, is_at_home
+from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, check_redirection_home, is_at_home
 from ...module_utils._plan.observe import observed_appliance
-from ...module_utils._plan.observe.host_reports import NodeReport, Reports
+from ...module_utils._plan.observe.host_reports import ModuleReports, NodeReport
 from ...module_utils._plan.plan_types import ACCEPTED_BY_NAME, ACCEPTED_BY_TOKEN
-from ...module_utils._plan.planner_input import HostInput, InventoryGroups, People, PlannerInput, VariableProblem
+from ...module_utils._plan.planner_input import HostInput, InventoryGroups, PeopleInput, PlannerInput, VariableProblem
 from ...module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
 from ...module_utils._plan.site import CANARY
 from ...module_utils._plan.steps.registry import STEP_KINDS
-from ...module_utils._store.ledger.ledger_state import fold
-from ...module_utils._store.packed_catalogue import unpacked
+from ...module_utils._store.ledger.ledger_state import fold_events
+from ...module_utils._store.packed_catalogue import unpack_backups
 from .._inventory import backup_destinations
-from .._inventory.checks.target_checks import command_reasons
+from .._inventory.checks.target_checks import check_hosts_in_commands
 from .._redirect import task_files
 from .._settings import derived_variables, duration_settings, host_variables
 from .._settings.setting_lookup import Settings
-from .observation_cache import WHOLE_RUN, ObservationCache, Window
+from .observation_cache import WHOLE_RUN, ObservationCache, ObservationWindow
 
 Variables = t.Mapping[str, t.Any]
 #: Task variable: the plan directly follows an observation, so all results of that observation count.
@@ -64,37 +64,39 @@ _READ = (
 )
 
 
-def today() -> datetime.date:
+def read_utc_date() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def window_of(params: Variables, task_vars: Variables) -> Window:
+def choose_observation_window(params: Variables, task_vars: Variables) -> ObservationWindow:
     """Return which results count for a plan with these options of module ``plan``."""
     if params["after"]:
-        return Window(*params["after"].get("window", WHOLE_RUN))
+        return ObservationWindow(*params["after"].get("window", WHOLE_RUN))
     # A move takes long to make its first observation.
     return ObservationCache().window(expires=not params["move"], just_observed=bool(task_vars.get(_JUST_OBSERVED)))
 
 
-def collect_planner_input(task_vars: Variables, settings: Settings, params: Variables, window: Window) -> PlannerInput:
+def collect_planner_input(
+    task_vars: Variables, settings: Settings, params: Variables, window: ObservationWindow
+) -> PlannerInput:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
     :param params: its other options
     """
     is_move = bool(params["move"])
-    reports = _reports(window)
-    store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
+    reports = _read_reports(window)
+    store = params["store"] or next(iter(_list_group_hosts("dsm_store_group", task_vars, settings)), "")
     hosts = sorted((reports["cluster_info"].keys() | reports["silent"].keys()) - {store})
-    known = {host: settings.of_host(host, _READ) for host in hosts}
-    inventory = _inventory(task_vars, settings)
+    known = {host: settings.read_for_host(host, _READ) for host in hosts}
+    inventory = _read_inventory_groups(task_vars, settings)
 
     log = EventLog(reports["ledger"].get(store, {}).get("folded"))
     at_home = _is_at_home(params, inventory["home_nodes"], log)
     # The option of a role is about this very run.
     leads_home = at_home and not settings.has_option(AWAY_STEPS)
-    command_problems = {host: _command_problems(host, known, leads_home) for host in hosts}
+    command_problems = {host: _check_host_commands(host, known, leads_home) for host in hosts}
     if leads_home:
-        known = {host: _with_home_steps(given) for host, given in known.items()}
+        known = {host: _substitute_home_steps(given) for host, given in known.items()}
     # Reading them takes time, and the first plan refuses the whole run.
     if not params["after"].get("done"):
         _add_problems_of_task_files(command_problems, known, task_vars.get("ansible_inventory_sources") or ())
@@ -104,10 +106,12 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
     described = []
     for host in hosts:
         report = reports["cluster_info"].get(host) or {}
-        address_owner = _recovery_address_owner(report, task_vars, settings)
-        described.append(_host(host, known[host], report, command_problems[host], address_owner))
+        address_owner = _find_recovery_address_owner(report, task_vars, settings)
+        described.append(_build_host_input(host, known[host], report, command_problems[host], address_owner))
     unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
-    recovery = backup_destinations.of_plan(task_vars, settings, params["host"] or "", store, reports["cluster_info"])
+    recovery = backup_destinations.check_recovery_backups(
+        task_vars, settings, params["host"] or "", store, reports["cluster_info"]
+    )
     closed_secrets = _find_closed_secrets(params["host"] or "", settings)
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     redirections = [given.get(AWAY_STEPS) for given in command_sources]
@@ -115,17 +119,21 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
         "hosts": described,
         "reports": reports,
         "store": store,
-        "second_store": _second_store(task_vars, settings),
-        "runners": _runners(settings, command_sources),
-        "redirection_has_parts": any(site_task_files.have_parts(given.get(AWAY_STEPS)) for given in command_sources),
-        "redirects_by_tasks": any(site_task_files.automatic(given.get(AWAY_STEPS)) for given in command_sources),
+        "second_store": _find_second_store_group(task_vars, settings),
+        "runners": _choose_command_hosts(settings, command_sources),
+        "redirection_has_parts": any(
+            site_task_files.may_redirect_partly(given.get(AWAY_STEPS)) for given in command_sources
+        ),
+        "redirects_by_tasks": any(
+            site_task_files.select_automatic_steps(given.get(AWAY_STEPS)) for given in command_sources
+        ),
         "unset": unset + [name for name, _reason in closed_secrets],
-        "unreadable": _unreadable(unset, hosts, settings) + closed_secrets,
+        "unreadable": _check_unreadable_variables(unset, hosts, settings) + closed_secrets,
         "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],
         "recovery_backup_notes": list(recovery.notes),
-        "today": str(today()),
-        "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
-        "people": _people(settings, at_home, leads_home),
+        "today": str(read_utc_date()),
+        "api_port": appliance.parse_appliance(settings.read_for_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
+        "people": _read_attestations(settings, at_home, leads_home),
         "inventory": {
             **inventory,
             "destination_problems": [reason.as_dict() for reason in recovery.risks],
@@ -136,8 +144,8 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
         },
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets and not closed_secrets,
-        "times": _times(known, is_move, task_vars),
-        "this_run": _this_run(reports["cluster_info"]),
+        "times": _read_time_settings(known, is_move, task_vars),
+        "this_run": _record_initial_clusters(reports["cluster_info"]),
     }
 
 
@@ -146,12 +154,12 @@ def expect_new_store(planner_input: PlannerInput, task_vars: Variables) -> None:
     store = planner_input["store"]
     is_missing = (task_vars.get("carry_out_ledger") or {}).get("error_code") == "STORE_MISSING"
     if is_missing and "directories" in task_vars["hostvars"][store].get("backup_store_plan", ()):
-        planner_input["reports"]["ledger"] = {store: {"known": False, "folded": fold(()).as_dict()}}
+        planner_input["reports"]["ledger"] = {store: {"known": False, "folded": fold_events(()).as_dict()}}
 
 
-def _runners(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, str]:
+def _choose_command_hosts(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, str]:
     """Return the variables that name hosts for commands and requests. Task files and the firewall need no such host."""
-    runners = {name: str(host) for name, host in settings.of_play([*RUNS, CONTROL_HOST]).items()}
+    runners = {name: str(host) for name, host in settings.read_for_play([*RUNS, CONTROL_HOST]).items()}
     if not any(given.get(name) for given in hosts for name in RUNS["dsm_isolate_host"]):
         runners["dsm_isolate_host"] = "localhost"
     if not any(site_task_files.has_commands(given.get(AWAY_STEPS)) for given in hosts):
@@ -159,12 +167,14 @@ def _runners(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, st
     return runners
 
 
-def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[VariableProblem]:
+def _check_unreadable_variables(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[VariableProblem]:
     """Return why variables that count as not set cannot be read, if a host has them."""
     errors: dict[str, str] = {}
     for host in hosts:
         errors.update(settings.failures(host, [name for name in unset if name not in errors]))
-    return [(name, unreadable_variables.reason(name, error).as_dict()) for name, error in errors.items()]
+    return [
+        (name, unreadable_variables.build_unreadable_reason(name, error).as_dict()) for name, error in errors.items()
+    ]
 
 
 def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]:
@@ -172,66 +182,74 @@ def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]
     errors = settings.failures(host, [unreadable_variables.SECRETS]).values()
     closed = filter(unreadable_variables.is_closed_vault, errors)
     return [
-        ("dsm_secrets_path", unreadable_variables.reason(unreadable_variables.SECRETS, error).as_dict())
+        (
+            "dsm_secrets_path",
+            unreadable_variables.build_unreadable_reason(unreadable_variables.SECRETS, error).as_dict(),
+        )
         for error in closed
     ]
 
 
-def _reports(window: Window) -> Reports:
+def _read_reports(window: ObservationWindow) -> ModuleReports:
     """Return the results of this run by module and host, with the catalogue of the store unpacked."""
-    reports = ObservationCache().for_plans(window)
-    reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
+    reports = ObservationCache().collect_reports(window)
+    reports["backup_info"] = {host: unpack_backups(result) for host, result in reports["backup_info"].items()}
     return reports
 
 
-def _this_run(reports: t.Mapping[str, NodeReport]) -> tuple[str, list[str]]:
+def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> tuple[str, list[str]]:
     """Return what names this process, and the cluster that each host had when a plan first saw it."""
     cache = ObservationCache()
     for host, report in reports.items():
         if not cache.last("found", host):
             cache.put("found", host, {"cluster": report.get("fingerprint") or ""})
-    return cache.for_guards()["process"], [cache.last("found", host)["cluster"] for host in reports]
+    return cache.build_testimony()["process"], [cache.last("found", host)["cluster"] for host in reports]
 
 
-def _times(known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables) -> tuple[str, str, float, float]:
+def _read_time_settings(
+    known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables
+) -> tuple[str, str, float, float]:
     """Return when the master key was rotated, the present time, the maximum age of a backup, and the target loss."""
-    rotated_at = str(_first_value(_ROTATED, known) or "")
+    rotated_at = str(_find_first_value(_ROTATED, known) or "")
     now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
     max_age = _LOSS if is_move else _MAX_AGE
-    given = {name: _first_value(name, known) or _DEFAULT_MAX_AGE for name in (max_age, _LOSS)}
-    seconds = duration_settings.read_all(given, task_vars)
+    given = {name: _find_first_value(name, known) or _DEFAULT_MAX_AGE for name in (max_age, _LOSS)}
+    seconds = duration_settings.parse_durations(given, task_vars)
     return rotated_at, now, float(seconds[max_age]), float(seconds[_LOSS])
 
 
-def _host(
+def _build_host_input(
     name: str, given: Variables, report: NodeReport, command_problems: list[VariableProblem], address_owner: str
 ) -> HostInput:
     """Return what the inventory says about a host, and what is wrong with that."""
     return {
         "name": name,
         "node": str(given.get("dsm_node_name") or ""),
-        "address": derived_variables.address(name, given),
+        "address": derived_variables.derive_host_address(name, given),
         "datacenter": str(given.get("dsm_datacenter") or ""),
-        "config_path": str(given.get("dsm_config_path") or variables.default_of("dsm_config_path")),
+        "config_path": str(given.get("dsm_config_path") or variables.find_variable_default("dsm_config_path")),
         "service_address": str(given.get("dsm_service_address") or "").strip(),
         "uses_firewall": site_task_files.uses_firewall(given),
-        "identity_problems": _identity_problems(report, given),
+        "identity_problems": _check_host_identity(report, given),
         "command_problems": command_problems,
         "recovery_address_owner": address_owner,
     }
 
 
-def _recovery_address_owner(report: NodeReport, task_vars: Variables, settings: Settings) -> str:
+def _find_recovery_address_owner(report: NodeReport, task_vars: Variables, settings: Settings) -> str:
     """Return the store or delivery host that has the address for a recovery on a node. Plans only know the nodes."""
-    if not observed_appliance.recovery_address(report):
+    if not observed_appliance.read_recovery_address(report):
         return ""
 
     def variables_in(group: str) -> dict[str, Variables]:
-        return {host: settings.of_host(host, host_variables.SOURCES) for host in _hosts_of(group, task_vars, settings)}
+        return {
+            host: settings.read_for_host(host, host_variables.SOURCES)
+            for host in _list_group_hosts(group, task_vars, settings)
+        }
 
     stores = {**variables_in("dsm_store_group"), **variables_in("dsm_second_store_group")}
-    addresses = derived_variables.addresses_of_others(stores, variables_in("dsm_backup_sources_group"))
-    return observed_appliance.owner_among(addresses, report)
+    addresses = derived_variables.list_store_and_delivery_addresses(stores, variables_in("dsm_backup_sources_group"))
+    return observed_appliance.find_recovery_address_owner(addresses, report)
 
 
 def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool:
@@ -242,12 +260,12 @@ def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool
     return is_at_home(params["goal"], named, home_nodes, log)
 
 
-def _with_home_steps(given: Variables) -> dict[str, t.Any]:
+def _substitute_home_steps(given: Variables) -> dict[str, t.Any]:
     """Return the variables of a host, in which the commands that lead clients home replace those that lead away."""
     return {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)}
 
 
-def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[VariableProblem]:
+def _check_host_commands(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[VariableProblem]:
     """Return why commands of a host would act on another one.
 
     :param known: the variables of all observed hosts
@@ -256,15 +274,15 @@ def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: b
     problems: list[VariableProblem] = []
     if leads_home and not given.get(HOME_STEPS):
         away_steps = {other: found.get(AWAY_STEPS) for other, found in known.items()}
-        problems += [(AWAY_STEPS, reason.as_dict()) for reason in against_away_steps(host, away_steps)]
+        problems += [(AWAY_STEPS, reason.as_dict()) for reason in check_redirection_home(host, away_steps)]
     if leads_home:
-        given = _with_home_steps(given)
+        given = _substitute_home_steps(given)
     in_inventory = sorted(other for other in known if known[other])
     for name in _COMMANDS:
         if not given.get(name):
             continue
         shown_as = HOME_STEPS if leads_home and name == AWAY_STEPS else name
-        reasons = command_reasons({shown_as: given[name]}, host, in_inventory, known)
+        reasons = check_hosts_in_commands({shown_as: given[name]}, host, in_inventory, known)
         problems += [(name, reason.as_dict()) for reason in reasons]
     return problems
 
@@ -274,29 +292,33 @@ def _add_problems_of_task_files(
 ) -> None:
     """Add why the task files or the firewall of each host could not work, under the names that steps need."""
     for host, given in known.items():
-        of_isolation = task_files.problems(site_task_files.ISOLATION, given.get(site_task_files.ISOLATION), inventories)
-        of_firewall = firewall_policy.problems(names.items(given.get(firewall_policy.VARIABLE)))
+        of_isolation = task_files.check_task_files(
+            site_task_files.ISOLATION, given.get(site_task_files.ISOLATION), inventories
+        )
+        of_firewall = firewall_policy.check_allowed_destinations(
+            names.parse_item_list(given.get(firewall_policy.VARIABLE))
+        )
         reasons = {
             site_task_files.ISOLATE_ARGV: of_isolation + (of_firewall if site_task_files.uses_firewall(given) else []),
             site_task_files.UNISOLATE_ARGV: of_isolation,
-            AWAY_STEPS: task_files.problems(AWAY_STEPS, given.get(AWAY_STEPS), inventories),
+            AWAY_STEPS: task_files.check_task_files(AWAY_STEPS, given.get(AWAY_STEPS), inventories),
         }
         problems[host] += [(name, reason.as_dict()) for name, found in reasons.items() for reason in found]
 
 
-def _first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
+def _find_first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
     """Return the value of a variable on the first host that has one, or None."""
     return next((given[name] for given in known.values() if given.get(name)), None)
 
 
-def _inventory(task_vars: Variables, settings: Settings) -> InventoryGroups:
+def _read_inventory_groups(task_vars: Variables, settings: Settings) -> InventoryGroups:
     """Return the hosts of the groups that plans know."""
 
     def hosts(variable: str) -> list[str]:
-        return _hosts_of(variable, task_vars, settings)
+        return _list_group_hosts(variable, task_vars, settings)
 
     stores = [*hosts("dsm_store_group")[:1], *hosts("dsm_second_store_group")]
-    places = {host: settings.of_host(host, ["dsm_datacenter"]).get("dsm_datacenter") for host in stores}
+    places = {host: settings.read_for_host(host, ["dsm_datacenter"]).get("dsm_datacenter") for host in stores}
     return {
         "nodes": hosts("dsm_nodes_group"),
         "dr_nodes": hosts("dsm_dr_nodes_group"),
@@ -306,38 +328,40 @@ def _inventory(task_vars: Variables, settings: Settings) -> InventoryGroups:
     }
 
 
-def _hosts_of(variable: str, task_vars: Variables, settings: Settings) -> list[str]:
+def _list_group_hosts(variable: str, task_vars: Variables, settings: Settings) -> list[str]:
     """Return the hosts of a group, whatever name it has in this inventory."""
     return [str(host) for host in task_vars["groups"].get(str(settings.value(variable))) or ()]
 
 
-def _second_store(task_vars: Variables, settings: Settings) -> str:
+def _find_second_store_group(task_vars: Variables, settings: Settings) -> str:
     """Return the name of the group of the second store. It is empty if nobody has named or filled that group."""
     group = str(settings.value("dsm_second_store_group"))
-    is_named = group != variables.default_of("dsm_second_store_group")
+    is_named = group != variables.find_variable_default("dsm_second_store_group")
     return group if is_named or task_vars["groups"].get(group) else ""
 
 
-def _identity_problems(report: NodeReport, given: Variables) -> list[dict[str, t.Any]]:
+def _check_host_identity(report: NodeReport, given: Variables) -> list[dict[str, t.Any]]:
     """Return why the host that responds may be another one than the inventory describes."""
     if not report.get("host"):
         return []
     address = str(given.get("dsm_address") or "")
     serial = str(given.get("dsm_serial") or "")
-    return [reason.as_dict() for reason in reported_identity_reasons(report["host"], "", address, serial)]
+    return [reason.as_dict() for reason in check_reported_identity(report["host"], "", address, serial)]
 
 
-def accepted_by_name(settings: Settings) -> list[str]:
+def list_codes_accepted_by_name(settings: Settings) -> list[str]:
     """Return the codes of reasons that people accept with their name, such as dsm_accepted_by."""
-    named = settings.of_play((*ACCEPTED_BY_NAME, "dsm_open_service"))
+    named = settings.read_for_play((*ACCEPTED_BY_NAME, "dsm_open_service"))
     found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
-    silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(WHOLE_RUN)["health_info"]) > 1
+    silent = (
+        bool(named.get("dsm_open_service")) and len(ObservationCache().collect_reports(WHOLE_RUN)["health_info"]) > 1
+    )
     return [*found, "IS_IT_OFF"] if silent else found
 
 
-def _people(settings: Settings, at_home: bool, leads_home: bool) -> People:
-    named = settings.of_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested"))
+def _read_attestations(settings: Settings, at_home: bool, leads_home: bool) -> PeopleInput:
+    named = settings.read_for_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested"))
     return {
         "attested": str(named.get("dsm_attested_by") or ""),
         "accepted": str(named.get("dsm_accepted_by") or ""),
@@ -347,7 +371,7 @@ def _people(settings: Settings, at_home: bool, leads_home: bool) -> People:
     }
 
 
-def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:
+def select_unexpired_acceptances(given: t.Iterable[str], today: datetime.date) -> list[str]:
     """Return what people accept, without the reasons that they accepted on another day, or on none if they need one."""
     days = {str(today), str(today - datetime.timedelta(days=1))}
     accepted = []
@@ -363,6 +387,6 @@ def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:
 def _is_set(name: str, hosts: t.Collection[Variables]) -> bool:
     """Return whether a host has a value for a variable, or the variable has a default that is set."""
     default = variables.BY_NAME[name].default
-    if any(given.get(name) or site_task_files.is_unnecessary(name, given) for given in hosts):
+    if any(given.get(name) or site_task_files.is_replaced_by_isolation(name, given) for given in hosts):
         return True
     return _is_set(default.path, hosts) if isinstance(default, variables.SameAs) else default is not None

@@ -66,17 +66,17 @@ class Stopwatch:
         return notes
 
 
-def run_time(began: float | str, command_seconds: float | str) -> RunTime:
+def measure_run_time(began: float | str, command_seconds: float | str) -> RunTime:
     """Return the option ``run`` of module ``drill``. Before ansible-core 2.19, facts are texts."""
     return Stopwatch().since(float(began), float(command_seconds))
 
 
-def seconds_of_commands(result: t.Mapping[str, t.Any]) -> float:
+def sum_command_seconds(result: t.Mapping[str, t.Any]) -> float:
     """Return how long the commands of a task of ``ansible.builtin.command`` ran, which may have a loop."""
-    return sum(_seconds(str(one.get("delta") or "")) for one in result.get("results", [result]))
+    return sum(_parse_delta(str(one.get("delta") or "")) for one in result.get("results", [result]))
 
 
-def _seconds(delta: str) -> float:
+def _parse_delta(delta: str) -> float:
     """Convert a duration such as ``0:01:02.5``. A command that did not start has none."""
     try:
         hours, minutes, seconds = map(float, delta.split(":"))

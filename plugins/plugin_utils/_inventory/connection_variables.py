@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.tables import grouped
+from ...module_utils._base.output.tables import group_by_key
 
 Result = t.Mapping[str, t.Any]
 
@@ -17,7 +17,7 @@ PYTHON, PIPELINING = "ansible_python_interpreter", "ansible_pipelining"
 _SPELLINGS = {PYTHON: (PYTHON,), PIPELINING: (PIPELINING, "ansible_ssh_pipelining")}
 
 
-def propose_variables(host: str, known: Result) -> dict[str, t.Any]:
+def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
     """Return the variables to add for a host. An attempt without a clear answer adds none.
 
     :param known: its variables, with the results of ``try_connections.yml``
@@ -42,13 +42,15 @@ def needs_terminal(result: Result) -> bool:
 
 def describe_slow_hosts(hosts: t.Mapping[str, Result]) -> list[str]:
     """Return which variables an existing inventory should add. ``hosts``: the variables of each host."""
-    lacking = grouped((line, host) for host, known in hosts.items() for line in _list_lacking(host, known))
+    lacking = group_by_key(
+        (line, host) for host, known in hosts.items() for line in _list_missing_variables(host, known)
+    )
     return [f"For a faster failover, set this for {', '.join(names)}: {line}" for line, names in lacking.items()]
 
 
-def _list_lacking(host: str, known: Result) -> t.Iterator[str]:
+def _list_missing_variables(host: str, known: Result) -> t.Iterator[str]:
     """Yield the YAML of each variable that would help, unless the configuration of Ansible has the same effect."""
-    proposed = propose_variables(host, known)
+    proposed = propose_connection_variables(host, known)
     configured = known.get("__setup_check_configured") or {}
     if proposed.get(PIPELINING) and not configured.get("pipelining"):
         yield f"{PIPELINING}: true"

@@ -12,15 +12,15 @@ import re
 import typing as t
 
 from ...module_utils._base import names
-from ...module_utils._base.output.rerun_offers import adding
+from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.parsers import certificate
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import variables
 from ...module_utils._cluster.config import config_yaml
 from ...module_utils._cluster.parsers import ca_fingerprint
 from ...module_utils._lifecycle import backup_config_rules
-from ...module_utils._report.formatting import count
-from .checks.setup_check import merged, unreachable
+from ...module_utils._report.formatting import format_count
+from .checks.setup_check import explain_unreachable_host, merge_host_reasons
 
 Result = t.Mapping[str, t.Any]
 #: For each group its hosts with their variables
@@ -55,7 +55,7 @@ _HEADER = "# Written by playbook discover."
 #: The end of that line, which shows whether the lines below it were edited
 _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
 EXAMPLE = "# UNKNOWN, for example:  hosts: "
-#: Matches the output of :func:`_cluster_lines`.
+#: Matches the output of :func:`_format_cluster_comments`.
 _CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .*(\n# [A-Z_]+: .*)*", re.MULTILINE)
 #: Lines of ``dsm_appliance`` with arguments for the vendor's commands, and for the address that people have to choose
 _ARGUMENTS = re.compile(r" +\w+_args: ")
@@ -83,7 +83,7 @@ _BUCKET_LINES = (
 )
 
 
-class Seen(t.NamedTuple):
+class DiscoveredHost(t.NamedTuple):
     """A host and its responses.
 
     :param name: its name in the inventory
@@ -118,7 +118,7 @@ class Seen(t.NamedTuple):
         return self.cluster.get("cluster") or {} if living else {}
 
 
-class Successor(t.NamedTuple):
+class NewProduction(t.NamedTuple):
     """Production after a failover or a move, while the inventory still has the former nodes.
 
     :param hosts: hosts of the inventory that are production now
@@ -147,7 +147,7 @@ class Successor(t.NamedTuple):
         return groups
 
 
-class Inventory(t.NamedTuple):
+class DiscoveredInventory(t.NamedTuple):
     """Hosts of each group with their variables, and values for all hosts.
 
     :param anew: groups whose hosts are all replaced, because production was replaced
@@ -167,16 +167,20 @@ class Inventory(t.NamedTuple):
     store_address: str = ""
 
 
-def hosts_to_read(groups: t.Mapping[str, t.Sequence[str]], production: str, others: t.Iterable[str]) -> list[str]:
+def select_groups_to_read(
+    groups: t.Mapping[str, t.Sequence[str]], production: str, others: t.Iterable[str]
+) -> list[str]:
     """Return the groups whose hosts are read. For a list of hosts without groups (``-i dsm1,``), this is ``all``."""
     if not groups.get(production) and groups.get("all") and set(groups["all"]) == set(groups.get("ungrouped") or ()):
         return ["all"]
     return [production, *(group for group in others if groups.get(group) and group != production)]
 
 
-def problems(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Reason]:
+def check_discovered_hosts(
+    seen: t.Sequence[DiscoveredHost], production: str, successor: NewProduction | None = None
+) -> list[Reason]:
     """Return why no inventory can be written."""
-    asked = _asked(seen, production, successor)
+    asked = _select_production_hosts(seen, production, successor)
     if not asked:
         return Reasons.of(
             "NO_MEMBER",
@@ -192,21 +196,23 @@ def problems(seen: t.Sequence[Seen], production: str, successor: Successor | Non
             f"{' and '.join(found.values())} are members of different clusters",
             "name the nodes of one cluster only",
         )
-    return merged(_unread(host) for host in asked)
+    return merge_host_reasons(_explain_unread_cluster(host) for host in asked)
 
 
-def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Successor | None = None) -> Inventory:
+def build_inventory(
+    seen: t.Sequence[DiscoveredHost], groups: t.Mapping[str, str], successor: NewProduction | None = None
+) -> DiscoveredInventory:
     """Return the contents of the new inventory.
 
     :param groups: name of each of :data:`GROUPS` in the inventory that was read
     """
-    member = next(host for host in _asked(seen, groups["dsm_nodes"], successor) if host.production)
+    member = next(host for host in _select_production_hosts(seen, groups["dsm_nodes"], successor) if host.production)
     cluster = member.production
     if successor:
         # Nodes of the former production may run again. Prefer the responses of all other hosts.
         seen = sorted(seen, key=lambda host: host.production != cluster)
     with_config = [host for host in seen if "config" in host.config]
-    backup = _first_section(with_config, "backup")
+    backup = _find_backup_section(with_config, "backup")
 
     members, others = _split_members(cluster["nodes"], seen)
     hosts: Groups = {group: {} for group in (*GROUPS, HOME)}
@@ -215,16 +221,16 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
     leftover = _sort_into_groups(hosts, others, groups, backup, anew)
     if successor:
         for group, wanted in successor.groups.items():
-            hosts[group] = dict(_other(host) for host in others if host.name in wanted)
+            hosts[group] = dict(_build_non_member_entry(host) for host in others if host.name in wanted)
 
     if successor and successor.sources:
-        store = next((host for host in seen if groups["dsm_store"] in host.groups), Seen("store"))
-        hosts["dsm_backup_sources"] = _delivery_hosts(successor.sources, seen, store)
+        store = next((host for host in seen if groups["dsm_store"] in host.groups), DiscoveredHost("store"))
+        hosts["dsm_backup_sources"] = _build_delivery_hosts(successor.sources, seen, store)
     elif not hosts["dsm_backup_sources"]:
-        hosts["dsm_backup_sources"] = _configured_delivery_hosts(backup, hosts["dsm_store"])
+        hosts["dsm_backup_sources"] = _derive_delivery_hosts(backup, hosts["dsm_store"])
 
-    service_name, ca, signed_by = _certificates(member)
-    return Inventory(
+    service_name, ca, signed_by = _read_service_name_and_ca(member)
+    return DiscoveredInventory(
         hosts=hosts,
         cluster=cluster,
         service_name=service_name,
@@ -234,70 +240,76 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
         config_on=with_config[0].name if with_config else "",
         leftover=leftover,
         anew=anew,
-        audit_backup=_first_section(with_config, "auditBackup"),
-        store_address=_store_address(hosts["dsm_store"], others),
+        audit_backup=_find_backup_section(with_config, "auditBackup"),
+        store_address=_find_store_address(hosts["dsm_store"], others),
     )
 
 
-def _store_address(stores: t.Container[str], others: t.Sequence[Seen]) -> str:
+def _find_store_address(stores: t.Container[str], others: t.Sequence[DiscoveredHost]) -> str:
     """Return an IP address of the store, or an empty string."""
-    store = next((host for host in others if _other(host)[0] in stores), None)
-    return _own_address(store) if store else ""
+    store = next((host for host in others if _build_non_member_entry(host)[0] in stores), None)
+    return _choose_own_address(store) if store else ""
 
 
-def _first_section(with_config: t.Sequence[Seen], key: str) -> Result | None:
+def _find_backup_section(with_config: t.Sequence[DiscoveredHost], key: str) -> Result | None:
     """Return a backup section of ``config.yaml``, from the first host that has it."""
     sections = (host.config["before"].get(key) for host in with_config)
     return next(filter(None, sections), None)
 
 
-def _scp_server(backup: Result | None) -> str:
+def _read_scp_server(backup: Result | None) -> str:
     """Return the host to which a backup section delivers by SCP, or an empty string."""
     scp = (backup or {}).get("scp") or {}
-    return str(scp["server_ip"]) if _is_whole(scp.get("server_ip")) else ""
+    return str(scp["server_ip"]) if _is_set_and_unmasked(scp.get("server_ip")) else ""
 
 
-def _is_whole(value: t.Any) -> bool:
+def _is_set_and_unmasked(value: t.Any) -> bool:
     """Whether a value of ``config.yaml`` is set, and has no hidden part, which must never be written back."""
     return bool(value) and backup_config_rules.HIDDEN not in str(value)
 
 
-def _split_members(nodes: t.Iterable[Result], seen: t.Sequence[Seen]) -> tuple[dict[str, Result], list[Seen]]:
+def _split_members(
+    nodes: t.Iterable[Result], seen: t.Sequence[DiscoveredHost]
+) -> tuple[dict[str, Result], list[DiscoveredHost]]:
     """Return the variables of each node of the cluster by its name, and the hosts that are none of these nodes."""
     members = {}
     others = list(seen)
     for node in nodes:
         matching = [host for host in others if _is_node(host, node)]
         others = [host for host in others if host not in matching]
-        name, host_variables = _member(node, matching)
+        name, host_variables = _build_member_entry(node, matching)
         members[name] = host_variables
     return members, others
 
 
 def _sort_into_groups(
-    hosts: Groups, others: t.Sequence[Seen], groups: t.Mapping[str, str], backup: Result | None, anew: t.Container[str]
+    hosts: Groups,
+    others: t.Sequence[DiscoveredHost],
+    groups: t.Mapping[str, str],
+    backup: Result | None,
+    anew: t.Container[str],
 ) -> list[str]:
     """Add the hosts outside of production to ``hosts``, and return the names of those whose group the user must choose.
 
     A host keeps the groups that it has, except for those in ``anew``. For a host without any, the group is guessed.
     """
-    by_order = _groups_by_order(others, backup)
+    by_order = _guess_groups_by_order(others, backup)
     leftover = []
     for host in others:
         own_groups = [default for default, actual in groups.items() if actual in host.groups]
         if not own_groups:
-            guessed = by_order.get(host.name) or _guess(host, _scp_server(backup), hosts)
+            guessed = by_order.get(host.name) or _guess_group(host, _read_scp_server(backup), hosts)
             if not guessed:
                 leftover.append(host.name)
                 continue
             own_groups = [guessed]
         for group in own_groups:
             if group not in anew:
-                hosts[group].update([_other(host)])
+                hosts[group].update([_build_non_member_entry(host)])
     return leftover
 
 
-def _groups_by_order(others: t.Sequence[Seen], backup: Result | None) -> dict[str, str]:
+def _guess_groups_by_order(others: t.Sequence[DiscoveredHost], backup: Result | None) -> dict[str, str]:
     """Return the groups of hosts without DSM, if nothing but their order tells them apart."""
     plain = [
         host.name
@@ -307,39 +319,39 @@ def _groups_by_order(others: t.Sequence[Seen], backup: Result | None) -> dict[st
     if _delivers_to_bucket(backup):
         return dict.fromkeys(plain[:1], "dsm_store")
     # Before backups are configured, the first of two other hosts is the delivery host, the second the store.
-    if not _scp_server(backup) and len(plain) == 2:
+    if not _read_scp_server(backup) and len(plain) == 2:
         return dict(zip(plain, ("dsm_backup_sources", "dsm_store")))
     return {}
 
 
-def _configured_delivery_hosts(backup: Result | None, stores: t.Mapping[str, Result]) -> dict[str, Result]:
+def _derive_delivery_hosts(backup: Result | None, stores: t.Mapping[str, Result]) -> dict[str, Result]:
     """Return the hosts of ``dsm_backup_sources`` that follow from the backup section alone."""
-    server = _scp_server(backup)
+    server = _read_scp_server(backup)
     if server:
-        return {_landing(server): {"ansible_host": server}}
+        return {_name_delivery_host(server): {"ansible_host": server}}
     if _delivers_to_bucket(backup):
         # The store reads a bucket itself.
         return dict(stores)
     return {}
 
 
-def hosts_text(found: Inventory) -> str:
+def format_hosts_file(found: DiscoveredInventory) -> str:
     """Return the text of ``hosts.yml``."""
     lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---", "all:", "  children:"]
     for group, meaning in {**GROUPS, **({HOME: "where fail_back returns to"} if found.hosts[HOME] else {})}.items():
         lines += [f"    {group}:  # {meaning}"]
         if found.hosts[group]:
             lines.append("      hosts:")
-            lines += [f"        {host_text(name, given)}" for name, given in found.hosts[group].items()]
+            lines += [f"        {format_host_entry(name, given)}" for name, given in found.hosts[group].items()]
         else:
-            lines += ["      hosts: {}", f"      {example(group)}"]
+            lines += ["      hosts: {}", f"      {format_group_example(group)}"]
     if found.leftover:
-        lines.append(f"# UNKNOWN: the group of {', '.join(map(_comment, found.leftover))}")
+        lines.append(f"# UNKNOWN: the group of {', '.join(map(_replace_unprintable, found.leftover))}")
     return "\n".join(lines) + "\n"
 
 
-def variables_text(
-    found: Inventory,
+def format_variables_file(
+    found: DiscoveredInventory,
     set_already: t.Container[str],
     connection: Result,
     config_path: str,
@@ -352,43 +364,49 @@ def variables_text(
     :param appliance: the lines that set ``dsm_appliance``
     """
     lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---"]
-    lines += [f"{name}: {scalar(value)}" for name, value in connection.items()]
-    lines += ["", *_cluster_lines(found.cluster)]
+    lines += [f"{name}: {format_yaml_scalar(value)}" for name, value in connection.items()]
+    lines += ["", *_format_cluster_comments(found.cluster)]
     if found.service_name:
-        lines.append(f"dsm_service_name: {scalar(found.service_name)}  # from the certificate of the API")
+        lines.append(f"dsm_service_name: {format_yaml_scalar(found.service_name)}  # from the certificate of the API")
     else:
         lines.append("# dsm_service_name: UNKNOWN, the name under which clients reach DSM")
     if found.ca:
-        lines.append(f'dsm_api_ca: "{{{{ inventory_dir }}}}/{CA_FILE}"  # {_comment(found.signed_by)}')
+        lines.append(f'dsm_api_ca: "{{{{ inventory_dir }}}}/{CA_FILE}"  # {_replace_unprintable(found.signed_by)}')
     elif found.signed_by:
-        lines.append(f"# dsm_api_ca: UNKNOWN, a file with the CA {_comment(found.signed_by)}")
-    where = f"on {_comment(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
-    lines += [f"dsm_config_path: {scalar(config_path)}  # {where}", "", *_backup_lines(found.backup)]
+        lines.append(f"# dsm_api_ca: UNKNOWN, a file with the CA {_replace_unprintable(found.signed_by)}")
+    where = (
+        f"on {_replace_unprintable(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
+    )
+    lines += [
+        f"dsm_config_path: {format_yaml_scalar(config_path)}  # {where}",
+        "",
+        *_format_backup_variable(found.backup),
+    ]
     if found.audit_backup:
-        lines += _audit_lines(found.backup, found.audit_backup)
+        lines += _format_audit_variable(found.backup, found.audit_backup)
     if _delivers_to_bucket(found.backup):
         lines += ["", *_BUCKET_LINES]
     if appliance:
         lines += ["", "# What differs from the guesses of the collection (docs/appliance.md):"]
-        lines += map(_with_advice, appliance)
+        lines += map(_add_review_comment, appliance)
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
         for name in needed:
             if name not in _RECOVERY_VARIABLES:
-                state = "set already" if name in set_already else f"UNKNOWN, {variables.wanted(name)}"
+                state = "set already" if name in set_already else f"UNKNOWN, {variables.describe_variable(name)}"
                 lines.append(f"# {name}: {state}")
-    lines += ["", *_recovery_lines(found, set_already)]
+    lines += ["", *_format_recovery_variables(found, set_already)]
     return "\n".join(lines) + "\n"
 
 
-def _with_advice(line: str) -> str:
+def _add_review_comment(line: str) -> str:
     """Return a line of ``dsm_appliance`` with a comment if a person has to look at it."""
     if _ARGUMENTS.match(line):
         return f"{line}  # CHECK: from the vendor's help; may accept a licence or skip a question"
     return line
 
 
-def appliance_steps(appliance: t.Sequence[str]) -> list[str]:
+def list_appliance_todos(appliance: t.Sequence[str]) -> list[str]:
     """Return what a person has to do about the lines that set ``dsm_appliance``."""
     steps = []
     if arguments := [line.strip() for line in appliance if _ARGUMENTS.match(line)]:
@@ -415,17 +433,17 @@ def _is_unanswered(result: Result) -> bool:
     return bool(result.get("unreachable") or result.get("no_response")) or result.get("rc") == _EXIT_CODE_OF_TIMEOUT
 
 
-def files(found: Inventory, directory: str, variables_yaml: str) -> dict[str, str]:
+def build_inventory_files(found: DiscoveredInventory, directory: str, variables_yaml: str) -> dict[str, str]:
     """Return the text of each inventory file by path. The hosts come last, because they complete the inventory."""
     texts = {
         CA_FILE: found.ca,
-        VARIABLES_FILE: _with_checksum(variables_yaml),
-        HOSTS_FILE: _with_checksum(hosts_text(found)),
+        VARIABLES_FILE: _add_checksum(variables_yaml),
+        HOSTS_FILE: _add_checksum(format_hosts_file(found)),
     }
     return {f"{directory.rstrip('/')}/{name}": text for name, text in texts.items() if text}
 
 
-def is_ours(text: str) -> bool:
+def is_written_by_discover(text: str) -> bool:
     """Whether playbook ``discover`` wrote this text."""
     return text.startswith(_HEADER)
 
@@ -434,20 +452,20 @@ def is_unedited(text: str) -> bool:
     """Whether a file is still as playbook ``discover`` wrote it."""
     first, _line_end, rest = text.partition("\n")
     written = _CHECKSUM.search(first)
-    return is_ours(text) and written is not None and written[1] == _checksum(rest)
+    return is_written_by_discover(text) and written is not None and written[1] == _compute_checksum(rest)
 
 
-def _with_checksum(text: str) -> str:
+def _add_checksum(text: str) -> str:
     first, _line_end, rest = text.partition("\n")
-    return f"{first} (as written: {_checksum(rest)})\n{rest}" if is_ours(text) else text
+    return f"{first} (as written: {_compute_checksum(rest)})\n{rest}" if is_written_by_discover(text) else text
 
 
-def _checksum(text: str) -> str:
+def _compute_checksum(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
-def regrouped(
-    there: t.Mapping[str, t.Mapping[str, t.Iterable[str]]], found: Inventory
+def plan_inventory_groups(
+    there: t.Mapping[str, t.Mapping[str, t.Iterable[str]]], found: DiscoveredInventory
 ) -> dict[str, dict[str, Result | None]] | None:
     """Return the hosts that each group should have, with the variables of new hosts, and None for existing hosts, whose
     variables stay. Returns None if the inventory belongs to another cluster.
@@ -456,14 +474,14 @@ def regrouped(
 
     :param there: for each existing group its hosts with their other names and addresses
     """
-    known = {host: names.spellings([host, *others]) for hosts in there.values() for host, others in hosts.items()}
+    known = {host: names.normalise_names([host, *others]) for hosts in there.values() for host, others in hosts.items()}
 
     def named(name: str, given: Result) -> str:
         """Return the name of a host in the existing inventory, or an empty string if it is new."""
         if name in known:
             return name
         aliases = [str(given[key]) for key in ("ansible_host", "dsm_address", "dsm_node_name") if key in given]
-        own = names.spellings(aliases)
+        own = names.normalise_names(aliases)
         return next((host for host, all_names in known.items() if own & all_names), "")
 
     def keeping_variables(hosts: t.Mapping[str, Result]) -> dict[str, Result | None]:
@@ -500,17 +518,17 @@ def regrouped(
     return wanted
 
 
-def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
+def promote_recovery_variables(text: str, cluster: Result, successor: NewProduction) -> str | None:
     """Update ``group_vars/all/dsm.yml`` after production was replaced: copy ``dsm_recovery_backup`` to ``dsm_backup``.
 
     The former value stays as a comment. Returns None if that is impossible, because the variable is in another file
     or refers to ``dsm_backup``.
     """
-    text = _without_overridden_proposals(text)
+    text = _remove_overridden_proposals(text)
     lines = text.split("\n")
     if successor.backup:
         try:
-            blocks = {block.key: block for block in config_yaml.blocks(text)}
+            blocks = {block.key: block for block in config_yaml.parse_top_level_blocks(text)}
         except config_yaml.ConfigTextError:
             return None
         new = blocks.get("dsm_recovery_backup")
@@ -529,11 +547,11 @@ def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
     if successor.former_sources and cluster["fingerprint"] not in text:
         lines = [line for line in lines if not line.startswith(f"{FORMER}: [")]
         lines += [f"{FORMER}: {json.dumps(successor.former_sources)}", ""]
-    comments = "\n".join(_cluster_lines(cluster))
+    comments = "\n".join(_format_cluster_comments(cluster))
     return _CLUSTER_LINES.sub(lambda _found: comments, "\n".join(lines), 1)
 
 
-def _without_overridden_proposals(text: str) -> str:
+def _remove_overridden_proposals(text: str) -> str:
     """Remove what was proposed for a recovery if the same variable was added below it. Ansible reads the last one."""
     for name in _RECOVERY_VARIABLES:
         block = re.compile(rf"^{name}:.*\n?(?:[ -].*\n?)*", re.MULTILINE)
@@ -543,18 +561,20 @@ def _without_overridden_proposals(text: str) -> str:
     return text
 
 
-def conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
+def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
     """Return a reason if existing files would be replaced. ``foreign``: why they cannot be kept, by path."""
     if not foreign:
         return []
     why = "; ".join(dict.fromkeys(foreign.values()))
-    elsewhere = adding("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
-    replacing = adding("or replace the files, keeping a copy of each, with", dsm_discover_replace="true")
+    elsewhere = build_offer("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
+    replacing = build_offer("or replace the files, keeping a copy of each, with", dsm_discover_replace="true")
     message = f"{' and '.join(foreign)} would be replaced ({why}), and nothing was written"
     return [Reason("FILE_EXISTS", message, f"{elsewhere.text}, {replacing.text}", offers=(elsewhere, replacing))]
 
 
-def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor, why: str) -> list[str]:
+def format_manual_changes(
+    found: DiscoveredInventory, groups: t.Mapping[str, str], successor: NewProduction, why: str
+) -> list[str]:
     """Return what the user must change after production was replaced, if ``discover`` cannot change the inventory."""
     lines = [f"Nothing was written: {why}. Change the inventory yourself:"]
     for group, hosts in found.hosts.items():
@@ -567,10 +587,10 @@ def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor,
         lines.append(f"{FORMER}: {json.dumps(successor.former_sources)}")
     if successor.backup:
         lines.append("dsm_backup: the value that dsm_recovery_backup has")
-    return [*lines, *_afterwards(successor)]
+    return [*lines, *_list_follow_up_notes(successor)]
 
 
-def _afterwards(successor: Successor) -> list[str]:
+def _list_follow_up_notes(successor: NewProduction) -> list[str]:
     """Return notes for the time after the inventory has the new production."""
     lines = []
     if successor.former:
@@ -583,64 +603,68 @@ def _afterwards(successor: Successor) -> list[str]:
     return lines
 
 
-def next_steps(
+def format_next_steps(
     texts: t.Mapping[str, str],
     directory: str,
-    successor: Successor | None = None,
+    successor: NewProduction | None = None,
     host: str = "localhost",
     to_do: t.Sequence[str] = (),
 ) -> list[str]:
     """Return which files were written, how much in them is unknown, what else is ``to_do``, and the next command."""
     unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
     lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
-    lines += [f"Fill in {count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
+    lines += [
+        f"Fill in {format_count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left
+    ]
     lines += to_do
     if successor:
-        lines = [f"The inventory in {directory} now has the new production.", *_afterwards(successor)]
+        lines = [f"The inventory in {directory} now has the new production.", *_list_follow_up_notes(successor)]
     if host != "localhost":
         lines.append(f"These files are on {host}. Copy them to where your playbooks run, in AWX to the project.")
     following = "report_readiness" if successor else "check_setup"
     return [*lines, f"Next: ansible-playbook -i {directory} kmsops.fortanix_dsm.{following}"]
 
 
-def example(group: str) -> str:
+def format_group_example(group: str) -> str:
     """Return the comment for a group without hosts."""
     return f"{EXAMPLE}{{{_EXAMPLES[group]}}}"
 
 
-def host_text(name: str, given: Result) -> str:
+def format_host_entry(name: str, given: Result) -> str:
     """Return the YAML of a host with its variables."""
-    pairs = ", ".join(f"{key}: {scalar(value)}" for key, value in given.items())
-    return f"{scalar(name)}: {{{pairs}}}"
+    pairs = ", ".join(f"{key}: {format_yaml_scalar(value)}" for key, value in given.items())
+    return f"{format_yaml_scalar(name)}: {{{pairs}}}"
 
 
-def scalar(value: t.Any) -> str:
+def format_yaml_scalar(value: t.Any) -> str:
     """Return the YAML of a value. Text that looks like a template is marked, so that Ansible does not evaluate it."""
     if not isinstance(value, str):
         return json.dumps(value)
     if _PLAIN.fullmatch(value) and value.lower() not in _WORDS:
         return value
-    quoted = json.dumps(_comment(value), ensure_ascii=False)
+    quoted = json.dumps(_replace_unprintable(value), ensure_ascii=False)
     return f"!unsafe {quoted}" if re.search("{[{%#]", value) else quoted
 
 
-def _comment(text: str) -> str:
+def _replace_unprintable(text: str) -> str:
     """Replace line ends and control characters in text from another host."""
     return "".join(character if character.isprintable() else "?" for character in str(text))
 
 
-def _asked(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Seen]:
+def _select_production_hosts(
+    seen: t.Sequence[DiscoveredHost], production: str, successor: NewProduction | None = None
+) -> list[DiscoveredHost]:
     """Return the hosts of production, or all hosts if the inventory does not name any."""
     if successor:
         return [host for host in seen if host.name in successor.hosts]
     return [host for host in seen if production in host.groups] or list(seen)
 
 
-def _unread(host: Seen) -> Reason:
+def _explain_unread_cluster(host: DiscoveredHost) -> Reason:
     """Return why a host did not show its cluster."""
     result = host.cluster
     if result.get("unreachable") or result.get("no_response") or not result or "sudo password" in result.get("msg", ""):
-        return unreachable(host.name, result)
+        return explain_unreachable_host(host.name, result)
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
         remedy = str(result.get("remedy") or "run it again with -vvv")
@@ -656,13 +680,13 @@ def _unread(host: Seen) -> Reason:
     )
 
 
-def _is_node(host: Seen, node: Result) -> bool:
+def _is_node(host: DiscoveredHost, node: Result) -> bool:
     """Whether a host is this node of the cluster."""
     theirs = [str(node["name"]), *node["addresses"]]
-    return any(names.alike(name, other) for name in host.called for other in theirs)
+    return any(names.may_be_same_node(name, other) for name in host.called for other in theirs)
 
 
-def _guess(host: Seen, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
+def _guess_group(host: DiscoveredHost, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
     """Guess the group of a host that has none in the inventory. Returns an empty string if the user must choose."""
     if host.cluster.get("membership") != "none" or host.dsm is None:
         return ""
@@ -670,35 +694,37 @@ def _guess(host: Seen, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]
         return "dsm_spare_nodes" if hosts["dsm_dr_nodes"] else "dsm_dr_nodes"
     if not target:
         return ""
-    if any(names.alike(target, name) for name in host.called):
+    if any(names.may_be_same_node(target, name) for name in host.called):
         return "dsm_backup_sources"
     return "" if hosts["dsm_store"] else "dsm_store"
 
 
-def _member(node: Result, ours: t.Sequence[Seen]) -> tuple[str, Result]:
+def _build_member_entry(node: Result, ours: t.Sequence[DiscoveredHost]) -> tuple[str, Result]:
     """Return name and variables of a production node, also if it is not in the inventory that was read."""
-    host = ours[0] if ours else Seen(str(node["name"]), str((node["addresses"] or [""])[0]))
-    address = next((names.address(text) for text in node["addresses"] if names.address(text)), "")
-    return _host(host, str(node["name"]), address or "", node.get("datacenter"))
+    host = ours[0] if ours else DiscoveredHost(str(node["name"]), str((node["addresses"] or [""])[0]))
+    address = next((names.parse_address(text) for text in node["addresses"] if names.parse_address(text)), "")
+    return _build_host_entry(host, str(node["name"]), address or "", node.get("datacenter"))
 
 
-def _other(other: Seen) -> tuple[str, Result]:
+def _build_non_member_entry(other: DiscoveredHost) -> tuple[str, Result]:
     """Return name and variables of a host that is not a production node."""
     identity = other.cluster.get("host") or {}
-    dsm_address = _own_address(other) if other.dsm else ""
-    return _host(other, str(identity.get("name") or other.name), dsm_address, None)
+    dsm_address = _choose_own_address(other) if other.dsm else ""
+    return _build_host_entry(other, str(identity.get("name") or other.name), dsm_address, None)
 
 
-def _own_address(host: Seen) -> str:
+def _choose_own_address(host: DiscoveredHost) -> str:
     """Return the IP address by which Ansible reaches a host if the host has it, else its first one, else ""."""
     addresses = list((host.cluster.get("host") or {}).get("addresses") or ())
-    reached = names.address(host.address)
-    if reached in names.spellings(addresses) or not addresses:
+    reached = names.parse_address(host.address)
+    if reached in names.normalise_names(addresses) or not addresses:
         return reached or ""
     return str(addresses[0])
 
 
-def _host(host: Seen, calls_itself: str, address: str, datacenter: str | None) -> tuple[str, Result]:
+def _build_host_entry(
+    host: DiscoveredHost, calls_itself: str, address: str, datacenter: str | None
+) -> tuple[str, Result]:
     """Return name and variables of a host. A host without a group gets its own host name."""
     name = host.name if host.groups else calls_itself
     given = {
@@ -712,16 +738,18 @@ def _host(host: Seen, calls_itself: str, address: str, datacenter: str | None) -
     return name, {key: value for key, value in given.items() if value not in (None, "")}
 
 
-def _landing(address: str) -> str:
+def _name_delivery_host(address: str) -> str:
     """Return a name for a delivery host of which only the address is known."""
-    return f"landing-{address.replace(':', '-')}" if names.address(address) else address
+    return f"landing-{address.replace(':', '-')}" if names.parse_address(address) else address
 
 
-def _delivery_hosts(sources: t.Sequence[Result], seen: t.Sequence[Seen], store: Seen) -> dict[str, Result]:
+def _build_delivery_hosts(
+    sources: t.Sequence[Result], seen: t.Sequence[DiscoveredHost], store: DiscoveredHost
+) -> dict[str, Result]:
     """Return a host for each backup source."""
     hosts: dict[str, Result] = {}
     for source in sources:
-        host = _host_of_source(source, seen, store)
+        host = _find_source_host(source, seen, store)
         name = str(source.get("name") or host.name)
         if name in hosts:
             name = f"{name}-{len(hosts) + 1}"
@@ -730,7 +758,7 @@ def _delivery_hosts(sources: t.Sequence[Result], seen: t.Sequence[Seen], store: 
     return hosts
 
 
-def _host_of_source(source: Result, seen: t.Sequence[Seen], store: Seen) -> Seen:
+def _find_source_host(source: Result, seen: t.Sequence[DiscoveredHost], store: DiscoveredHost) -> DiscoveredHost:
     """Return the host with the name or address of a source. A source without an address is a directory of the store."""
     for host in seen:
         if host.name == source.get("name"):
@@ -739,53 +767,53 @@ def _host_of_source(source: Result, seen: t.Sequence[Seen], store: Seen) -> Seen
     if not address:
         return store
     for host in seen:
-        if any(names.alike(address, name) for name in host.called):
+        if any(names.may_be_same_node(address, name) for name in host.called):
             return host
-    return Seen(_landing(address), address)
+    return DiscoveredHost(_name_delivery_host(address), address)
 
 
-def _cluster_lines(cluster: Result) -> list[str]:
+def _format_cluster_comments(cluster: Result) -> list[str]:
     """Return comment lines about the cluster."""
     nodes = len(cluster["nodes"])
-    fingerprint = _comment(cluster["fingerprint"])
+    fingerprint = _replace_unprintable(cluster["fingerprint"])
     return [
         f"# {nodes} node{'s' if nodes != 1 else ''}, fingerprint of the Kubernetes CA: {fingerprint}",
-        *(f"# {spot['code']}: {_comment(spot['message'])}" for spot in cluster.get("thin_spots") or ()),
+        *(f"# {spot['code']}: {_replace_unprintable(spot['message'])}" for spot in cluster.get("thin_spots") or ()),
     ]
 
 
-def _certificates(member: Seen) -> tuple[str, str, str]:
+def _read_service_name_and_ca(member: DiscoveredHost) -> tuple[str, str, str]:
     """Return the service name, the CA certificate and the name of the CA, from the TLS handshake of a node and its CA
     files. CA and name are empty if the system trusts the certificate."""
     pems = _PEM.findall(member.tls)
     try:
-        ders = [ca_fingerprint.der_of(pem) for pem in pems]
-        certified_names = certificate.read(ders[0]).names
-        issuers = [certificate.fields(der)[2].whole for der in ders]
-        subjects = [certificate.fields(der)[4].whole for der in ders]
+        ders = [ca_fingerprint.convert_pem_to_der(pem) for pem in pems]
+        certified_names = certificate.parse_certificate(ders[0]).names
+        issuers = [certificate.parse_certificate_fields(der)[2].whole for der in ders]
+        subjects = [certificate.parse_certificate_fields(der)[4].whole for der in ders]
     except (ValueError, IndexError):
         return "", "", ""
-    service_name = _service_name(certified_names, member)
+    service_name = _find_service_name(certified_names, member)
     if "Verify return code: 0 " in member.tls:
         return service_name, "", ""
-    top = _top_of_chain(issuers, subjects)
+    top = _find_top_of_chain(issuers, subjects)
     is_root = issuers[top] == subjects[top]
     ca = f"{pems[top]}\n" if is_root else ""
-    return service_name, ca, f"of {certificate.read(ders[top]).issuer}"
+    return service_name, ca, f"of {certificate.parse_certificate(ders[top]).issuer}"
 
 
-def _service_name(certified_names: t.Iterable[str], member: Seen) -> str:
+def _find_service_name(certified_names: t.Iterable[str], member: DiscoveredHost) -> str:
     """Return the first full DNS name in a certificate that is not the name of a node, or an empty string."""
     node_names = [str(node["name"]) for node in member.production["nodes"]]
     node_names += [*member.called, "localhost"]
     for name in certified_names:
-        is_dns_name = "." in name and "*" not in name and not names.address(name)
-        if is_dns_name and not any(names.alike(name, node_name) for node_name in node_names):
+        is_dns_name = "." in name and "*" not in name and not names.parse_address(name)
+        if is_dns_name and not any(names.may_be_same_node(name, node_name) for node_name in node_names):
             return name
     return ""
 
 
-def _top_of_chain(issuers: t.Sequence[bytes], subjects: t.Sequence[bytes]) -> int:
+def _find_top_of_chain(issuers: t.Sequence[bytes], subjects: t.Sequence[bytes]) -> int:
     """Return the index of the last certificate that is reached from the first by following the issuers."""
     top = 0
     visited = {top}
@@ -803,7 +831,7 @@ def _delivers_to_bucket(backup: Result | None) -> bool:
     return bool(backup) and "scp" not in (backup or {}) and any(key not in _SCHEDULE for key in backup or {})
 
 
-def _backup_lines(backup: Result | None) -> list[str]:
+def _format_backup_variable(backup: Result | None) -> list[str]:
     """Return the YAML of variable ``dsm_backup`` with the current values of ``config.yaml``."""
     if not backup:
         return [
@@ -818,21 +846,21 @@ def _backup_lines(backup: Result | None) -> list[str]:
             '#     password: "{{ vault_dsm_scp_password }}"',
             "#     path: /home/dsmbackup/backup",
         ]
-    return _section_lines("dsm_backup", backup)
+    return _format_backup_section("dsm_backup", backup)
 
 
-def _recovery_lines(found: Inventory, set_already: t.Container[str]) -> list[str]:
+def _format_recovery_variables(found: DiscoveredInventory, set_already: t.Container[str]) -> list[str]:
     """Return the YAML that lets a restored cluster deliver to the store, which outlives the site of production."""
     if any(name in set_already for name in _RECOVERY_VARIABLES):
         states = {name: "set already" if name in set_already else "UNKNOWN" for name in _RECOVERY_VARIABLES}
         return [f"# {name}: {state}" for name, state in states.items()]
     schedule = (found.backup or {}).get("cron_schedule") or "10 * * * *"
-    server = f"server_ip: {scalar(found.store_address)}  # the store"
+    server = f"server_ip: {format_yaml_scalar(found.store_address)}  # the store"
     if not found.store_address:
         server = "# server_ip: UNKNOWN, the address of the store"
     proposal = [
         "dsm_recovery_backup:",
-        f"  cron_schedule: {scalar(schedule)}  # in UTC",
+        f"  cron_schedule: {format_yaml_scalar(schedule)}  # in UTC",
         "  scp:",
         f"    {server}",
         "    authmode: password",
@@ -849,33 +877,41 @@ def _recovery_lines(found: Inventory, set_already: t.Container[str]) -> list[str
     ]
 
 
-def _audit_lines(backup: Result | None, audit: Result) -> list[str]:
+def _format_audit_variable(backup: Result | None, audit: Result) -> list[str]:
     """Return the YAML of variable ``dsm_audit_backup``, and what to do if both kinds of backups share a directory."""
-    lines = _section_lines("dsm_audit_backup", audit)
-    if directory := backup_config_rules.shared_directory({"backup": backup, "auditBackup": audit}):
+    lines = _format_backup_section("dsm_audit_backup", audit)
+    if directory := backup_config_rules.find_shared_directory({"backup": backup, "auditBackup": audit}):
         lines += [
-            f"# UNKNOWN: how to tell these from the backups of the database, which are in {_comment(directory)}, too.",
+            (
+                "# UNKNOWN: how to tell these from the backups of the database, "
+                f"which are in {_replace_unprintable(directory)}, too."
+            ),
             f"# {backup_config_rules.SEPARATE}",
         ]
     return lines
 
 
-def _section_lines(variable: str, backup: Result) -> list[str]:
+def _format_backup_section(variable: str, backup: Result) -> list[str]:
     lines = [f"{variable}:  # as config.yaml has it; production keeps its password if none is given here"]
     for key, value in backup.items():
         if key in _SCHEDULE and backup_config_rules.HIDDEN not in str(value):
-            lines.append(f"  {key}: {scalar(value)}")
+            lines.append(f"  {key}: {format_yaml_scalar(value)}")
     scp = backup.get("scp") or {}
-    scp_keys = [key for key in ("server_ip", "authmode", "username", "path") if _is_whole(scp.get(key))]
+    scp_keys = [key for key in ("server_ip", "authmode", "username", "path") if _is_set_and_unmasked(scp.get(key))]
     if scp_keys:
         lines.append("  scp:")
-        lines += [f"    {key}: {scalar(scp[key])}" for key in scp_keys]
+        lines += [f"    {key}: {format_yaml_scalar(scp[key])}" for key in scp_keys]
     return lines
 
 
-def unnamed(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[str]:
+def list_unlisted_member_addresses(
+    seen: t.Sequence[DiscoveredHost], production: str, successor: NewProduction | None = None
+) -> list[str]:
     """Return the addresses of members that are not in the inventory."""
-    nodes = next((host.production["nodes"] for host in _asked(seen, production, successor) if host.production), ())
+    nodes = next(
+        (host.production["nodes"] for host in _select_production_hosts(seen, production, successor) if host.production),
+        (),
+    )
     addresses = []
     for node in nodes:
         is_named = any(_is_node(host, node) for host in seen)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.rerun_offers import adding
+from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
 from .._settings import host_variables
@@ -27,34 +27,34 @@ _OF_RUN = (
 _OF_HOST = ("dsm_confirm", "dsm_rehearsal_host", "dsm_also_dead", "dsm_api_host", "dsm_control_host")
 
 
-def selection(
+def read_host_selection(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Iterable[str], in_limit: t.Collection[str]
 ) -> dict[str, t.Any]:
     """Return the variables that select hosts, wherever the inventory sets them, and the ``problems`` with them.
 
     :param in_limit: the hosts that ``--limit`` leaves. Their values count first.
     """
-    known = {host: host_variables.evaluated(hostvars[host], (*_OF_RUN, *_OF_HOST)) for host in hosts}
+    known = {host: host_variables.evaluate_variables(hostvars[host], (*_OF_RUN, *_OF_HOST)) for host in hosts}
     selected: dict[str, t.Any] = {}
     problems = []
     for name in (*_OF_RUN, *_OF_HOST):
-        everywhere = {host: _stripped(given[name]) for host, given in known.items() if given.get(name)}
+        everywhere = {host: _strip_blanks(given[name]) for host, given in known.items() if given.get(name)}
         values = {host: value for host, value in everywhere.items() if host in in_limit} or everywhere
         first_host_of = {str(value): host for host, value in reversed(values.items())}
         if len(first_host_of) == 1:
             selected[name] = next(iter(values.values()))
         elif first_host_of and name in _OF_RUN:
-            problems.append(_ambiguous(name, first_host_of).as_dict())
+            problems.append(_explain_ambiguous_selection(name, first_host_of).as_dict())
     return {**selected, "problems": problems}
 
 
-def _stripped(value: t.Any) -> t.Any:
+def _strip_blanks(value: t.Any) -> t.Any:
     return value.strip() if isinstance(value, str) else value
 
 
-def _ambiguous(name: str, first_host_of: t.Mapping[str, str]) -> Reason:
+def _explain_ambiguous_selection(name: str, first_host_of: t.Mapping[str, str]) -> Reason:
     values = " and ".join(f"{value} for {host}" for value, host in sorted(first_host_of.items()))
-    choosing = adding("choose with", **{name: min(first_host_of)})
+    choosing = build_offer("choose with", **{name: min(first_host_of)})
     return Reason(
         "SELECTION_AMBIGUOUS",
         f"{name} is {values}, so it is not clear which hosts this run is for",

@@ -22,11 +22,11 @@ Wanted = t.Mapping[str, WantedHosts]
 _NAMES = ("ansible_host", "dsm_address", "dsm_node_name")
 
 
-class Unkept(ValueError):
+class UnchangeableFileError(ValueError):
     """An existing file cannot be changed without losing what the user wrote."""
 
 
-class Section(t.NamedTuple):
+class HostsSection(t.NamedTuple):
     """The key ``hosts`` of a group, from line ``start`` to before line ``end``, with the comment after the key.
     ``hosts`` has the lines of each host without indentation, including the comments above it."""
 
@@ -37,16 +37,20 @@ class Section(t.NamedTuple):
     hosts: dict[str, list[str]]
 
 
-def renewed(new: t.Mapping[str, str], there: t.Mapping[str, str], found: discovery.Inventory) -> dict[str, str]:
+def replace_unedited_files(
+    new: t.Mapping[str, str], there: t.Mapping[str, str], found: discovery.DiscoveredInventory
+) -> dict[str, str]:
     """Return the existing files, with the new text for those that were not edited.
 
     They all stay if they are about another cluster, or if this run knows fewer hosts than they do.
     """
     try:
-        before = next((groups(text) for path, text in there.items() if path.endswith(discovery.HOSTS_FILE)), {})
-    except Unkept:
+        before = next(
+            (parse_inventory_groups(text) for path, text in there.items() if path.endswith(discovery.HOSTS_FILE)), {}
+        )
+    except UnchangeableFileError:
         return dict(there)
-    is_another_cluster = bool(before) and discovery.regrouped(before, found) is None
+    is_another_cluster = bool(before) and discovery.plan_inventory_groups(before, found) is None
     others = [group for group in discovery.GROUPS if group != "dsm_nodes"]
     knows_less = any(len(found.hosts[group]) < len(before.get(group, ())) for group in others)
     if is_another_cluster or knows_less:
@@ -58,11 +62,11 @@ def renewed(new: t.Mapping[str, str], there: t.Mapping[str, str], found: discove
     return {**authority, **there, **replaced}
 
 
-def followed(
+def update_inventory_files(
     new: t.Mapping[str, str],
     there: t.Mapping[str, str],
-    found: discovery.Inventory,
-    successor: discovery.Successor | None,
+    found: discovery.DiscoveredInventory,
+    successor: discovery.NewProduction | None,
 ) -> tuple[dict[str, str], dict[str, str]]:
     """Return the new text of each file, and why others cannot be changed. An existing inventory gets no new files.
 
@@ -77,10 +81,10 @@ def followed(
             if kind == discovery.CA_FILE and kinds[discovery.VARIABLES_FILE]:
                 texts.update({path: there[path]} if path in there else {})
             elif path in there:
-                texts[path] = text if there[path] == text else _kept(kind, there[path], found, successor)
+                texts[path] = text if there[path] == text else _update_file(kind, there[path], found, successor)
             elif not any(kinds[name] for name in _KINDS[_KINDS.index(kind) :]):
                 texts[path] = text
-        except Unkept as error:
+        except UnchangeableFileError as error:
             foreign[path] = str(error)
     return texts, foreign
 
@@ -89,30 +93,32 @@ def followed(
 _KINDS = (discovery.CA_FILE, discovery.VARIABLES_FILE, discovery.HOSTS_FILE)
 
 
-def _kept(kind: str, text: str, found: discovery.Inventory, successor: discovery.Successor | None) -> str:
-    if not discovery.is_ours(text):
-        raise Unkept("discover did not write it")
+def _update_file(
+    kind: str, text: str, found: discovery.DiscoveredInventory, successor: discovery.NewProduction | None
+) -> str:
+    if not discovery.is_written_by_discover(text):
+        raise UnchangeableFileError("discover did not write it")
     if kind == discovery.HOSTS_FILE:
-        wanted = discovery.regrouped(groups(text), found)
+        wanted = discovery.plan_inventory_groups(parse_inventory_groups(text), found)
         if wanted is None:
-            raise Unkept("it has the nodes of another cluster")
-        if wanted[discovery.HOME] and discovery.HOME not in groups(text):
+            raise UnchangeableFileError("it has the nodes of another cluster")
+        if wanted[discovery.HOME] and discovery.HOME not in parse_inventory_groups(text):
             text = re.sub(r"(?m)^( +)dsm_dr_nodes:", rf"\1{discovery.HOME}:\n\1  hosts: {{}}\n\g<0>", text, count=1)
-        return regrouped(text, wanted)
+        return rewrite_groups(text, wanted)
     if not successor:
         return text
-    changed = discovery.succeeded(text, found.cluster, successor)
+    changed = discovery.promote_recovery_variables(text, found.cluster, successor)
     try:
-        before = _plain(yaml.compose(text))
-        after = _plain(yaml.compose(changed or ""))
+        before = _to_plain_values(yaml.compose(text))
+        after = _to_plain_values(yaml.compose(changed or ""))
     except yaml.YAMLError:
-        raise Unkept("it is not YAML") from None
+        raise UnchangeableFileError("it is not YAML") from None
     if successor.backup:
         before["dsm_backup"] = before.get("dsm_recovery_backup")
     if changed is None or {**after, discovery.FORMER: None} != {**before, discovery.FORMER: None}:
-        raise Unkept("dsm_recovery_backup is missing from it, or was generated from dsm_backup")
+        raise UnchangeableFileError("dsm_recovery_backup is missing from it, or was generated from dsm_backup")
     if _is_overridden(before.get("dsm_recovery_backup"), successor.scp):
-        raise Unkept("another file has the dsm_recovery_backup that counts")
+        raise UnchangeableFileError("another file has the dsm_recovery_backup that counts")
     return changed
 
 
@@ -129,22 +135,22 @@ def _is_overridden(written: t.Any, scp: t.Mapping[str, t.Any]) -> bool:
     return False
 
 
-def groups(text: str) -> dict[str, dict[str, list[str]]]:
-    """Return the hosts of each group with their other names. Raises :class:`Unkept`."""
+def parse_inventory_groups(text: str) -> dict[str, dict[str, list[str]]]:
+    """Return the hosts of each group with their other names. Raises :class:`UnchangeableFileError`."""
     return {
         group: {
             host: [value[1] for name, value in given.items() if name in _NAMES and isinstance(value, tuple)]
             for host, given in (content.get("hosts") or {}).items()
         }
-        for group, content in _children(text).items()
+        for group, content in _parse_children(text).items()
     }
 
 
-def regrouped(text: str, wanted: Wanted) -> str:
+def rewrite_groups(text: str, wanted: Wanted) -> str:
     """Return the text with the wanted hosts in its groups. Hosts that are no longer in any group become comments at the
-    end. Raises :class:`Unkept`."""
+    end. Raises :class:`UnchangeableFileError`."""
     lines = text.rstrip("\n").split("\n")
-    sections = _sections(text, lines)
+    sections = _parse_sections(text, lines)
     # A host can also be in groups of the user. Prefer its variables in the groups of this collection, home first.
     order = sorted(sections, key=lambda group: (group in wanted, group == discovery.HOME))
     lines_of_hosts: dict[str, list[str]] = {}
@@ -153,12 +159,12 @@ def regrouped(text: str, wanted: Wanted) -> str:
         lines_of_hosts.update(sections[group].hosts)
         staying.update(wanted.get(group, sections[group].hosts))
 
-    changed = {group: hosts for group, hosts in wanted.items() if _differs(sections.get(group), hosts)}
+    changed = {group: hosts for group, hosts in wanted.items() if _group_differs(sections.get(group), hosts)}
     if not changed:
         return text
     missing = sorted(set(changed) - set(sections))
     if missing:
-        raise Unkept(f"group {' and '.join(missing)} is missing")
+        raise UnchangeableFileError(f"group {' and '.join(missing)} is missing")
 
     # From the bottom to the top, so that the line numbers of the remaining sections stay true.
     for group in sorted(changed, key=lambda group: sections[group].start, reverse=True):
@@ -166,7 +172,7 @@ def regrouped(text: str, wanted: Wanted) -> str:
         end = section.end
         if end < len(lines) and lines[end].strip().startswith(discovery.EXAMPLE):
             end += 1
-        lines[section.start : end] = _section_lines(group, section, changed[group], lines_of_hosts)
+        lines[section.start : end] = _format_section(group, section, changed[group], lines_of_hosts)
 
     gone = []
     for host, host_lines in lines_of_hosts.items():
@@ -176,91 +182,93 @@ def regrouped(text: str, wanted: Wanted) -> str:
         lines += ["# In no group since production changed. Do not start DSM nodes that are listed here:"]
         lines += [f"#   {line}" for line in gone]
     result = "\n".join(lines) + "\n"
-    _prove(text, result, changed, order)
+    _require_rest_unchanged(text, result, changed, order)
     return result
 
 
-def _differs(section: Section | None, hosts: WantedHosts) -> bool:
+def _group_differs(section: HostsSection | None, hosts: WantedHosts) -> bool:
     """Whether a group needs other hosts, another order or new variables."""
     present = list(section.hosts) if section else []
     return list(hosts) != present or any(hosts.values())
 
 
-def _section_lines(
-    group: str, section: Section, hosts: WantedHosts, lines_of_hosts: t.Mapping[str, list[str]]
+def _format_section(
+    group: str, section: HostsSection, hosts: WantedHosts, lines_of_hosts: t.Mapping[str, list[str]]
 ) -> list[str]:
     """Return the new lines of a section. A host without new variables keeps its lines, from here or another group."""
     indent = " " * section.column
     if not hosts:
-        example = [indent + discovery.example(group)] if group in discovery.GROUPS else []
+        example = [indent + discovery.format_group_example(group)] if group in discovery.GROUPS else []
         return [f"{indent}hosts: {{}}{section.comment}", *example]
     lines = [f"{indent}hosts:{section.comment}"]
     for host, given in hosts.items():
         existing = section.hosts.get(host, lines_of_hosts.get(host, []))
-        host_lines = [discovery.host_text(host, given or {})] if given or not existing else existing
+        host_lines = [discovery.format_host_entry(host, given or {})] if given or not existing else existing
         lines += [f"{indent}  {line}" for line in host_lines]
     return lines
 
 
-def _prove(before: str, after: str, changed: Wanted, order: t.Iterable[str]) -> None:
-    """Verify that only the changed groups differ. Raises :class:`Unkept`."""
-    expected, found = _children(before), _children(after)
+def _require_rest_unchanged(before: str, after: str, changed: Wanted, order: t.Iterable[str]) -> None:
+    """Verify that only the changed groups differ. Raises :class:`UnchangeableFileError`."""
+    expected, found = _parse_children(before), _parse_children(after)
     known = {host: given for group in order for host, given in expected[group]["hosts"].items()}
     for group, hosts in changed.items():
         own = expected[group].get("hosts") or {}
         expected[group]["hosts"] = {}
         for host, given in hosts.items():
             if given:
-                expected[group]["hosts"].update(_plain(yaml.compose(discovery.host_text(host, given))))
+                expected[group]["hosts"].update(
+                    _to_plain_values(yaml.compose(discovery.format_host_entry(host, given)))
+                )
             else:
                 expected[group]["hosts"][host] = own.get(host, known.get(host, {}))
     for content in (*expected.values(), *found.values()):
         content["hosts"] = content.get("hosts") or {}
     if expected != found:
-        raise Unkept("its groups cannot be changed without changing other parts")
+        raise UnchangeableFileError("its groups cannot be changed without changing other parts")
 
 
-def _children(text: str) -> dict[str, dict[str, t.Any]]:
+def _parse_children(text: str) -> dict[str, dict[str, t.Any]]:
     """Return the groups in a ``hosts.yml`` as plain values."""
     try:
-        content = _plain(yaml.compose(text))
+        content = _to_plain_values(yaml.compose(text))
         children = content["all"]["children"]
         hosts = [given for content in children.values() for given in content.get("hosts", {}).values()]
         if all(isinstance(given, dict) for given in hosts):
             return dict(children)
     except (yaml.YAMLError, AttributeError, KeyError, TypeError):
         pass
-    raise Unkept("it is not a list of groups below all.children")
+    raise UnchangeableFileError("it is not a list of groups below all.children")
 
 
-def _plain(node: yaml.Node | None) -> t.Any:
+def _to_plain_values(node: yaml.Node | None) -> t.Any:
     """Return the values of a YAML node with their tags, so that vaults and templates are compared as written."""
     if isinstance(node, yaml.MappingNode):
-        return {str(name.value): _plain(value) for name, value in node.value}
+        return {str(name.value): _to_plain_values(value) for name, value in node.value}
     if isinstance(node, yaml.SequenceNode):
-        return [_plain(value) for value in node.value]
+        return [_to_plain_values(value) for value in node.value]
     if node is None or node.tag == "tag:yaml.org,2002:null":
         return {}
     return (node.tag, node.value)
 
 
-def _sections(text: str, lines: t.Sequence[str]) -> dict[str, Section]:
-    _children(text)
+def _parse_sections(text: str, lines: t.Sequence[str]) -> dict[str, HostsSection]:
+    _parse_children(text)
     root: t.Any = yaml.compose(text)
-    children = _value(_value(root, "all"), "children")
+    children = _find_value(_find_value(root, "all"), "children")
     found = {}
     for group, content in children.value:
         for name, hosts in content.value if isinstance(content, yaml.MappingNode) else ():
             if name.value == "hosts":
-                found[str(group.value)] = _section(name, hosts, text, lines)
+                found[str(group.value)] = _parse_section(name, hosts, text, lines)
     return found
 
 
-def _value(node: yaml.Node, key: str) -> t.Any:
+def _find_value(node: yaml.Node, key: str) -> t.Any:
     return next(value for name, value in node.value if name.value == key)
 
 
-def _section(name: yaml.Node, hosts: t.Any, text: str, lines: t.Sequence[str]) -> Section:
+def _parse_section(name: yaml.Node, hosts: t.Any, text: str, lines: t.Sequence[str]) -> HostsSection:
     start = name.start_mark.line
     column = name.start_mark.column
     pairs = hosts.value if isinstance(hosts, yaml.MappingNode) else []
@@ -269,27 +277,27 @@ def _section(name: yaml.Node, hosts: t.Any, text: str, lines: t.Sequence[str]) -
             str(host.value): [" ".join(text[host.start_mark.index : given.end_mark.index].split("\n"))]
             for host, given in pairs
         }
-        last = max(start, _last(hosts, lines))
+        last = max(start, _find_last_line(hosts, lines))
         behind = lines[last][hosts.end_mark.column :] if last == hosts.end_mark.line else ""
-        return Section(start, last + 1, column, behind if "#" in behind else "", own)
-    begins = [_above(host.start_mark.line, start, lines) for host, _given in pairs]
-    end = _last(pairs[-1][1], lines) + 1
+        return HostsSection(start, last + 1, column, behind if "#" in behind else "", own)
+    begins = [_find_comment_start(host.start_mark.line, start, lines) for host, _given in pairs]
+    end = _find_last_line(pairs[-1][1], lines) + 1
     inner = pairs[0][0].start_mark.column
     own = {
         str(host.value): [line[inner:] if line[:inner].isspace() else line.lstrip() for line in lines[begin:until]]
         for (host, _given), begin, until in zip(pairs, begins, [*begins[1:], end])
     }
-    return Section(start, end, column, lines[start][name.end_mark.column + 1 :].rstrip(), own)
+    return HostsSection(start, end, column, lines[start][name.end_mark.column + 1 :].rstrip(), own)
 
 
-def _above(line: int, start: int, lines: t.Sequence[str]) -> int:
+def _find_comment_start(line: int, start: int, lines: t.Sequence[str]) -> int:
     """Return the first line of the comments directly above a host."""
     while line - 1 > start and lines[line - 1].strip().startswith("#"):
         line -= 1
     return line
 
 
-def _last(node: yaml.Node, lines: t.Sequence[str]) -> int:
+def _find_last_line(node: yaml.Node, lines: t.Sequence[str]) -> int:
     """Return the last line of a value. Its end mark may be at the beginning of the next value."""
     line = node.end_mark.line
     column = node.end_mark.column

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads groups and host variables of the inventory for the functions that make the decisions of playbooks."""
+"""The filters that read groups and host variables, and pass them to the code that decides for playbooks."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
 from .._settings import appliance_options, derived_variables, host_variables, value_checks
 from .._status import status, status_report
-from .._status.production_hosts import who
-from .._status.second_cluster import beside
+from .._status.production_hosts import find_production_hosts
+from .._status.second_cluster import find_second_cluster
 from . import connection_variables, discovery, inventory_file
 from .checks import command_checks, recovery_destination, setup_check, target_checks
 
 
-def cluster_status(
+def build_cluster_status(
     hosts: t.Iterable[str],
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     asked: t.Mapping[str, t.Any],
@@ -40,7 +40,7 @@ def cluster_status(
     # Look up each host only once, because Ansible combines all of its variables each time.
     known = {str(host): hostvars[host] for host in hosts}
     declared = [
-        status.Declared(
+        status.DeclaredNode(
             host,
             str(variables.get("dsm_address") or variables.get("ansible_host") or ""),
             str(variables.get("dsm_datacenter") or ""),
@@ -48,8 +48,8 @@ def cluster_status(
         )
         for host, variables in known.items()
     ]
-    found = status.status(declared, asked)
-    cause, following = status_report.advice(found, urgent, alone)
+    found = status.derive_cluster_status(declared, asked)
+    cause, following = status_report.build_cause_and_next_step(found, urgent, alone)
     return {
         "state": found.state,
         "writable": found.state in (status.FULL, status.DEGRADED),
@@ -65,9 +65,9 @@ def cluster_status(
         ],
         "cause": cause,
         "next": following,
-        "ask_again": status.unproved(found),
-        "ask_from": status.places(found, {node.name for node in declared}),
-        "report": status_report.report(found, urgent, alone),
+        "ask_again": status.list_uncertain_nodes(found),
+        "ask_from": status.choose_checking_nodes(found, {node.name for node in declared}),
+        "report": status_report.format_status_report(found, urgent, alone),
     }
 
 
@@ -84,7 +84,7 @@ CONNECTION = (
 )
 
 
-def discovered(
+def plan_inventory_files(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     hosts: t.Sequence[str],
     groups: t.Mapping[str, str],
@@ -110,87 +110,99 @@ def discovered(
     :param appliance: the lines that set ``dsm_appliance``
     :param gaps: what could not be read for those
     """
-    groups = group_names(groups, [*discovery.GROUPS, discovery.HOME])
-    common = _common_connection(hostvars, hosts)
+    groups = resolve_group_names(groups, [*discovery.GROUPS, discovery.HOME])
+    common = _find_common_connection(hostvars, hosts)
     individual = [name for name in CONNECTION if name not in common]
-    seen = [_seen(hostvars[name], name, individual) for name in hosts]
+    seen = [_read_discovered_host(hostvars[name], name, individual) for name in hosts]
     production_has_changed = outdated or bool(wanted)
-    successor = _successor(hostvars, seen, groups, production, wanted or {}) if production_has_changed else None
-    reasons = discovery.problems(seen, groups["dsm_nodes"], successor)
+    successor = (
+        _build_new_production(hostvars, seen, groups, production, wanted or {}) if production_has_changed else None
+    )
+    reasons = discovery.check_discovered_hosts(seen, groups["dsm_nodes"], successor)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
 
-    unnamed = discovery.unnamed(seen, groups["dsm_nodes"], successor)
-    attempts = host_variables.read(hostvars[hosts[0]], ("__discover_pythons", "__discover_pipelining"))
+    unnamed = discovery.list_unlisted_member_addresses(seen, groups["dsm_nodes"], successor)
+    attempts = host_variables.read_variables(hostvars[hosts[0]], ("__discover_pythons", "__discover_pipelining"))
     for result in others:
         address = str(result["__discover_other"])
-        proposed = connection_variables.propose_variables(address, {**common, **attempts})
-        seen.append(discovery.Seen(address, address, cluster=result, given=proposed))
-    found = discovery.inventory(seen, groups, successor)
+        proposed = connection_variables.propose_connection_variables(address, {**common, **attempts})
+        seen.append(discovery.DiscoveredHost(address, address, cluster=result, given=proposed))
+    found = discovery.build_inventory(seen, groups, successor)
     connection = {**common, "ansible_become": True}
-    variables_yaml = discovery.variables_text(found, _set_already(hostvars, hosts), connection, config_path, appliance)
+    variables_yaml = discovery.format_variables_file(
+        found, _list_set_variables(hostvars, hosts), connection, config_path, appliance
+    )
 
     writes_inventory = not output
     unwritable = ""
     if successor and writes_inventory:
-        directory, unwritable = _directory_to_change(hostvars[hosts[0]], directory, host)
-    existing, modes = _existing_files(present)
-    texts = discovery.files(found, directory, variables_yaml) if writes_inventory else {output: variables_yaml}
+        directory, unwritable = _choose_inventory_directory(hostvars[hosts[0]], directory, host)
+    existing, modes = _read_existing_files(present)
+    texts = (
+        discovery.build_inventory_files(found, directory, variables_yaml)
+        if writes_inventory
+        else {output: variables_yaml}
+    )
     foreign: dict[str, str] = {}
     if existing and writes_inventory:
         # An inventory that was read has more to say than the hosts, so only a list of hosts begins anew.
         begins_anew = not successor and not any(host.groups for host in seen)
-        kept = inventory_file.renewed(texts, existing, found) if begins_anew else existing
-        texts, foreign = inventory_file.followed(texts, kept, found, successor)
+        kept = inventory_file.replace_unedited_files(texts, existing, found) if begins_anew else existing
+        texts, foreign = inventory_file.update_inventory_files(texts, kept, found, successor)
 
     cannot_change_files = bool(unwritable or foreign)
     if successor and cannot_change_files:
-        lines = discovery.by_hand(found, groups, successor, unwritable or _why_unchanged(foreign))
+        lines = discovery.format_manual_changes(
+            found, groups, successor, unwritable or _describe_unchangeable_files(foreign)
+        )
         return {"reasons": [], "others": unnamed, "files": [], "told": lines}
-    files = _files_to_write(texts, existing, modes)
+    files = _select_files_to_write(texts, existing, modes)
     writes_variables = bool(output) or any(file["path"].endswith(discovery.VARIABLES_FILE) for file in files)
-    to_do = discovery.appliance_steps(appliance) if writes_variables else []
+    to_do = discovery.list_appliance_todos(appliance) if writes_variables else []
     to_do += gaps
     for name in hosts:
         to_do += discovery.describe_unanswered(name, hostvars[name])
     return {
-        "reasons": [reason.as_dict() for reason in discovery.conflicts(foreign, directory)],
+        "reasons": [reason.as_dict() for reason in discovery.check_file_conflicts(foreign, directory)],
         "others": unnamed,
         "directory": directory,
         "files": files,
-        "told": discovery.next_steps(texts, directory, successor, host, to_do),
+        "told": discovery.format_next_steps(texts, directory, successor, host, to_do),
     }
 
 
-def group_names(renamed: t.Mapping[str, str], defaults: t.Iterable[str]) -> dict[str, str]:
+def resolve_group_names(renamed: t.Mapping[str, str], defaults: t.Iterable[str]) -> dict[str, str]:
     """Return the name that each group has in this inventory, by its default name."""
     return {default: renamed.get(default) or default for default in defaults}
 
 
-def _why_unchanged(causes: t.Mapping[str, str]) -> str:
+def _describe_unchangeable_files(causes: t.Mapping[str, str]) -> str:
     return "; ".join(f"{path} cannot be changed, {cause}" for path, cause in causes.items())
 
 
-def _common_connection(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> dict[str, t.Any]:
+def _find_common_connection(
+    hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]
+) -> dict[str, t.Any]:
     """Return the connection variables that have the same value on all hosts."""
     common = {}
     for name in CONNECTION:
-        first, *rest = (_reached(hostvars[host], name) for host in hosts)
+        first, *rest = (_read_connection_variable(hostvars[host], name) for host in hosts)
         if first not in (None, "") and all(value == first for value in rest):
             common[name] = first
     return common
 
 
-def _set_already(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> set[str]:
+def _list_set_variables(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> set[str]:
     """Return the names of our variables that any of the hosts has."""
     found: set[str] = set()
     for host in hosts:
-        given, broken = host_variables.ours(hostvars[host])
+        given, broken = host_variables.read_dsm_variables(hostvars[host])
         found.update(broken, (name for name, value in given.items() if value))
     return found
 
 
-def _directory_to_change(known: t.Mapping[str, t.Any], directory: str, writer: str) -> tuple[str, str]:
+def _choose_inventory_directory(known: t.Mapping[str, t.Any], directory: str, writer: str) -> tuple[str, str]:
     """Return the directory of the inventory that gets the new production, and why it cannot be written, if so.
 
     Unless the user has named a directory, that is the inventory that was read, not the one in the default directory.
@@ -208,7 +220,7 @@ def _directory_to_change(known: t.Mapping[str, t.Any], directory: str, writer: s
     return directory, ""
 
 
-def _existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[dict[str, str], dict[str, str]]:
+def _read_existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[dict[str, str], dict[str, str]]:
     """Return the texts and the modes of the files that ``slurp`` has read, each by path."""
     texts = {}
     modes = {}
@@ -220,7 +232,7 @@ def _existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[dict[st
     return texts, modes
 
 
-def _files_to_write(
+def _select_files_to_write(
     texts: t.Mapping[str, str], existing: t.Mapping[str, str], modes: t.Mapping[str, str]
 ) -> list[dict[str, str]]:
     """Return the files whose text changes. An existing file keeps its mode, and only its owner can read a new one."""
@@ -231,43 +243,46 @@ def _files_to_write(
     ]
 
 
-def _successor(
+def _build_new_production(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
-    seen: t.Sequence[discovery.Seen],
+    seen: t.Sequence[discovery.DiscoveredHost],
     groups: t.Mapping[str, str],
     production: t.Sequence[str],
     wanted: t.Mapping[str, t.Sequence[str]],
-) -> discovery.Successor:
+) -> discovery.NewProduction:
     """Return the production that has replaced the one in the inventory, with what becomes ``dsm_former_sources``."""
     former = [host.name for host in seen if groups["dsm_nodes"] in host.groups]
     new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
     if set(former) & {*production, *new.get("dsm_dr_nodes", ())}:
         # The same cluster has moved, with its backup settings.
-        return discovery.Successor(production, groups=new)
-    given, broken = host_variables.ours(hostvars[next(iter(production), seen[0].name)])
-    return discovery.Successor(
+        return discovery.NewProduction(production, groups=new)
+    given, broken = host_variables.read_dsm_variables(hostvars[next(iter(production), seen[0].name)])
+    return discovery.NewProduction(
         production,
         former,
         given.get("dsm_recovery_sources") or (),
         bool(given.get("dsm_recovery_backup")) or "dsm_recovery_backup" in broken,
         new or {discovery.HOME: former},
-        sources([host.name for host in seen if groups["dsm_backup_sources"] in host.groups], hostvars),
-        recovery_places.scp_of(given.get("dsm_recovery_backup")),
+        list_backup_sources([host.name for host in seen if groups["dsm_backup_sources"] in host.groups], hostvars),
+        recovery_places.read_scp_destination(given.get("dsm_recovery_backup")),
     )
 
 
-def _reached(known: t.Mapping[str, t.Any], name: str) -> t.Any:
+def _read_connection_variable(known: t.Mapping[str, t.Any], name: str) -> t.Any:
     """Return a connection variable of a host, also if it was set on the command line."""
     value = known.get(name)
     return (known.get("__discover_connection") or {}).get(name) if value in (None, "") else value
 
 
-def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> discovery.Seen:
+def _read_discovered_host(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> discovery.DiscoveredHost:
     """Return the results that role ``discover`` registered for a host."""
-    given = {"dsm_datacenter": known.get("dsm_datacenter"), **{name: _reached(known, name) for name in names}}
-    given.update(connection_variables.propose_variables(host, known))
+    given = {
+        "dsm_datacenter": known.get("dsm_datacenter"),
+        **{name: _read_connection_variable(known, name) for name in names},
+    }
+    given.update(connection_variables.propose_connection_variables(host, known))
     search_for_dsm = known.get("__discover_dsm") or {}
-    return discovery.Seen(
+    return discovery.DiscoveredHost(
         host,
         str(known.get("ansible_host") or host),
         [group for group in known.get("group_names") or () if group != "ungrouped"],
@@ -279,7 +294,7 @@ def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> di
     )
 
 
-def endpoints(
+def list_api_endpoints(
     hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], port: int = 0, host: str = ""
 ) -> list[dict[str, t.Any]]:
     """Return name, address and port of each host, and the name in its certificate. ``port``: if not its own."""
@@ -287,20 +302,23 @@ def endpoints(
     found = [(name, variables.get("dsm_address") or variables.get("ansible_host")) for name, variables in known]
     more = {"host": host} if host else {}
     return [
-        {"name": name, "address": str(address), "port": port or _api_port(hostvars, name), **more}
+        {"name": name, "address": str(address), "port": port or _read_node_api_port(hostvars, name), **more}
         for name, address in found
         if address
     ]
 
 
-def _api_port(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], host: str) -> int:
+def _read_node_api_port(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], host: str) -> int:
     """Return the port of the API on a node. One that the inventory lacks has that of the first host."""
     known = hostvars[host if host in hostvars else next(iter(hostvars))] if hostvars else {}
-    return appliance_options.port(host_variables.read(known, ["dsm_appliance"]).get("dsm_appliance"))
+    return appliance_options.read_api_port(host_variables.read_variables(known, ["dsm_appliance"]).get("dsm_appliance"))
 
 
-def named_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") -> list[dict[str, t.Any]]:
-    """Return endpoints that people have listed, in the form of :func:`endpoints`. Only ``address`` is required."""
+def normalize_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") -> list[dict[str, t.Any]]:
+    """Return endpoints that people have listed, in the form of :func:`list_api_endpoints`.
+
+    Only ``address`` is required.
+    """
     more = {"host": host} if host else {}
     return [
         {
@@ -313,7 +331,7 @@ def named_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") ->
     ]
 
 
-def dsm_nodes(
+def list_dsm_nodes(
     groups: t.Mapping[str, t.Sequence[str]],
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     names: t.Iterable[str],
@@ -325,11 +343,13 @@ def dsm_nodes(
     """
     found = [host for name in names for host in groups.get(name) or ()]
     known = [host for host in groups["all"] if host in hostvars]
-    found += [host for host in known if host_variables.read(hostvars[host], ["dsm_address"]).get("dsm_address")]
+    found += [
+        host for host in known if host_variables.read_variables(hostvars[host], ["dsm_address"]).get("dsm_address")
+    ]
     return [host for host in dict.fromkeys(found) if host not in others]
 
 
-def inventory_problems(
+def check_inventory(
     groups: t.Mapping[str, t.Sequence[str]],
     needed: t.Iterable[str],
     variables: t.Mapping[str, t.Iterable[str]] | None = None,
@@ -337,20 +357,20 @@ def inventory_problems(
     **more: t.Any,
 ) -> list[dict[str, t.Any]]:
     """Return the problems of the inventory as plain objects."""
-    known = _required_values(groups, variables or {}, hostvars or {})
+    known = _read_required_values(groups, variables or {}, hostvars or {})
     compared = (str(more.get("production") or ""), *more.get("set_aside", ()))
-    more["identities"] = identities(hostvars or {}, groups, compared)
-    unread = _unread_origins(known, hostvars or {})
+    more["identities"] = collect_host_aliases(hostvars or {}, groups, compared)
+    unread = _check_unreadable_sources(known, hostvars or {})
     more.update(variables=variables, hostvars={host: given for host, given in known.items() if host not in unread})
     needed = list(needed)
-    found = target_checks.problems(groups, needed, **more) + list(dict.fromkeys(unread.values()))
+    found = target_checks.check_inventory(groups, needed, **more) + list(dict.fromkeys(unread.values()))
     if hostvars:
         hosts = [host for group in (*compared, *needed) for host in groups.get(group) or ()]
-        found += _wrong_values({host: hostvars[host] for host in dict.fromkeys(hosts)}, groups.get("all") or ())
+        found += _check_values({host: hostvars[host] for host in dict.fromkeys(hosts)}, groups.get("all") or ())
     return [reason.as_dict() for reason in found]
 
 
-def _required_values(
+def _read_required_values(
     groups: t.Mapping[str, t.Sequence[str]],
     required: t.Mapping[str, t.Iterable[str]],
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
@@ -366,40 +386,42 @@ def _required_values(
             hosts.update(groups.get(name) or [name])
         for host in hosts:
             if host in hostvars:
-                given = host_variables.read(hostvars[host], {variable, *host_variables.SOURCES})
-                found.setdefault(host, {})[variable] = derived_variables.value(variable, host, given)
+                given = host_variables.read_variables(hostvars[host], {variable, *host_variables.SOURCES})
+                found.setdefault(host, {})[variable] = derived_variables.derive_variable(variable, host, given)
     return found
 
 
-def _unread_origins(
+def _check_unreadable_sources(
     required: t.Mapping[str, t.Mapping[str, t.Any]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> dict[str, Reason]:
     """Return the hosts that only lack a source because ``dsm_backup``, from which it is derived, cannot be read."""
     found = {}
     for host, given in required.items():
         if "dsm_backup_source" in given and not given["dsm_backup_source"]:
-            for name, error in host_variables.failures(["dsm_backup"], hostvars[host].get).items():
-                found[host] = unreadable_variables.reason(name, error)
+            for name, error in host_variables.find_unreadable_variables(["dsm_backup"], hostvars[host].get).items():
+                found[host] = unreadable_variables.build_unreadable_reason(name, error)
     return found
 
 
-def _wrong_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
+def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
     """Find names that YAML has changed, and wrong variables that the user set for this run."""
-    named = {host: host_variables.read(known, value_checks.NAMES) for host, known in hosts.items()}
+    named = {host: host_variables.read_variables(known, value_checks.NAMES) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     first = next(iter(hosts.values()), {})
-    said = host_variables.read(first, value_checks.TYPED)
-    mistyped = [] if said.get("dsm_backup_id") else value_checks.like_backup_id(first)
+    said = host_variables.read_variables(first, value_checks.TYPED)
+    mistyped = [] if said.get("dsm_backup_id") else value_checks.list_backup_id_typos(first)
     # A name in a closed vault would count as not set, and the check that needs it would be skipped.
-    closed = {host: _in_closed_vault(known, _READ_LENIENTLY) for host, known in hosts.items()}
-    wrong = [reason for reason in setup_check.variable_problems(named, closed) if reason.hard]
-    wrong += value_checks.mistyped_choice(host_variables.read(first, mistyped))
-    return wrong + value_checks.typed_problems(said, [*names, *nodes])
+    closed = {host: _find_closed_vault_errors(known, _READ_LENIENTLY) for host, known in hosts.items()}
+    wrong = [reason for reason in setup_check.check_variables(named, closed) if reason.hard]
+    wrong += value_checks.check_backup_id_typos(host_variables.read_variables(first, mistyped))
+    return wrong + value_checks.check_run_variables(said, [*names, *nodes])
 
 
-def _in_closed_vault(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, str]:
+def _find_closed_vault_errors(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, str]:
     """Return the message of Ansible for each of these variables that it cannot decrypt."""
-    errors = host_variables.failures([name for name in names if name in known], lambda name: known[name])
+    errors = host_variables.find_unreadable_variables(
+        [name for name in names if name in known], lambda name: known[name]
+    )
     return {name: error for name, error in errors.items() if unreadable_variables.is_closed_vault(error)}
 
 
@@ -413,19 +435,19 @@ RUNS_ON = {"dsm_nodes": "production", "dsm_dr_nodes": "dr"}
 _SHARED = frozenset(("localhost", "127.0.0.1", "::1"))
 
 
-def known(variables: t.Mapping[str, t.Any], groups: t.Mapping[str, str] | None = None) -> dict[str, t.Any]:
+def read_host_setup(variables: t.Mapping[str, t.Any], groups: t.Mapping[str, str] | None = None) -> dict[str, t.Any]:
     """Return the variables of a host, and the programs that it needs."""
-    found, _broken = host_variables.ours(variables)
+    found, _broken = host_variables.read_dsm_variables(variables)
     mine = variables.get("group_names") or ()
     places = [place for group, place in RUNS_ON.items() if (groups or {}).get(group, group) in mine]
     found["kinds"] = [group for group in discovery.GROUPS if (groups or {}).get(group, group) in mine]
-    found["programs"] = [program for place in places for program in command_checks.programs(found, place)]
-    found["controller_programs"] = command_checks.programs(found, "controller")
-    found["recovery_directories"] = recovery_destination.directories_on_the_store(found)
+    found["programs"] = [program for place in places for program in command_checks.list_needed_programs(found, place)]
+    found["controller_programs"] = command_checks.list_needed_programs(found, "controller")
+    found["recovery_directories"] = recovery_destination.list_directories_on_store(found)
     return found
 
 
-def labels(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> dict[str, str]:
+def read_datacenter_labels(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> dict[str, str]:
     """Return the data centre of each node."""
     return {
         str(hostvars[host].get("dsm_node_name") or host): str(hostvars[host]["dsm_datacenter"])
@@ -434,7 +456,9 @@ def labels(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any
     }
 
 
-def layout(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
+def count_nodes_by_datacenter(
+    hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> dict[str, t.Any]:
     """Count the nodes in each data centre. If any node has none, all nodes count as being in one data centre."""
     given = [hostvars[host].get("dsm_datacenter") for host in hosts]
     # What YAML has read as true or false stays so, and is refused with the layout.
@@ -443,16 +467,21 @@ def layout(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any
     return {"layout": dict(Counter(places if labelled else ["production"] * len(places))), "labelled": labelled}
 
 
-def sources(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
+def list_backup_sources(
+    hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> list[dict[str, t.Any]]:
     """Return the backup source of each host that has one."""
     return [
         found
-        for found in (derived_variables.source(host, host_variables.read(hostvars[host])) for host in hosts)
+        for found in (
+            derived_variables.derive_backup_source(host, host_variables.read_variables(hostvars[host]))
+            for host in hosts
+        )
         if found
     ]
 
 
-def target(
+def choose_target_hosts(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     groups: t.Mapping[str, t.Sequence[str]],
     group: str,
@@ -476,12 +505,14 @@ def target(
     return hosts[0] if hosts and first else group
 
 
-def destination(groups: t.Mapping[str, t.Sequence[str]], pattern: t.Any, dead: t.Any = ()) -> dict[str, list[str]]:
+def resolve_move_destination(
+    groups: t.Mapping[str, t.Sequence[str]], pattern: t.Any, dead: t.Any = ()
+) -> dict[str, list[str]]:
     """Return the ``hosts`` that production moves to, and the names that are ``unknown``.
 
     :param pattern: hosts and groups
     """
-    names = base_names.items(pattern, " ,:\n")
+    names = base_names.parse_item_list(pattern, " ,:\n")
     found = dict.fromkeys(host for name in names for host in groups.get(name, (name,)))
     return {
         "hosts": [host for host in found if host in groups["all"] and host not in dead],
@@ -489,29 +520,29 @@ def destination(groups: t.Mapping[str, t.Sequence[str]], pattern: t.Any, dead: t
     }
 
 
-def identities(
+def collect_host_aliases(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]], groups: t.Mapping[str, t.Sequence[str]], names: t.Iterable[str]
 ) -> dict[str, list[str]]:
     """Return the other names, addresses and serial numbers of the hosts in some groups."""
     hosts = dict.fromkeys(host for group in names for host in groups.get(group) or ())
-    return {host: identity(hostvars[host]) for host in hosts if host in hostvars}
+    return {host: list_host_aliases(hostvars[host]) for host in hosts if host in hostvars}
 
 
-def identity(variables: t.Mapping[str, t.Any]) -> list[str]:
+def list_host_aliases(variables: t.Mapping[str, t.Any]) -> list[str]:
     """Return the other names of a host. With a port of its own, it may share ``ansible_host`` with other hosts."""
-    found = host_variables.read(
+    found = host_variables.read_variables(
         variables, ("dsm_node_name", "dsm_address", "dsm_serial", "ansible_host", "ansible_port")
     )
     if found.pop("ansible_port", None):
         found.pop("ansible_host", None)
-    number = base_names.serial(str(found.pop("dsm_serial", None) or ""))
+    number = base_names.parse_serial(str(found.pop("dsm_serial", None) or ""))
     return [
         *([number] if number else []),
         *(str(value) for value in found.values() if value and str(value) not in _SHARED),
     ]
 
 
-def production(
+def find_current_production(
     log: t.Mapping[str, t.Any],
     groups: t.Mapping[str, t.Sequence[str]],
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
@@ -523,24 +554,24 @@ def production(
     """Return which hosts are production now, and whether another cluster runs as well.
 
     :param names: the groups of production, of DR nodes, of spare nodes, and of home nodes if it has another name
-    :param asked: result of ``health_info``, and ``read`` of ``cluster_info``: see :func:`beside`
+    :param asked: result of ``health_info``, and ``read`` of ``cluster_info``: see :func:`find_second_cluster`
     """
     names = [*names, "dsm_home_nodes"][:4]
     hosts_by_group = [(name, groups.get(name) or ()) for name in names]
     events = EventLog(log.get("folded"))
 
     store_knows_cluster = bool(log.get("known"))
-    in_groups = identities(hostvars, groups, names) if store_knows_cluster else {}
-    found = who(log, hosts_by_group, in_groups, then)
+    in_groups = collect_host_aliases(hostvars, groups, names) if store_knows_cluster else {}
+    found = find_production_hosts(log, hosts_by_group, in_groups, then)
 
-    log_has_other_clusters = bool(events.others())
-    in_inventory = identities(hostvars, groups, ["all"]) if log_has_other_clusters else {}
+    log_has_other_clusters = bool(events.list_other_clusters())
+    in_inventory = collect_host_aliases(hostvars, groups, ["all"]) if log_has_other_clusters else {}
     health_checks = (asked or {}).get("endpoints") or ()
     node_reports = (read or {}).get("results") or ()
-    second = beside(events, in_inventory, health_checks, node_reports)
+    second = find_second_cluster(events, in_inventory, health_checks, node_reports)
 
     for endpoint in (*found["endpoints"], *second["clusters"]):
-        endpoint["port"] = _api_port(hostvars, endpoint["name"])
+        endpoint["port"] = _read_node_api_port(hostvars, endpoint["name"])
     # DR nodes may hold the cluster of a rehearsal, which the watcher cannot tell from a replaced production.
     standby = {host for _group, hosts in hosts_by_group[1:3] for host in hosts}
     retired = [endpoint for endpoint in second["clusters"] if events.is_retired(endpoint["cluster"])]
@@ -548,7 +579,7 @@ def production(
     return {
         **found,
         **second,
-        "endpoints": found["endpoints"] or endpoints(found["hosts"], hostvars),
+        "endpoints": found["endpoints"] or list_api_endpoints(found["hosts"], hostvars),
         "told": [*second["told"], *found["told"]],
         "compared": found["told"],
         "generation": int(events.generation(events.production).get("generation") or 0),

@@ -9,11 +9,11 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
-from ...module_utils._base.names import spelling
+from ...module_utils._base.names import normalise_name
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.log_records import FoldedLog
 from ...module_utils._ship.screening.backup_owners import FORMER, PRODUCTION, RECOVERY, list_recoveries
-from ...module_utils._ship.ship_plan import place_of
+from ...module_utils._ship.ship_plan import read_source_location
 
 Result = t.Mapping[str, t.Any]
 
@@ -58,17 +58,21 @@ def _is_local(source: Result) -> bool:
 
 
 def _is_same_directory(one: Result, other: Result, store: str) -> bool:
-    is_same_host = bool(_name_host(one, store) & _name_host(other, store))
+    is_same_host = bool(_list_host_names(one, store) & _list_host_names(other, store))
     return is_same_host and _describe_files(one) == _describe_files(other)
 
 
-def _name_host(source: Result, store: str) -> set[str]:
+def _list_host_names(source: Result, store: str) -> set[str]:
     """Return what the host of a source is called. Its name in the inventory may be reused for another machine."""
-    names = {spelling(place_of(source)[0])}
+    names = {normalise_name(read_source_location(source)[0])}
     is_on_store = bool(store) and source.get("name") == store and not source.get("bucket")
     return {*names, ""} if is_on_store else names
 
 
 def _describe_files(source: Result) -> tuple[str, str, str]:
     """Return what tells two sources on one host apart."""
-    return str(source.get("port", 22)), posixpath.normpath(place_of(source)[1]), source.get("layout", "single")
+    return (
+        str(source.get("port", 22)),
+        posixpath.normpath(read_source_location(source)[1]),
+        source.get("layout", "single"),
+    )

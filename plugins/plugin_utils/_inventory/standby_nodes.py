@@ -15,7 +15,7 @@ from .._settings import host_variables
 HostVars = t.Mapping[str, t.Mapping[str, t.Any]]
 
 
-def standby(
+def list_standby_nodes(
     hosts: t.Mapping[str, t.Iterable[str]],
     hostvars: HostVars,
     planned: t.Sequence[t.Any] = (),
@@ -36,12 +36,12 @@ def standby(
         for host in names:
             if host not in production and host not in found:
                 state = states[host] if planned else hostvars[host].get("node_state_found") or {}
-                found[host] = {"role": role, **_host(host, hostvars[host], state)}
+                found[host] = {"role": role, **_build_node_entry(host, hostvars[host], state)}
     return list(found.values())
 
 
-def _host(host: str, known: t.Mapping[str, t.Any], state: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    given = host_variables.read(known, ("dsm_node_name", "dsm_datacenter"))
+def _build_node_entry(host: str, known: t.Mapping[str, t.Any], state: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    given = host_variables.read_variables(known, ("dsm_node_name", "dsm_datacenter"))
     silence = str(state.get("silence") or ("" if state else "it was not queried"))
     return {
         "name": str(given.get("dsm_node_name") or host),

@@ -8,29 +8,29 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.process.site_commands import SiteCommand, redact
+from ...module_utils._base.process.site_commands import SiteCommand, redact_secrets
 
 Data = t.Mapping[str, t.Any]
 #: Characters of the output that are repeated
 _TAIL = 600
 
 
-def described(result: Data, steps: t.Sequence[Data]) -> str:
+def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:
     """Return how each step that has failed has ended, and what it has printed last.
 
     :param result: of a task with module ``command``, which has run one step or a loop of them
     :param steps: each with ``name`` and ``argv``
     """
     ends = result.get("results") or [result]
-    return " ".join(_of_step(step, end) for step, end in zip(steps, ends) if end.get("failed"))
+    return " ".join(_describe_failed_step(step, end) for step, end in zip(steps, ends) if end.get("failed"))
 
 
-def _of_step(step: Data, end: Data) -> str:
+def _describe_failed_step(step: Data, end: Data) -> str:
     argv = step.get("argv") or [""]
     command = SiteCommand([argv] if isinstance(argv, str) else argv)
     has_run = bool(end.get("start"))
     how = f"ended with exit code {end.get('rc')}" if has_run else "did not run"
     printed = f"{end.get('stdout') or ''} {end.get('stderr') or ''}".strip()
     said = printed or ("no output" if has_run else str(end.get("msg")))
-    last_words = " ".join(redact(said, command.possible_secrets).split())[-_TAIL:]
+    last_words = " ".join(redact_secrets(said, command.possible_secrets).split())[-_TAIL:]
     return f"{step.get('name')} ({command.shown[0]}) {how}: {last_words.rstrip('.')}."

@@ -58,5 +58,5 @@ class SignOfLife:
                 return self._tasks.get(timeout=self._minute)
             except queue.Empty:
                 minutes += 1
-                doing = filter(None, (self._later_task or task, transfer_progress.last_line()))
+                doing = filter(None, (self._later_task or task, transfer_progress.read_progress_line()))
                 self._display(f"Still running after {minutes} min: {'. '.join(doing)}")

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Which callback has the standard output, and what that leaves to the summary and to module ``show``."""
+"""Finds out which callback writes to standard output, and prints text for the summary and for module ``show``."""
 
 from __future__ import annotations
 
@@ -25,44 +25,44 @@ _PLAYBOOKS = os.path.normpath(os.path.join(os.path.realpath(__file__), "../../..
 _NARROWEST = 40
 
 
-def file_of(playbook: t.Any) -> str:
+def read_playbook_path(playbook: t.Any) -> str:
     """Return the file of a playbook that a callback gets."""
     return str(playbook._file_name)
 
 
-def is_of_the_collection(playbook: t.Any) -> bool:
+def is_collection_playbook(playbook: t.Any) -> bool:
     """Return whether this is a playbook of the collection, and not one that only imports it."""
-    return os.path.dirname(os.path.realpath(file_of(playbook))) == _PLAYBOOKS
+    return os.path.dirname(os.path.realpath(read_playbook_path(playbook))) == _PLAYBOOKS
 
 
-def is_in_the_collection(path: str) -> bool:
+def is_collection_file(path: str) -> bool:
     """Return whether a file belongs to a playbook or a role of the collection."""
     return os.path.realpath(path).startswith((f"{_PLAYBOOKS}/", f"{os.path.dirname(_PLAYBOOKS)}/roles/"))
 
 
-def is_steps() -> bool:
+def is_steps_callback_active() -> bool:
     """Return whether ``steps`` is the stdout callback."""
-    return _stdout_callbacks()[:1] == [STEPS]
+    return _list_stdout_callbacks()[:1] == [STEPS]
 
 
 def shows_only_steps(playbook: t.Any) -> bool:
     """Return whether ``steps`` replaces Ansible's usual output for this playbook."""
-    return is_steps() and is_of_the_collection(playbook) and not Display().verbosity
+    return is_steps_callback_active() and is_collection_playbook(playbook) and not Display().verbosity
 
 
-def tell(text: str) -> None:
+def print_message(text: str) -> None:
     """Print text for people. It goes to standard error if a program may read the output, for example as JSON."""
-    Display().display(text, stderr="default" not in _stdout_callbacks())
+    Display().display(text, stderr="default" not in _list_stdout_callbacks())
 
 
-def columns() -> int:
+def read_wrap_width() -> int:
     """Return the width at which text is wrapped."""
     width = os.get_terminal_size(1).columns if os.isatty(1) else COLUMNS
     return min(width, COLUMNS) if width >= _NARROWEST else COLUMNS
 
 
 @functools.cache
-def _stdout_callbacks() -> list[str]:
+def _list_stdout_callbacks() -> list[str]:
     """Return the name of the stdout callback, and the names of those that it builds on."""
     callback = callback_loader.get(constants.DEFAULT_STDOUT_CALLBACK, class_only=True)
     return [getattr(one, "CALLBACK_NAME", "") for one in callback.__mro__] if callback else []

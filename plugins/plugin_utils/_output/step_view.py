@@ -20,13 +20,19 @@ from ansible import constants, context
 from ansible.utils.display import Display
 
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.command_lines import pieces
-from ...module_utils._base.output.line_wrapping import for_the_screen
-from ...module_utils._base.output.run_notes import Part
-from ...module_utils._report.formatting import duration
+from ...module_utils._base.output.command_lines import split_at_commands
+from ...module_utils._base.output.line_wrapping import wrap_summary_lines
+from ...module_utils._base.output.run_notes import MessagePart
+from ...module_utils._report.formatting import format_seconds
 from . import summary
 from .summarizer import Summarizer
-from .task_results import facts_of, host_of, message_of, part, shown_by
+from .task_results import (
+    format_failure_details,
+    read_failure_message,
+    read_result_attribute,
+    read_shown_messages,
+    read_task_host,
+)
 
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
@@ -38,13 +44,13 @@ _PLACEHOLDER = "Asking the hosts ..."
 _OPENING = 20
 PAUSE = ("ansible.builtin.pause", "ansible.legacy.pause", "pause")
 #: What a role says about its own work. Within a step, the line of that step says it.
-_OF_A_ROLE = (Part.PLAN, Part.ANSWER)
+_OF_A_ROLE = (MessagePart.PLAN, MessagePart.ANSWER)
 #: What the summary is likely to repeat, and nobody has to act on before
-_RESULTS = (Part.STANDING, Part.OUTCOME)
+_RESULTS = (MessagePart.STANDING, MessagePart.OUTCOME)
 
 
 @dataclass(eq=False)
-class Step:
+class RunningStep:
     """A step that is under way."""
 
     title: str
@@ -53,7 +59,7 @@ class Step:
     began: float
 
 
-class Failure(t.NamedTuple):
+class TaskFailure(t.NamedTuple):
     """A task that has failed. Only the end of the run shows whether that was the end of its host, too."""
 
     #: the host of the play, and the one on which the task ran
@@ -70,10 +76,10 @@ class Failure(t.NamedTuple):
         return self.has_code and not self.facts and self.host == host and self.message[:_OPENING] not in message
 
 
-class Shown(t.NamedTuple):
+class PendingMessage(t.NamedTuple):
     """A message for people."""
 
-    part: Part
+    part: MessagePart
     lines: list[str]
 
 
@@ -89,11 +95,11 @@ class StepView(Summarizer):
         self._lock = threading.RLock()
         #: host -> its last plan, and the step that it is in
         self._plans: dict[str, t.Mapping[str, t.Any]] = {}
-        self._steps: dict[str, Step] = {}
+        self._steps: dict[str, RunningStep] = {}
         #: the step whose line still lacks its time
-        self._open: Step | None = None
-        self._waiting: list[Shown] = []
-        self._failures: list[Failure] = []
+        self._open: RunningStep | None = None
+        self._waiting: list[PendingMessage] = []
+        self._failures: list[TaskFailure] = []
         self._has_printed = False
         self._has_placeholder = os.isatty(1)
 
@@ -115,7 +121,7 @@ class StepView(Summarizer):
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """The sign of life names the task, and goes on counting."""
-        self._task = terminal.as_text(task.name or task.action)
+        self._task = terminal.format_terminal_text(task.name or task.action)
         self._sign_of_life.go_on(self._task)
         if task.action in PAUSE:
             self.make_room()
@@ -127,8 +133,8 @@ class StepView(Summarizer):
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
         """A step begins when its file is included."""
         super().v2_runner_item_on_ok(result)
-        found = part(result, "result")
-        host, variable = part(result, "host").name, found.get("ansible_loop_var")
+        found = read_result_attribute(result, "result")
+        host, variable = read_result_attribute(result, "host").name, found.get("ansible_loop_var")
         if variable == ROUND_FILE and found[variable].startswith((STEP_FOLDER, COPY_FILE)):
             self._begin_step(host, self._plans[host]["round"]["title"])
         elif variable == LATER_FILE and found[variable].startswith(STEP_FOLDER):
@@ -138,13 +144,17 @@ class StepView(Summarizer):
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
         super().v2_runner_on_ok(result)
-        found, action, host = part(result, "result"), part(result, "task").action, part(result, "host").name
+        found, action, host = (
+            read_result_attribute(result, "result"),
+            read_result_attribute(result, "task").action,
+            read_result_attribute(result, "host").name,
+        )
         # The status of the site, as after a failure, ends no step.
         if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
             self._note_plan(host, found)
-        for kind, lines in shown_by(result).items():
-            if not (kind is Part.DETAILS and found.get("details_are_extra")):
-                self._show(host, Shown(kind, lines))
+        for kind, lines in read_shown_messages(result).items():
+            if not (kind is MessagePart.DETAILS and found.get("details_are_extra")):
+                self._show(host, PendingMessage(kind, lines))
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed."""
@@ -155,7 +165,7 @@ class StepView(Summarizer):
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """The summary names the hosts that the run could do without."""
         super().v2_runner_on_unreachable(result)
-        if not part(result, "task").ignore_unreachable:
+        if not read_result_attribute(result, "task").ignore_unreachable:
             self._note_failure(result)
 
     # -- steps ---------------------------------------------------------------------------------------------------------
@@ -180,7 +190,7 @@ class StepView(Summarizer):
             self._print_failures(repeated=(), failed=())
             self.make_room()
             position = self._plans[host]["round"]["after"]["position"]
-            step = Step(terminal.as_text(title), position, time.monotonic())
+            step = RunningStep(terminal.format_terminal_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
             self._display.display(f"{step.title} ...", newline=False, screen_only=True)
             self._has_printed = True
@@ -191,7 +201,7 @@ class StepView(Summarizer):
         self._sign_of_life.begin(self._task)
         with self._lock:
             step = self._steps.pop(host)
-            took = duration(max(1.0, time.monotonic() - step.began))
+            took = format_seconds(max(1.0, time.monotonic() - step.began))
             end = took if is_done else why or f"stopped after {took}"
             color = constants.COLOR_OK if is_done else constants.COLOR_CHANGED
             if self._open is not step:
@@ -204,14 +214,14 @@ class StepView(Summarizer):
 
     # -- messages ------------------------------------------------------------------------------------------------------
 
-    def _show(self, host: str, shown: Shown) -> None:
+    def _show(self, host: str, shown: PendingMessage) -> None:
         is_in_a_step = host in self._steps
         if is_in_a_step and shown.part in _OF_A_ROLE:
             return
         with self._lock:
             if shown not in self._waiting:
                 self._waiting.append(shown)
-        announces_work = shown.part is Part.PLAN and not self._run.check
+        announces_work = shown.part is MessagePart.PLAN and not self._run.check
         if announces_work or (is_in_a_step and shown.part not in _RESULTS):
             self.make_room()
 
@@ -225,13 +235,13 @@ class StepView(Summarizer):
         """Print what a task has changed, for ``--diff``."""
         with self._lock:
             self.make_room()
-            self._print([f"On {_place(result)}: {_name(result)}", differences.rstrip("\n")])
+            self._print([f"On {_find_task_host(result)}: {_format_task_name(result)}", differences.rstrip("\n")])
 
     def _print_messages(self, repeated: t.Collection[str]) -> None:
         for shown in self._waiting:
-            lines = [pieces(line) for line in shown.lines if line not in repeated]
-            color = constants.COLOR_WARN if shown.part is Part.WARNING else None
-            self._print(for_the_screen(self._run, lines, self._run.columns), color)
+            lines = [split_at_commands(line) for line in shown.lines if line not in repeated]
+            color = constants.COLOR_WARN if shown.part is MessagePart.WARNING else None
+            self._print(wrap_summary_lines(self._run, lines, self._run.columns), color)
         self._waiting = []
 
     def _say_alive(self, line: str) -> None:
@@ -242,11 +252,18 @@ class StepView(Summarizer):
     # -- failures ------------------------------------------------------------------------------------------------------
 
     def _note_failure(self, result: t.Any) -> None:
-        found, host = part(result, "result"), part(result, "host").name
-        message = summary.plain(message_of(found))
+        found, host = read_result_attribute(result, "result"), read_result_attribute(result, "host").name
+        message = summary.strip_ansible_prefixes(read_failure_message(found))
         # A role that answers an error of its own module with other words has said what that error means.
         self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
-        failure = Failure(host, _place(result), _name(result), message, facts_of(found), "error_code" in found)
+        failure = TaskFailure(
+            host,
+            _find_task_host(result),
+            _format_task_name(result),
+            message,
+            format_failure_details(found),
+            "error_code" in found,
+        )
         self._failures.append(failure)
 
     def _print_failures(self, repeated: t.Collection[str], failed: t.Collection[str]) -> None:
@@ -261,24 +278,27 @@ class StepView(Summarizer):
             said += lines
             color = constants.COLOR_ERROR if failure.host in failed else constants.COLOR_CHANGED
             self._print(self._wrapped(f"Failed on {failure.place}: {failure.task}"), color)
-            self._print(for_the_screen(self._run, [pieces(f"  {line}") for line in lines], self._run.columns), color)
+            self._print(
+                wrap_summary_lines(self._run, [split_at_commands(f"  {line}") for line in lines], self._run.columns),
+                color,
+            )
             self._print([f"  {line}" for line in failure.facts], color)
         self._failures = []
 
     # -- the screen ----------------------------------------------------------------------------------------------------
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
-        why = "waits for you" if summary.waits_for_people(self._run, failed) else ""
+        why = "waits for you" if summary.waits_for_manual_redirect(self._run, failed) else ""
         for host in list(self._steps):
             self._end_step(host, is_done=False, why=why)
         self._end_line()
-        repeated = summary.texts(self._run, failed)
+        repeated = summary.list_summarised_lines(self._run, failed)
         self._print_messages(repeated)
         self._print_failures(repeated, failed)
         if self._run.check or context.CLIARGS.get("diff"):
-            self._print([row for line in summary.changes(self._run) for row in self._wrapped(line)])
+            self._print([row for line in summary.format_changed_tasks(self._run) for row in self._wrapped(line)])
         banner = summary.BANNER if self._has_printed else f"\n{summary.BANNER}"
-        self._print([banner, *summary.lines(self._run, failed)])
+        self._print([banner, *summary.format_run_summary(self._run, failed)])
 
     def _wrapped(self, line: str) -> list[str]:
         return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)
@@ -299,11 +319,11 @@ class StepView(Summarizer):
         sys.stdout.flush()
 
 
-def _name(result: t.Any) -> str:
-    task = part(result, "task")
-    return terminal.without_time_limit(terminal.as_text(task.name or task.action))
+def _format_task_name(result: t.Any) -> str:
+    task = read_result_attribute(result, "task")
+    return terminal.strip_time_limit(terminal.format_terminal_text(task.name or task.action))
 
 
-def _place(result: t.Any) -> str:
+def _find_task_host(result: t.Any) -> str:
     """Return the host on which a task ran, or that of the play if a loop had several."""
-    return str(part(result, "host").name if "{{" in host_of(result) else host_of(result))
+    return str(read_result_attribute(result, "host").name if "{{" in read_task_host(result) else read_task_host(result))

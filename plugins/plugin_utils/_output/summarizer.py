@@ -18,11 +18,11 @@ from ansible import context
 from ansible.parsing.splitter import parse_kv
 
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.rerun_offers import offers_in
-from ...module_utils._base.output.run_notes import Message, Outlook, Part, Planned, Run
+from ...module_utils._base.output.rerun_offers import read_offers
+from ...module_utils._base.output.run_notes import MessageKey, MessagePart, PlanDigest, RunNotes, SiteOutlook
 from . import stdout_owner, summary
 from .sign_of_life import SignOfLife
-from .task_results import DEBUG, SHOW, host_of, message_of, part, shown_by
+from .task_results import DEBUG, SHOW, read_failure_message, read_result_attribute, read_shown_messages, read_task_host
 
 #: Actions that do not contact the host.
 ON_CONTROLLER = (
@@ -69,11 +69,11 @@ class Summarizer:
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """A new run begins."""
-        file = stdout_owner.file_of(playbook)
+        file = stdout_owner.read_playbook_path(playbook)
         name = os.path.splitext(os.path.basename(file))[0]
-        self._run = Run(name, kit="DSM_KIT" in os.environ, columns=stdout_owner.columns())
-        if not stdout_owner.is_of_the_collection(playbook):
-            self._run.own_file = _word(file)
+        self._run = RunNotes(name, kit="DSM_KIT" in os.environ, columns=stdout_owner.read_wrap_width())
+        if not stdout_owner.is_collection_playbook(playbook):
+            self._run.own_file = _quote_for_shell(file)
         self._began = False
         self._task = "the start"
         self._sign_of_life = SignOfLife(self._say_alive)
@@ -85,7 +85,7 @@ class Summarizer:
             # Ansible calls no callback after Ctrl-C, and its workers inherit this handler. A second one ends the run.
             signal.signal(signal.SIGINT, signal.SIG_DFL)
             if os.getpid() == process:
-                os.write(2, "\n".join(["", *summary.interruption(self._run, self._task), ""]).encode())
+                os.write(2, "\n".join(["", *summary.format_interruption(self._run, self._task), ""]).encode())
             t.cast(t.Any, usual)(number, frame)
 
         if callable(usual):
@@ -97,8 +97,8 @@ class Summarizer:
         self._run.check = bool(play.check_mode)
         self._run.template = str(given.get("awx_job_template_name") or "")
         self._run.goes_on = "awx_workflow_job_id" in given
-        self._run.inventory = " -i ".join(map(_word, _given("inventory"))) or "inventory"
-        self._run.options, self._run.own_options = _options(REPEATED), _options(OWN)
+        self._run.inventory = " -i ".join(map(_quote_for_shell, _read_cli_option("inventory"))) or "inventory"
+        self._run.options, self._run.own_options = _format_cli_options(REPEATED), _format_cli_options(OWN)
         if not self._began:
             self._began = True
             self._note_variables(given, play.get_loader())
@@ -116,42 +116,42 @@ class Summarizer:
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """A host could not be reached, even if that is ignored."""
-        found = part(result, "result")
-        if "{{" not in host_of(result):
-            why = "SSH failed" if "censored" in found else summary.reason(message_of(found))
-            self._run.silent[host_of(result)] = why
+        found = read_result_attribute(result, "result")
+        if "{{" not in read_task_host(result):
+            why = "SSH failed" if "censored" in found else summary.describe_ssh_failure(read_failure_message(found))
+            self._run.silent[read_task_host(result)] = why
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
-        found = part(result, "result")
-        self._run.failures[part(result, "host").name] = message_of(found)
+        found = read_result_attribute(result, "result")
+        self._run.failures[read_result_attribute(result, "host").name] = read_failure_message(found)
         for one in found.get("results") or [found]:
-            if offers := offers_in(one):
-                self._run.offers[summary.plain(terminal.as_text(one["msg"]))] = offers
+            if offers := read_offers(one):
+                self._run.offers[summary.strip_ansible_prefixes(terminal.format_terminal_text(one["msg"]))] = offers
         self._note_response(result)
         if ignore_errors:
             self._note_ignored_failure(result)
-        if PREFLIGHT in str(part(result, "task").get_path()):
+        if PREFLIGHT in str(read_result_attribute(result, "task").get_path()):
             self._run.is_in_a_step = False
-        if part(result, "task").action.endswith(KEEP_COPIES):
-            self._run.note_copies(host_of(result), found.get("details") or {})
+        if read_result_attribute(result, "task").action.endswith(KEEP_COPIES):
+            self._run.note_copies(read_task_host(result), found.get("details") or {})
         # It is not listed among the changes, because it has not done what its name says.
         self._run.touched = self._run.touched or bool(found.get("changed"))
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
         """Modules of this collection skip hosts that do not respond."""
-        found = part(result, "result")
+        found = read_result_attribute(result, "result")
         if found.get("no_response"):
             why = re.search(r"no response \((.*)\)", found["msg"])
             self._run.silent.setdefault(found["no_response"], why[1] if why else "")
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
-        found, host = part(result, "result"), host_of(result)
-        task = part(result, "task")
+        found, host = read_result_attribute(result, "result"), read_task_host(result)
+        task = read_result_attribute(result, "task")
         if task.action in (SHOW, *DEBUG):
-            for kind, lines in shown_by(result).items():
-                self._run.shown.setdefault(Message(kind, task.get_path()), {})[host] = lines
+            for kind, lines in read_shown_messages(result).items():
+                self._run.shown.setdefault(MessageKey(kind, task.get_path()), {})[host] = lines
             return
         self._note_response(result)
         if "page" in found and task.action.endswith(".report_page") and not self._run.check:
@@ -159,11 +159,13 @@ class Summarizer:
             self._run.touched = self._run.touched or bool(found.get("changed"))
             return
         if task.action.endswith(".plan") and found.get("summary"):
-            self._run.note_plan(host, Planned(**found["summary"]))
+            self._run.note_plan(host, PlanDigest(**found["summary"]))
         facts = found.get("ansible_facts", {})
         self._selection = facts.get("__dsm_selection", self._selection)
         if outlook := facts.get("__dsm_outlook"):
-            self._run.outlook = Outlook(*(list(map(terminal.as_text, outlook[name])) for name in Outlook._fields))
+            self._run.outlook = SiteOutlook(
+                *(list(map(terminal.format_terminal_text, outlook[name])) for name in SiteOutlook._fields)
+            )
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)
         self._note_change(result)
@@ -179,81 +181,95 @@ class Summarizer:
         self._print_summary(failed)
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
-        for line in (*summary.changes(self._run), f"\n{summary.BANNER}", *summary.lines(self._run, failed)):
-            stdout_owner.tell(line)
+        for line in (
+            *summary.format_changed_tasks(self._run),
+            f"\n{summary.BANNER}",
+            *summary.format_run_summary(self._run, failed),
+        ):
+            stdout_owner.print_message(line)
 
     def _say_alive(self, line: str) -> None:
-        stdout_owner.tell(line)
+        stdout_owner.print_message(line)
 
     def _note_ignored_failure(self, result: t.Any) -> None:
         """Warn of a failure in a task file of the site. The collection's own tasks say what theirs mean."""
-        task = part(result, "task")
+        task = read_result_attribute(result, "task")
         place = str(task.get_path())
-        if self._run.own_file or stdout_owner.is_in_the_collection(place):
+        if self._run.own_file or stdout_owner.is_collection_file(place):
             return
-        said = summary.plain(message_of(part(result, "result")))
+        said = summary.strip_ansible_prefixes(read_failure_message(read_result_attribute(result, "result")))
         warning = f"The task '{task.name or task.action}' has failed, and its file ignores that: {said}"
-        self._run.shown.setdefault(Message(Part.WARNING, place), {})[host_of(result)] = warning.split("\n")
+        self._run.shown.setdefault(MessageKey(MessagePart.WARNING, place), {})[read_task_host(result)] = warning.split(
+            "\n"
+        )
 
     def _note_variables(self, given: t.Mapping[str, t.Any], loader: t.Any) -> None:
         """Note each ``-e`` option. ``given``: what Ansible has made of all of them."""
-        options = _given("extra_vars")
+        options = _read_cli_option("extra_vars")
         # The file that AWX writes and a pipe cannot be read a second time.
-        is_fleeting = any(one.startswith("@") and not _is_lasting(one[1:]) for one in options)
+        is_fleeting = any(one.startswith("@") and not _can_be_read_again(one[1:]) for one in options)
         if self._run.template or is_fleeting:
             self._run.note_variables(given)
             return
         for one in options:
             if one.startswith("@"):
-                self._run.note_variables(loader.load_from_file(one[1:]), _relative(one[1:]))
+                self._run.note_variables(loader.load_from_file(one[1:]), _make_relative(one[1:]))
             else:
                 self._run.note_variables(loader.load(one) if one.startswith("{") else parse_kv(one))
 
     def _note_change(self, result: t.Any) -> None:
-        task = part(result, "task")
-        if not part(result, "result").get("changed") or task.action.endswith((".ledger", *ON_CONTROLLER)):
+        task = read_result_attribute(result, "task")
+        if not read_result_attribute(result, "result").get("changed") or task.action.endswith(
+            (".ledger", *ON_CONTROLLER)
+        ):
             return
         self._run.touched = True
         if task.action.endswith(KEEP_COPIES):
-            self._run.note_copies(host_of(result), part(result, "result").get("details") or part(result, "result"))
-        if expired := part(result, "result").get(EXPIRED_COPY):
+            self._run.note_copies(
+                read_task_host(result),
+                read_result_attribute(result, "result").get("details") or read_result_attribute(result, "result"),
+            )
+        if expired := read_result_attribute(result, "result").get(EXPIRED_COPY):
             self._run.note_deleted_copy(expired["host"], expired["path"])
         self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
         # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
-        if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and "{{" not in host_of(result):
-            self._run.changes.setdefault(host_of(result), []).append(terminal.without_time_limit(str(task.name)))
+        if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and "{{" not in read_task_host(result):
+            self._run.changes.setdefault(read_task_host(result), []).append(terminal.strip_time_limit(str(task.name)))
 
     def _note_response(self, result: t.Any) -> None:
-        host, action = host_of(result), str(part(result, "task").action).rsplit(".", 1)[-1]
+        host, action = read_task_host(result), str(read_result_attribute(result, "task").action).rsplit(".", 1)[-1]
         if host != "localhost" and "{{" not in host and action not in ON_CONTROLLER:
             self._run.note_response(host)
 
 
-def _given(option: str) -> list[t.Any]:
+def _read_cli_option(option: str) -> list[t.Any]:
     """The values of an option on the command line."""
     value = context.CLIARGS.get(option)
     return list(filter(None, value if isinstance(value, (list, tuple)) else [value]))
 
 
-def _options(flags: t.Mapping[str, str]) -> str:
+def _format_cli_options(flags: t.Mapping[str, str]) -> str:
     """Those of these options that are on the command line, as a shell needs them. Ansible adds ``--tags all``."""
     words = [
-        (flag, value) for name, flag in flags.items() for value in _given(name) if (name, value) != ("tags", "all")
+        (flag, value)
+        for name, flag in flags.items()
+        for value in _read_cli_option(name)
+        if (name, value) != ("tags", "all")
     ]
-    return "".join(f" {flag}" if one is True else f" {flag} {_word(one)}" for flag, one in words)
+    return "".join(f" {flag}" if one is True else f" {flag} {_quote_for_shell(one)}" for flag, one in words)
 
 
-def _is_lasting(path: str) -> bool:
+def _can_be_read_again(path: str) -> bool:
     """Whether another run can read this file, too."""
     return os.path.isfile(path) and not re.match("/dev/(fd/|stdin)|/proc/", path)
 
 
-def _relative(value: str) -> str:
+def _make_relative(value: str) -> str:
     """A value as it was typed. Ansible has made paths absolute."""
     here = f"{os.getcwd()}/"
     return value[len(here) :] if value.startswith(here) else value
 
 
-def _word(value: str) -> str:
+def _quote_for_shell(value: str) -> str:
     """A value as a shell needs it."""
-    return shlex.quote(_relative(value))
+    return shlex.quote(_make_relative(value))

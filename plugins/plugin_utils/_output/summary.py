@@ -12,28 +12,33 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output import awx_launch
-from ...module_utils._base.output.command_lines import Command, pieces
-from ...module_utils._base.output.line_wrapping import for_the_screen
-from ...module_utils._base.output.playbook_commands import THIS_RUN, command, prepare, rehearse
+from ...module_utils._base.output.command_lines import AnsibleCommand, split_at_commands
+from ...module_utils._base.output.line_wrapping import wrap_summary_lines
+from ...module_utils._base.output.playbook_commands import (
+    THIS_RUN,
+    format_command,
+    format_prepare_command,
+    format_rehearse_command,
+)
 from ...module_utils._base.output.rerun_offers import Offer
-from ...module_utils._base.output.run_notes import Part, Run
-from ...module_utils._base.output.tables import grouped
+from ...module_utils._base.output.run_notes import MessagePart, RunNotes
+from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.reasons import describe_override
 from ...module_utils._base.settings import unreadable_variables
-from .remedy_commands import Line, with_remedy_commands
+from .remedy_commands import Line, insert_remedy_commands
 
 BANNER = "SUMMARY " + "*" * 71
 #: Lines of one message that are repeated at most
 LINES = 40
 #: Next steps after playbooks of the first day that have changed something
 _NEXT = {
-    "test_dr_node": f"prepare the DR node, unless that is done: {prepare()}",
-    "prepare_dr_node": f"prove that the backup decrypts there: {rehearse()}",
+    "test_dr_node": f"prepare the DR node, unless that is done: {format_prepare_command()}",
+    "prepare_dr_node": f"prove that the backup decrypts there: {format_rehearse_command()}",
 }
 _STARTED_OVER = (
-    f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"
+    f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {format_command(THIS_RUN)}"
 )
-_RESUMES = f"When that is repaired, this run goes on where it stopped: {command(THIS_RUN)}"
+_RESUMES = f"When that is repaired, this run goes on where it stopped: {format_command(THIS_RUN)}"
 #: Parts of SSH's error messages, and their meaning
 _SSH = (
     ("connection refused", "SSH refused"),
@@ -54,14 +59,14 @@ _MODULE_OPTION = re.compile(r" \([^()]+ of a module\)")
 _BEFORE_A_DURATION = re.compile(r"(?s)^.*(?:\._seconds' failed|original message): (?=VARIABLE_TYPE: )")
 
 
-def reason(text: str) -> str:
+def describe_ssh_failure(text: str) -> str:
     """Return in a few words why a host could not be reached."""
     lower = text.lower()
     known = next((meaning for said, meaning in _SSH if said in lower), "")
-    return known or plain(text).split("\n")[0]
+    return known or strip_ansible_prefixes(text).split("\n")[0]
 
 
-def access(why: str, hosts: t.Sequence[str]) -> str:
+def describe_access_remedy(why: str, hosts: t.Sequence[str]) -> str:
     """Return what to do about hosts on which no command can be run for this reason."""
     if "sudo password" in why:
         return "add -K and enter the password for sudo, or set ansible_become_password in a vault"
@@ -71,62 +76,64 @@ def access(why: str, hosts: t.Sequence[str]) -> str:
     return f"{remedy}. To test it: ansible -i inventory -m ping {shlex.quote(','.join(hosts))}"
 
 
-def plain(text: str) -> str:
+def strip_ansible_prefixes(text: str) -> str:
     """Return a message without the prefixes that Ansible adds, and without the options of modules."""
     own_words = _PREFIX.sub("", _BEFORE_A_DURATION.sub("", text.strip()))
     return _MODULE_OPTION.sub("", own_words)
 
 
-def changes(run: Run) -> list[str]:
+def format_changed_tasks(run: RunNotes) -> list[str]:
     """Return a line for each group of hosts on which the same tasks have changed something."""
     verb = "Would change" if run.check else "Changed"
-    by_tasks = grouped(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
+    by_tasks = group_by_key(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
     return [f"{verb} on {', '.join(hosts)}: {tasks}" for tasks, hosts in by_tasks.items()]
 
 
-def lines(run: Run, failed: t.Collection[str]) -> list[str]:
+def format_run_summary(run: RunNotes, failed: t.Collection[str]) -> list[str]:
     """Return the summary.
 
     :param failed: hosts on which the run has failed
     """
-    run = _with_open_vault(run, failed)
-    return for_the_screen(run, _tell(run, failed).lines, run.columns)
+    run = _explain_closed_vault(run, failed)
+    return wrap_summary_lines(run, _build_summary(run, failed).lines, run.columns)
 
 
-def texts(run: Run, failed: t.Collection[str]) -> set[str]:
+def list_summarised_lines(run: RunNotes, failed: t.Collection[str]) -> set[str]:
     """Return the lines of messages and failures that the summary repeats, as they were before it wrapped them."""
-    return _tell(_with_open_vault(run, failed), failed).said
+    return _build_summary(_explain_closed_vault(run, failed), failed).said
 
 
-def waits_for_people(run: Run, failed: t.Collection[str]) -> bool:
+def waits_for_manual_redirect(run: RunNotes, failed: t.Collection[str]) -> bool:
     """Return whether a run has only ended so that people can redirect clients."""
-    return bool(failed) and all(plain(run.failures.get(host, "")).startswith("REDIRECT_BY_HAND:") for host in failed)
+    return bool(failed) and all(
+        strip_ansible_prefixes(run.failures.get(host, "")).startswith("REDIRECT_BY_HAND:") for host in failed
+    )
 
 
-def _tell(run: Run, failed: t.Collection[str]) -> _Told:
-    told = _Told()
-    told.add(_standing(run))
+def _build_summary(run: RunNotes, failed: t.Collection[str]) -> _SummaryBuilder:
+    told = _SummaryBuilder()
+    told.add(_choose_site_state(run))
     told.next_step = [line for line in run.outlook.next_step if line in told.said]
     if failed:
-        _tell_failure(run, failed, told)
-    elif _ending(run):
-        _tell_ending(run, told)
+        _add_failure(run, failed, told)
+    elif _find_ending(run):
+        _add_ending(run, told)
     else:
-        _tell_success(run, told)
+        _add_success(run, told)
     told.add([f"Report: {page}" for page in dict.fromkeys(run.pages)], list(dict.fromkeys(run.copies)))
-    told.add(list(_silence(run, failed)))
-    told.add(_after_a_failure(run, failed) if failed else _what_comes_next(run))
+    told.add(list(_format_unreachable_hosts(run, failed)))
+    told.add(_format_resume_advice(run, failed) if failed else _choose_next_command(run))
     return told
 
 
-def interruption(run: Run, task: str) -> list[str]:
+def format_interruption(run: RunNotes, task: str) -> list[str]:
     """Return what to say after Ctrl-C."""
     again = _STARTED_OVER if run.has_started_over else "Run the same command again: it continues."
-    told = [*_standing(run), f"{run.playbook} was interrupted at: {task}", run.last_plan.alarm or again]
-    return for_the_screen(run, map(pieces, told), run.columns)
+    told = [*_choose_site_state(run), f"{run.playbook} was interrupted at: {task}", run.last_plan.alarm or again]
+    return wrap_summary_lines(run, map(split_at_commands, told), run.columns)
 
 
-class _Told:
+class _SummaryBuilder:
     """A summary while it grows. No message repeats a line of an earlier one."""
 
     def __init__(self) -> None:
@@ -139,7 +146,7 @@ class _Told:
         for message in messages:
             new = [text for text in message if text.strip() and text not in self.said]
             self.said.update(new[:LINES])
-            self.lines += with_remedy_commands([self._shorten(text) for text in new[:LINES]], offers)
+            self.lines += insert_remedy_commands([self._shorten(text) for text in new[:LINES]], offers)
             if new[LINES:]:
                 self.lines.append([f"{len(new) - LINES} more lines are in the output above."])
 
@@ -152,40 +159,44 @@ class _Told:
 # -- the three ends of a run -------------------------------------------------------------------------------------------
 
 
-def _tell_failure(run: Run, failed: t.Collection[str], told: _Told) -> None:
-    headline = _waiting(run) if waits_for_people(run, failed) else _headline(run, "failed")
+def _add_failure(run: RunNotes, failed: t.Collection[str], told: _SummaryBuilder) -> None:
+    headline = (
+        _format_waiting_headline(run) if waits_for_manual_redirect(run, failed) else _format_headline(run, "failed")
+    )
     told.add([headline, run.last_plan.alarm], [run.last_plan.warning])
-    causes = list(_causes(run, failed))
+    causes = list(_format_failure_causes(run, failed))
     new_lines: list[str] = []
     for cause in causes:
         new_lines += [text for text in cause if text not in new_lines]
-    told.add(new_lines, offers=_offers(run, failed))
-    told.add(*_warnings(run), *run.answers(Part.OUTCOME, Part.ANSWER))
+    told.add(new_lines, offers=_list_offers(run, failed))
+    told.add(*_list_warnings(run), *run.answers(MessagePart.OUTCOME, MessagePart.ANSWER))
 
 
-def _tell_ending(run: Run, told: _Told) -> None:
+def _add_ending(run: RunNotes, told: _SummaryBuilder) -> None:
     """Tell the end of a disaster or a move. What its steps have said on the way stands above the summary."""
-    told.add(*_warnings(run), *run.answers(Part.OUTCOME))
-    what_the_backup_lacks = _restore_notes(run)[1:]
-    told.add(what_the_backup_lacks, run.last_plan.notes, _ending(run))
+    told.add(*_list_warnings(run), *run.answers(MessagePart.OUTCOME))
+    what_the_backup_lacks = _find_restore_notes(run)[1:]
+    told.add(what_the_backup_lacks, run.last_plan.notes, _find_ending(run))
 
 
-def _tell_success(run: Run, told: _Told) -> None:
+def _add_success(run: RunNotes, told: _SummaryBuilder) -> None:
     """Tell the end of any other run. Once it has reached its goal, an answer replaces the headline and the plan."""
-    answers = run.answers(Part.OUTCOME, Part.ANSWER)
+    answers = run.answers(MessagePart.OUTCOME, MessagePart.ANSWER)
     has_reached_goal = bool(answers) and not run.check
     if not has_reached_goal:
-        told.add([_headline(run, "succeeded")])
-    told.add(*_warnings(run), *answers)
+        told.add([_format_headline(run, "succeeded")])
+    told.add(*_list_warnings(run), *answers)
     if not has_reached_goal:
-        told.add(*_steps(run), *run.messages(Part.PLAN))
-    told.add(_restore_notes(run), *(planned.notes for _host, planned in run.plans), *run.messages(Part.NOTE))
+        told.add(*_list_planned_steps(run), *run.messages(MessagePart.PLAN))
+    told.add(
+        _find_restore_notes(run), *(planned.notes for _host, planned in run.plans), *run.messages(MessagePart.NOTE)
+    )
 
 
 # -- what plans and tasks have said ------------------------------------------------------------------------------------
 
 
-def _standing(run: Run) -> t.Sequence[str]:
+def _choose_site_state(run: RunNotes) -> t.Sequence[str]:
     """Return the state of the site. A job tells it only if the site needs something, which then comes first."""
     if run.outlook.next_step and not run.plans:
         return [*run.outlook.standing, *run.outlook.next_step]
@@ -193,15 +204,15 @@ def _standing(run: Run) -> t.Sequence[str]:
         return run.outlook.standing
     if run.is_in_a_step and run.last_plan.standing_meanwhile:
         return run.last_plan.standing_meanwhile
-    return run.last_plan.standing or next(iter(run.messages(Part.STANDING)), [])
+    return run.last_plan.standing or next(iter(run.messages(MessagePart.STANDING)), [])
 
 
-def _warnings(run: Run) -> list[t.Sequence[str]]:
+def _list_warnings(run: RunNotes) -> list[t.Sequence[str]]:
     losses = [[planned.loss] for _host, planned in run.plans]
-    return [[run.last_plan.warning], *losses, *run.messages(Part.WARNING)]
+    return [[run.last_plan.warning], *losses, *run.messages(MessagePart.WARNING)]
 
 
-def _steps(run: Run) -> list[t.Sequence[str]]:
+def _list_planned_steps(run: RunNotes) -> list[t.Sequence[str]]:
     """Return the steps of the first plan for each host."""
     first: dict[str, t.Sequence[str]] = {}
     for host, planned in run.plans:
@@ -209,17 +220,17 @@ def _steps(run: Run) -> list[t.Sequence[str]]:
     return list(first.values())
 
 
-def _restore_notes(run: Run) -> t.Sequence[str]:
+def _find_restore_notes(run: RunNotes) -> t.Sequence[str]:
     """Return the notes of the last restore. That of an earlier backup may have failed."""
     return next((planned.restore_notes for _host, planned in reversed(run.plans) if planned.restore_notes), ())
 
 
-def _ending(run: Run) -> t.Sequence[str]:
+def _find_ending(run: RunNotes) -> t.Sequence[str]:
     """Return the last ending. With several hosts, the plan for the last one may have been refused."""
     return next((planned.ending for _host, planned in reversed(run.plans) if planned.ending), ())
 
 
-def _what_comes_next(run: Run) -> t.Sequence[str]:
+def _choose_next_command(run: RunNotes) -> t.Sequence[str]:
     """Return the lines with the operator's next command, if there is one."""
     if run.goes_on:
         return []
@@ -228,14 +239,14 @@ def _what_comes_next(run: Run) -> t.Sequence[str]:
     return [f"Next: {_NEXT[run.playbook]}"] if has_changed and run.playbook in _NEXT else following
 
 
-def _headline(run: Run, end: str) -> str:
+def _format_headline(run: RunNotes, end: str) -> str:
     name = run.template or run.playbook
     if run.check:
         return f"{name} {end} in check mode, which changes nothing."
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
 
 
-def _waiting(run: Run) -> str:
+def _format_waiting_headline(run: RunNotes) -> str:
     restored = "Restored. " if run.playbook == "fail_over" else ""
     return f"{restored}Waiting for you to redirect clients."
 
@@ -243,55 +254,55 @@ def _waiting(run: Run) -> str:
 # -- failures ----------------------------------------------------------------------------------------------------------
 
 
-def _with_open_vault(run: Run, failed: t.Collection[str]) -> Run:
+def _explain_closed_vault(run: RunNotes, failed: t.Collection[str]) -> RunNotes:
     """Return a run that has failed at a closed vault with a cause that says so, and with the option that opens it.
 
     Any task can come across a secret, and Ansible's own message has no remedy.
     """
     failures = dict(run.failures)
     for host, text in run.failures.items():
-        if unreadable_variables.is_closed_vault(text) and not unreadable_variables.asks_for_the_vault(text):
-            closed = unreadable_variables.reason("a variable that is needed", text)
+        if unreadable_variables.is_closed_vault(text) and not unreadable_variables.has_vault_remedy(text):
+            closed = unreadable_variables.build_unreadable_reason("a variable that is needed", text)
             failures[host] = f"{closed.code}: {closed.message}. What to do: {closed.remedy}."
-    lacks_password = any(unreadable_variables.asks_for_the_vault(failures.get(host, "")) for host in failed)
+    lacks_password = any(unreadable_variables.has_vault_remedy(failures.get(host, "")) for host in failed)
     added = (
         f" {unreadable_variables.OPTION}" if lacks_password and unreadable_variables.OPTION not in run.options else ""
     )
     return replace(run, failures=failures, options=run.options + added)
 
 
-def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
+def _format_failure_causes(run: RunNotes, failed: t.Collection[str]) -> t.Iterator[list[str]]:
     """Yield the lines of each cause of failure, with its hosts if the hosts have different causes."""
-    found = grouped((plain(run.failures[host]), host) for host in failed if host in run.failures)
+    found = group_by_key((strip_ansible_prefixes(run.failures[host]), host) for host in failed if host in run.failures)
     for message, hosts in found.items():
-        text = _put_override_last(message, run.offers_of(message))
+        text = _put_override_last(message, run.list_failure_offers(message))
         where = f"{', '.join(hosts)}: " if len(found) > 1 and hosts != ["localhost"] else ""
         yield f"{where}{text}".split("\n")
         if "sudo password" in text and " -K " not in text:
-            yield [f"What to do: {access(text, hosts)}."]
+            yield [f"What to do: {describe_access_remedy(text, hosts)}."]
 
 
 def _put_override_last(message: str, offers: t.Sequence[Offer]) -> str:
     """Return the failure of a module with its remedy before the way to override it, because people paste the first."""
     for offer in offers:
-        if (sentence := f" {plain(describe_override(offer))}") in message:
+        if (sentence := f" {strip_ansible_prefixes(describe_override(offer))}") in message:
             return f"{message.replace(sentence, '')}\nTo override this: {offer.text}"
     return message
 
 
-def _offers(run: Run, failed: t.Collection[str]) -> list[Offer]:
+def _list_offers(run: RunNotes, failed: t.Collection[str]) -> list[Offer]:
     failures = [run.failures[host] for host in failed if host in run.failures]
-    offers = [offer for failure in failures for offer in run.offers_of(plain(failure))]
-    if any(map(unreadable_variables.asks_for_the_vault, failures)):
+    offers = [offer for failure in failures for offer in run.list_failure_offers(strip_ansible_prefixes(failure))]
+    if any(map(unreadable_variables.has_vault_remedy, failures)):
         offers.append(Offer(unreadable_variables.OPEN_THE_VAULT))
     return offers
 
 
-def _after_a_failure(run: Run, failed: t.Collection[str]) -> list[str]:
+def _format_resume_advice(run: RunNotes, failed: t.Collection[str]) -> list[str]:
     """Return how a run goes on that has failed in one of its steps, unless the lines before have said that."""
     if run.has_started_over:
         return [_STARTED_OVER]
-    is_said = bool(run.last_plan.alarm or _offers(run, failed))
+    is_said = bool(run.last_plan.alarm or _list_offers(run, failed))
     if is_said or not run.is_in_a_step:
         return []
     next_step = run.outlook.next_step
@@ -301,19 +312,19 @@ def _after_a_failure(run: Run, failed: t.Collection[str]) -> list[str]:
 
 
 def _find_first_playbook(texts: t.Sequence[str]) -> str:
-    commands = (piece for text in texts for piece in pieces(text) if isinstance(piece, Command))
+    commands = (piece for text in texts for piece in split_at_commands(text) if isinstance(piece, AnsibleCommand))
     return next((command.playbook for command in commands), "")
 
 
-def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
+def _format_unreachable_hosts(run: RunNotes, failed: t.Collection[str]) -> t.Iterator[str]:
     """Yield a line with the unreachable hosts for each reason, and what to do."""
     offline = len(run.silent) > 1 and not run.heard and "SSH login denied" not in run.silent.values()
-    for why, hosts in grouped((why, host) for host, why in sorted(run.silent.items())).items():
+    for why, hosts in group_by_key((why, host) for host, why in sorted(run.silent.items())).items():
         yield f"No response from {', '.join(hosts)}: {why}"
         lost = [host for host in hosts if host in failed and host not in run.failures]
         if run.template and "SSH host key" in why:
-            yield awx_launch.how_to_trust(hosts)
+            yield awx_launch.format_host_key_remedy(hosts)
         elif lost and not offline:
-            yield f"What to do: {access(why, lost)}"
+            yield f"What to do: {describe_access_remedy(why, lost)}"
     if offline:
         yield "What to do: check the network of this controller first, because no host responds."

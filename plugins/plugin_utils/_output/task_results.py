@@ -12,7 +12,7 @@ import json
 import typing as t
 
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.run_notes import Part
+from ...module_utils._base.output.run_notes import MessagePart
 
 Data = t.Mapping[str, t.Any]
 SHOW = "kmsops.fortanix_dsm.show"
@@ -23,77 +23,88 @@ _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skip
 _IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "censored", "failed_when_result")
 
 
-def part(result: t.Any, name: str) -> t.Any:
+def read_result_attribute(result: t.Any, name: str) -> t.Any:
     """Return the ``host``, ``task`` or ``result`` of a task. Before ansible-core 2.19, they only have private names."""
     return getattr(result, name) if hasattr(result, name) else getattr(result, f"_{name}")
 
 
-def host_of(result: t.Any) -> str:
+def read_task_host(result: t.Any) -> str:
     """Return the host on which a task ran. In the result of a loop that is a template."""
-    return str(part(result, "task").delegate_to or part(result, "host").name)
+    return str(read_result_attribute(result, "task").delegate_to or read_result_attribute(result, "host").name)
 
 
-def message_of(found: Data) -> str:
+def read_failure_message(found: Data) -> str:
     """Return what a failed result says, in a loop what its items say."""
-    if items := _failed_items(found):
-        return "\n".join(dict.fromkeys(message_of(one) for one in items))
+    if items := _list_failed_items(found):
+        return "\n".join(dict.fromkeys(read_failure_message(one) for one in items))
     silence = "no_log hides what the task has said" if "censored" in found else "failed without a message"
     message = found.get("msg") or found.get("stderr") or silence
-    text = terminal.as_text(message)
-    remedy = terminal.as_text(found.get("remedy") or "")
+    text = terminal.format_terminal_text(message)
+    remedy = terminal.format_terminal_text(found.get("remedy") or "")
     return f"{text} What to do: {remedy}" if remedy and remedy not in text else text
 
 
-def facts_of(found: Data) -> list[str]:
+def format_failure_details(found: Data) -> list[str]:
     """Return lines with all that a failed result has besides its message, such as the output of a command."""
-    if items := _failed_items(found):
-        return [line for one in items for line in facts_of(one)]
-    facts = _reported(found)
+    if items := _list_failed_items(found):
+        return [line for one in items for line in format_failure_details(one)]
+    facts = _strip_ansible_keys(found)
     if "error_code" in found:
         # The modules of this collection put all else that people need into their message.
         facts = {"output": (found.get("details") or {}).get("output_tail")}
-    return _lines({key: value for key, value in facts.items() if key not in _IN_THE_MESSAGE and value})
+    return _format_key_values({key: value for key, value in facts.items() if key not in _IN_THE_MESSAGE and value})
 
 
-def shown_by(result: t.Any) -> dict[Part, list[str]]:
+def read_shown_messages(result: t.Any) -> dict[MessagePart, list[str]]:
     """Return the lines that a task of ``show`` or ``debug`` has for people."""
-    found, action = part(result, "result"), part(result, "task").action
-    shown: dict[Part, list[str]] = {}
+    found, action = read_result_attribute(result, "result"), read_result_attribute(result, "task").action
+    shown: dict[MessagePart, list[str]] = {}
     for one in found.get("results") or [found] if action in (SHOW, *DEBUG) else ():
         if one.get("skipped") or "censored" in one:
             continue
-        texts = one.get("parts", {}) if action == SHOW else {Part.NOTE.value: _debugged(one)}
+        texts = one.get("parts", {}) if action == SHOW else {MessagePart.NOTE.value: _read_debug_output(one)}
         for name, text in texts.items():
-            shown.setdefault(Part(name), []).extend(terminal.as_text(text).split("\n"))
+            shown.setdefault(MessagePart(name), []).extend(terminal.format_terminal_text(text).split("\n"))
     return shown
 
 
-def _debugged(found: Data) -> t.Any:
+def _read_debug_output(found: Data) -> t.Any:
     """Return the message of ``debug``, or its variable."""
-    return found["msg"] if "msg" in found else _lines(_reported(found) or _of_loop(found))
+    return (
+        found["msg"]
+        if "msg" in found
+        else _format_key_values(_strip_ansible_keys(found) or _read_loop_variables(found))
+    )
 
 
-def _failed_items(found: Data) -> list[Data]:
+def _list_failed_items(found: Data) -> list[Data]:
     items = [one for one in found.get("results") or () if isinstance(one, t.Mapping)]
     return [one for one in items if one.get("failed") or one.get("unreachable")]
 
 
-def _of_loop(found: Data) -> Data:
+def _read_loop_variables(found: Data) -> Data:
     names = (found.get("ansible_loop_var", ""), found.get("ansible_index_var", ""))
     return {name: found[name] for name in names if name in found}
 
 
-def _reported(found: Data) -> Data:
+def _strip_ansible_keys(found: Data) -> Data:
     """Return a result without what Ansible adds. The item of a loop may be a secret that its label hides."""
-    added = (*_STATUS, *_of_loop(found), "ansible_loop", "ansible_loop_var", "ansible_index_var", "ansible_facts")
+    added = (
+        *_STATUS,
+        *_read_loop_variables(found),
+        "ansible_loop",
+        "ansible_loop_var",
+        "ansible_index_var",
+        "ansible_facts",
+    )
     repeated = ("stdout_lines", "stderr_lines")
     return {key: value for key, value in found.items() if key not in (*added, *repeated) and key[:9] != "_ansible_"}
 
 
-def _lines(values: Data) -> list[str]:
+def _format_key_values(values: Data) -> list[str]:
     lines = []
     for key, value in values.items():
         text = value if isinstance(value, str) else json.dumps(value, default=str, ensure_ascii=False)
-        first, *more = terminal.as_text(f"{key}: {text.rstrip()}").split("\n")
+        first, *more = terminal.format_terminal_text(f"{key}: {text.rstrip()}").split("\n")
         lines += [first, *(f"  {line}" for line in more)]
     return lines

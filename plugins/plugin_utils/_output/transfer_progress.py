@@ -29,22 +29,22 @@ from ...module_utils._store.progress import FILE_VARIABLE, LONGEST
 INTERVAL = 28.0
 
 
-def last_line() -> str:
+def read_progress_line() -> str:
     """Return how far the transfer is that runs now, or ""."""
     try:
-        return _note().read_text("utf-8")
+        return _locate_progress_file().read_text("utf-8")
     except OSError:
         return ""
 
 
 @contextlib.contextmanager
-def following(task: t.Any, connection: t.Any, interval: float = INTERVAL) -> t.Iterator[None]:
+def follow_transfer(task: t.Any, connection: t.Any, interval: float = INTERVAL) -> t.Iterator[None]:
     """Follow the transfer of a task while its module runs."""
     path = f"/tmp/kmsops-progress-{secrets.token_hex(16)}"
     of_task = task.environment or []
     task.environment = [*(of_task if isinstance(of_task, list) else [of_task]), {FILE_VARIABLE: path}]
     # A connection keeps the state of one command at a time.
-    follower = _Follower(copy.copy(connection), path, interval)
+    follower = _ProgressPoller(copy.copy(connection), path, interval)
     follower.start()
     try:
         yield
@@ -53,7 +53,7 @@ def following(task: t.Any, connection: t.Any, interval: float = INTERVAL) -> t.I
         task.environment = of_task
 
 
-class _Follower(threading.Thread):
+class _ProgressPoller(threading.Thread):
     """Copies the line from the store until the module has ended."""
 
     def __init__(self, connection: t.Any, path: str, interval: float) -> None:
@@ -73,19 +73,19 @@ class _Follower(threading.Thread):
     def end(self) -> None:
         with self._lock, contextlib.suppress(OSError):
             self._has_ended.set()
-            _note().unlink()
+            _locate_progress_file().unlink()
 
     def _read(self) -> str:
         code, output, _errors = self._connection.exec_command(f"cat {self._path}", sudoable=False)
         # The scripts of a login may print something first.
         line = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
-        return "" if code else terminal.as_text(line[:LONGEST])
+        return "" if code else terminal.format_terminal_text(line[:LONGEST])
 
     def _keep(self, line: str) -> None:
         with self._lock:
             if not self._has_ended.is_set():
-                _note().write_text(line, "utf-8")
+                _locate_progress_file().write_text(line, "utf-8")
 
 
-def _note() -> Path:
+def _locate_progress_file() -> Path:
     return Path(C.DEFAULT_LOCAL_TMP, "kmsops_progress")

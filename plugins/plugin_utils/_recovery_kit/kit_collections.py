@@ -30,17 +30,22 @@ _DOCUMENTATION = re.compile(r"""^DOCUMENTATION = r?("{3}|'{3})(.*?)\1""", re.MUL
 _PACKAGE = re.compile(r"^[A-Za-z][\w.-]*", re.MULTILINE)
 
 
-def plugins(modules: t.Iterable[str], texts: t.Sequence[str]) -> list[str]:
+def list_used_plugins(modules: t.Iterable[str], texts: t.Sequence[str]) -> list[str]:
     """Return the full names of these modules, of what these texts name, and of the plugins that they stand for."""
     short = [name for text in texts for name in _SHORT_NAME.findall(text)]
     found = [name if "." in name else f"ansible.builtin.{name}" for name in (*modules, *short)]
-    found += [name for text in texts for name in _FULL_NAME.findall(text) if directory_of(collection_of(name))]
+    found += [
+        name
+        for text in texts
+        for name in _FULL_NAME.findall(text)
+        if find_collection_directory(parse_collection_name(name))
+    ]
     for name in found:
-        found += [target for target in _redirects(name) if target not in found]
-    return [name for name in dict.fromkeys(found) if collection_of(name) not in _ALWAYS]
+        found += [target for target in _list_plugin_redirects(name) if target not in found]
+    return [name for name in dict.fromkeys(found) if parse_collection_name(name) not in _ALWAYS]
 
 
-def collection_of(plugin: str) -> str:
+def parse_collection_name(plugin: str) -> str:
     return ".".join(plugin.split(".")[:2])
 
 
@@ -48,18 +53,18 @@ def is_outside_collections(module: str) -> bool:
     """Return whether a module is in no collection, like one in a directory ``library``."""
     name = module.removeprefix("ansible.legacy.")
     is_builtin = (_ANSIBLE / "modules" / f"{name}.py").is_file()
-    return "." not in name and not is_builtin and not _redirects(f"ansible.builtin.{name}")
+    return "." not in name and not is_builtin and not _list_plugin_redirects(f"ansible.builtin.{name}")
 
 
-def with_dependencies(collections: t.Iterable[str]) -> dict[str, str]:
+def locate_needed_collections(collections: t.Iterable[str]) -> dict[str, str]:
     """Return the directory of these collections and of all that they depend on. It is empty if one is not installed."""
     wanted = list(dict.fromkeys(collections))
     for collection in wanted:
-        wanted += [other for other in _dependencies(collection) if other not in wanted]
-    return {collection: directory_of(collection) for collection in wanted if collection not in _ALWAYS}
+        wanted += [other for other in _read_dependencies(collection) if other not in wanted]
+    return {collection: find_collection_directory(collection) for collection in wanted if collection not in _ALWAYS}
 
 
-def directory_of(collection: str) -> str:
+def find_collection_directory(collection: str) -> str:
     """Return the directory from which this run loads a collection, or an empty text."""
     if collection in _BUILTIN or not re.fullmatch(r"\w+\.\w+", collection):
         return ""
@@ -70,37 +75,41 @@ def directory_of(collection: str) -> str:
     return str(next(iter(package.__path__), ""))
 
 
-def libraries(plugin: str) -> list[str]:
+def list_required_libraries(plugin: str) -> list[str]:
     """Return the requirements that a plugin and its collection declare."""
-    directory = directory_of(collection_of(plugin))
+    directory = find_collection_directory(parse_collection_name(plugin))
     if not directory:
         return []
-    found = _PACKAGE.findall(_text(Path(directory, "requirements.txt")))
+    found = _PACKAGE.findall(_read_text(Path(directory, "requirements.txt")))
     for kind in _KINDS:
         source = Path(directory, "plugins", kind, *plugin.split(".")[2:]).with_suffix(".py")
-        if documentation := _DOCUMENTATION.search(_text(source)):
-            listed = _mapping(documentation[2]).get("requirements") or []
+        if documentation := _DOCUMENTATION.search(_read_text(source)):
+            listed = _parse_yaml_mapping(documentation[2]).get("requirements") or []
             found += [str(one) for one in (listed if isinstance(listed, list) else [listed])]
     return [one for one in dict.fromkeys(found) if not re.match(r"(?i)python\s*[>=3]", one)]
 
 
-def _dependencies(collection: str) -> list[str]:
+def _read_dependencies(collection: str) -> list[str]:
     """Return what a collection declares: an installed one in ``MANIFEST.json``, a checkout in ``galaxy.yml``."""
-    directory = directory_of(collection)
+    directory = find_collection_directory(collection)
     if not directory or collection in _ALWAYS:
         return []
-    manifest = _text(Path(directory, "MANIFEST.json"))
-    about = json.loads(manifest)["collection_info"] if manifest else _mapping(_text(Path(directory, "galaxy.yml")))
+    manifest = _read_text(Path(directory, "MANIFEST.json"))
+    about = (
+        json.loads(manifest)["collection_info"]
+        if manifest
+        else _parse_yaml_mapping(_read_text(Path(directory, "galaxy.yml")))
+    )
     return list(about.get("dependencies") or ())
 
 
-def _redirects(plugin: str) -> list[str]:
+def _list_plugin_redirects(plugin: str) -> list[str]:
     """Return the plugins that a name stands for, as ``nsupdate`` does for ``community.general.nsupdate``."""
-    collection = collection_of(plugin)
+    collection = parse_collection_name(plugin)
     if collection in _BUILTIN:
-        routing = _routing(_ANSIBLE / "config" / "ansible_builtin_runtime.yml")
-    elif directory := directory_of(collection):
-        routing = _routing(Path(directory, "meta", "runtime.yml"))
+        routing = _read_plugin_routing(_ANSIBLE / "config" / "ansible_builtin_runtime.yml")
+    elif directory := find_collection_directory(collection):
+        routing = _read_plugin_routing(Path(directory, "meta", "runtime.yml"))
     else:
         return []
     name = plugin.removeprefix(f"{collection}.")
@@ -117,11 +126,11 @@ def _is_part_of_ansible(name: str) -> bool:
 
 
 @functools.lru_cache(maxsize=None)
-def _routing(runtime: Path) -> t.Mapping[str, t.Any]:
-    return _mapping(_text(runtime)).get("plugin_routing") or {}
+def _read_plugin_routing(runtime: Path) -> t.Mapping[str, t.Any]:
+    return _parse_yaml_mapping(_read_text(runtime)).get("plugin_routing") or {}
 
 
-def _mapping(text: str) -> t.Mapping[str, t.Any]:
+def _parse_yaml_mapping(text: str) -> t.Mapping[str, t.Any]:
     try:
         loaded = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     except yaml.YAMLError:
@@ -129,5 +138,5 @@ def _mapping(text: str) -> t.Mapping[str, t.Any]:
     return loaded if isinstance(loaded, dict) else {}
 
 
-def _text(file: Path) -> str:
+def _read_text(file: Path) -> str:
     return file.read_text("utf-8", "replace") if file.is_file() else ""

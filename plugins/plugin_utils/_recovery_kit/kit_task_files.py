@@ -20,7 +20,7 @@ from ...module_utils._base.settings import site_task_files
 from .._redirect import task_files
 from .._settings import host_variables
 from . import kit_collections
-from .kit_values import as_written, direct, named, raw, texts
+from .kit_values import find_named_files, list_strings, normalize_path, read_raw_variable, read_variable_as_written
 
 Hostvars = t.Mapping[str, t.Mapping[str, t.Any]]
 
@@ -38,7 +38,7 @@ _LOOKUP_OF_FILE = re.compile(
 _OF_THIS_CONTROLLER = re.compile(r"\b(lookup|query|q)\(|playbook_dir|ansible_config_file")
 
 
-class _Step(t.NamedTuple):
+class _TaskFileStep(t.NamedTuple):
     """A step without a command, as one host has it."""
 
     variable: str
@@ -55,7 +55,7 @@ class _Step(t.NamedTuple):
         return "ready" if self.name in site_task_files.READY else "own"
 
 
-class Needs:
+class TaskFileNeeds:
     """What the steps of a site need. All of it is shown on pages that are not encrypted, so it has no settings."""
 
     def __init__(self, hostvars: Hostvars, inventories: t.Sequence[str]) -> None:
@@ -67,7 +67,7 @@ class Needs:
         self.steps: list[dict[str, str]] = []
         self._hostvars = hostvars
         self._inventories = inventories
-        self._seen: list[_Step] = []
+        self._seen: list[_TaskFileStep] = []
         #: the real path of each own file, by its name in a variable
         self._names: dict[str, str] = {}
         #: those files and what they include, each with the full paths by which it includes others
@@ -85,23 +85,23 @@ class Needs:
 
     def add(self, variable: str, hosts: t.Iterable[str]) -> None:
         """Add what a variable of these hosts needs."""
-        written = {host: as_written(self._hostvars, host, variable) for host in hosts}
-        values = {host: host_variables.evaluated(self._hostvars[host], (variable,)) for host in written}
+        written = {host: read_variable_as_written(self._hostvars, host, variable) for host in hosts}
+        values = {host: host_variables.evaluate_variables(self._hostvars[host], (variable,)) for host in written}
         # A setting may have a variable that only DR nodes define, or only a recovery.
         understood = [written[host] for host in written if values[host]]
         for host, text in written.items():
             if values[host]:
                 self._add_value(variable, values[host][variable], text)
-            elif text not in understood and raw(self._hostvars, host, variable) is not None:
+            elif text not in understood and read_raw_variable(self._hostvars, host, variable) is not None:
                 self._add_unevaluated(variable, text)
 
     def _add_value(self, variable: str, value: t.Any, written: t.Any) -> None:
-        for step in _steps(variable, value):
+        for step in _list_steps(variable, value):
             if step not in self._seen:
                 self._seen.append(step)
                 self._add_step(step, written)
-                self._add_plugins(variable, kit_collections.plugins((), texts(written)), is_own=True)
-        for step in _steps(variable, written):
+                self._add_plugins(variable, kit_collections.list_used_plugins((), list_strings(written)), is_own=True)
+        for step in _list_steps(variable, written):
             if "{{" in step.name and _OF_THIS_CONTROLLER.search(step.name):
                 self._warn(
                     f"{step.name} in {variable} is another path on another host, so the kit does not find its copy; "
@@ -110,7 +110,7 @@ class Needs:
 
     def _add_unevaluated(self, variable: str, written: t.Any) -> None:
         """Add the steps that have a fixed name. Of a variable with a closed vault, not even these are known."""
-        if written is None or any("{{" in step.name for step in _steps(variable, written)):
+        if written is None or any("{{" in step.name for step in _list_steps(variable, written)):
             self._warn(
                 f"the kit cannot tell which task files {variable} names, and does not have them; "
                 "give this run the passwords of all vaults, and define the variables in there"
@@ -118,74 +118,78 @@ class Needs:
         else:
             self._add_value(variable, written, written)
 
-    def _add_step(self, step: _Step, written: t.Any) -> None:
+    def _add_step(self, step: _TaskFileStep, written: t.Any) -> None:
         try:
             if step.kind == "own":
                 self._add_own(step, written)
             elif step.kind == "ready":
                 self._add_ready(step)
-        except task_files.Unusable as error:
+        except task_files.UnusableTaskFileError as error:
             self._warn(f"the kit cannot run {step.name} of {step.variable}: {error}; correct that")
             return
         listed = {"variable": step.variable, "name": step.name, "kind": step.kind}
         if listed not in self.steps:
             self.steps.append(listed)
 
-    def _add_ready(self, step: _Step) -> None:
+    def _add_ready(self, step: _TaskFileStep) -> None:
         if package := site_task_files.READY[step.name].package:
             self._packages.add(package)
-        for host in names.items(step.settings.get("hosts")):
+        for host in names.parse_item_list(step.settings.get("hosts")):
             self._add_host(step.name, str(host))
-        for file in task_files.contents(task_files.path_of(step.name)).files:
-            self._add_plugins(step.name, _plugins_in(file), is_own=False)
+        for file in task_files.scan_task_file(task_files.find_task_file(step.name)).files:
+            self._add_plugins(step.name, _list_plugins_in_file(file), is_own=False)
 
-    def _add_own(self, step: _Step, written: t.Any) -> None:
+    def _add_own(self, step: _TaskFileStep, written: t.Any) -> None:
         is_isolation = step.variable == site_task_files.ISOLATION
-        path = (task_files.isolation_file if is_isolation else task_files.path_of)(step.name, self._inventories)
-        path = direct(path) if os.path.exists(path) else path
-        files = task_files.contents(path).files
+        path = (task_files.find_isolation_file if is_isolation else task_files.find_task_file)(
+            step.name, self._inventories
+        )
+        path = normalize_path(path) if os.path.exists(path) else path
+        files = task_files.scan_task_file(path).files
         self._names[step.name] = path
         for file in files:
             if file not in self._files:
                 self._add_file(file)
-        for text, file in named(step.settings).items():
-            if not self._moves_with_inventory(file) or text in texts(written):
+        for text, file in find_named_files(step.settings).items():
+            if not self._moves_with_inventory(file) or text in list_strings(written):
                 self._lacks(f"{text}, which the settings of {step.name} name")
 
     def _moves_with_inventory(self, file: str) -> bool:
-        return any(file.startswith(f"{direct(source)}/") for source in self._inventories)
+        return any(file.startswith(f"{normalize_path(source)}/") for source in self._inventories)
 
     def _add_file(self, file: str) -> None:
         """Add one file of the site's own tasks."""
         self._files[file] = []
-        shown, document = os.path.basename(file), task_files.document(file)
-        for module, arguments in task_files.actions(file):
+        shown, document = os.path.basename(file), task_files.load_task_file(file)
+        for module, arguments in task_files.list_task_actions(file):
             self._add_action(file, _BUILTIN.sub("", module), arguments)
             if kit_collections.is_outside_collections(module):
                 self._warn(f"the kit does not have the module {module} of {shown}; move it into a collection")
-        for text in texts(document):
+        for text in list_strings(document):
             for name in _LOOKUP_OF_FILE.findall(text):
                 self._lacks(f"{name.strip()}, which {shown} reads")
-        for host in texts(_values_of("delegate_to", document)):
+        for host in list_strings(_list_keyword_values("delegate_to", document)):
             self._add_host(shown, host)
-        self._add_plugins(shown, _plugins_in(file), is_own=True)
+        self._add_plugins(shown, _list_plugins_in_file(file), is_own=True)
 
     def _add_action(self, file: str, module: str, arguments: t.Any) -> None:
         """Add the file that a task reads on the controller, or say that the kit lacks it."""
         shown = os.path.basename(file)
         if module in ("include_tasks", "import_tasks"):
-            name = _argument(arguments, "file")
+            name = _read_argument(arguments, "file")
             if "{{" in name:
                 self._warn(f"the kit does not have {name}, which {shown} includes; include it by a fixed name")
             elif os.path.isabs(name):
                 self._files[file].append(name)
         elif module in ("include_role", "import_role"):
-            name = _argument(arguments, "name")
-            if "{{" in name or not kit_collections.directory_of(kit_collections.collection_of(name)):
+            name = _read_argument(arguments, "name")
+            if "{{" in name or not kit_collections.find_collection_directory(
+                kit_collections.parse_collection_name(name)
+            ):
                 self._warn(f"the kit does not have the role {name} of {shown}; name one of an installed collection")
-        elif module == "include_vars" and (name := _argument(arguments, "file")):
+        elif module == "include_vars" and (name := _read_argument(arguments, "file")):
             self._add_variables(file, name)
-        elif name := _file_read_by(module, arguments):
+        elif name := _find_input_file(module, arguments):
             self._lacks(f"{name}, which {shown} reads")
 
     def _add_variables(self, file: str, name: str) -> None:
@@ -207,12 +211,12 @@ class Needs:
             self._warn(f"the kit may lack the address and the SSH host key of {host}, which {user} uses; {remedy}")
             return
         self.hosts.append(host)
-        plugins = texts(host_variables.evaluated(self._hostvars[host], _PLUGINS_OF_HOST))
-        self._add_plugins(f"the host {host}", kit_collections.plugins((), plugins), is_own=True)
+        plugins = list_strings(host_variables.evaluate_variables(self._hostvars[host], _PLUGINS_OF_HOST))
+        self._add_plugins(f"the host {host}", kit_collections.list_used_plugins((), plugins), is_own=True)
 
     def _add_plugins(self, user: str, plugins: t.Sequence[str], is_own: bool) -> None:
         """Add the collections of plugins. The kit has pinned Python libraries only for the ready files."""
-        collections = kit_collections.with_dependencies(map(kit_collections.collection_of, plugins))
+        collections = kit_collections.locate_needed_collections(map(kit_collections.parse_collection_name, plugins))
         for collection, directory in collections.items():
             if directory:
                 self._collections[collection] = directory
@@ -221,7 +225,11 @@ class Needs:
                     f"the kit does not have {collection}, which {user} needs; install it on the controller that "
                     f"builds the kit: ansible-galaxy collection install {collection}"
                 )
-        libraries = [library for plugin in plugins for library in kit_collections.libraries(plugin)] if is_own else []
+        libraries = (
+            [library for plugin in plugins for library in kit_collections.list_required_libraries(plugin)]
+            if is_own
+            else []
+        )
         if libraries:
             self._warn(
                 f"the kit does not pack what the plugins of {user} require: {', '.join(dict.fromkeys(libraries))}; "
@@ -236,53 +244,57 @@ class Needs:
             self.gaps.append(gap)
 
 
-def needs(hostvars: Hostvars, hosts: t.Collection[str], inventories: t.Sequence[str]) -> Needs:
+def collect_task_file_needs(
+    hostvars: Hostvars, hosts: t.Collection[str], inventories: t.Sequence[str]
+) -> TaskFileNeeds:
     """Return what the task files of these hosts need."""
-    found = Needs(hostvars, inventories)
+    found = TaskFileNeeds(hostvars, inventories)
     for variable in (site_task_files.ISOLATION, *_STEPS):
         found.add(variable, hosts)
     return found
 
 
-def hosts_of(
+def list_delegate_hosts(
     hostvars: Hostvars, groups: t.Mapping[str, t.Sequence[str]], wanted: t.Sequence[str], inventories: t.Sequence[str]
 ) -> list[str]:
     """Return the hosts that the task files of the hosts in the ``wanted`` groups delegate to."""
     hosts = dict.fromkeys(host for group in wanted for host in groups.get(group, ()) if host in hostvars)
-    return needs(hostvars, hosts, inventories).hosts
+    return collect_task_file_needs(hostvars, hosts, inventories).hosts
 
 
-def _steps(variable: str, value: t.Any) -> list[_Step]:
+def _list_steps(variable: str, value: t.Any) -> list[_TaskFileStep]:
     if variable == site_task_files.ISOLATION:
-        return [_Step(variable, value.strip(), {})] if isinstance(value, str) and value.strip() else []
-    listed = site_task_files.with_tasks(value)
-    return [_Step(variable, str(step["tasks"]).strip(), site_task_files.settings_of(step)) for step in listed]
+        return [_TaskFileStep(variable, value.strip(), {})] if isinstance(value, str) and value.strip() else []
+    listed = site_task_files.select_task_file_steps(value)
+    return [
+        _TaskFileStep(variable, str(step["tasks"]).strip(), site_task_files.read_step_settings(step)) for step in listed
+    ]
 
 
-def _plugins_in(file: str) -> list[str]:
+def _list_plugins_in_file(file: str) -> list[str]:
     """Return the modules, roles, lookups and filters of other collections that one file names."""
-    document = task_files.document(file)
-    modules = [module for module, _arguments in task_files.actions(file)]
-    loops = [key for key, _value in _entries(document) if key.startswith("with_")]
-    listed = texts(_values_of("collections", document))
+    document = task_files.load_task_file(file)
+    modules = [module for module, _arguments in task_files.list_task_actions(file)]
+    loops = [key for key, _value in _walk_entries(document) if key.startswith("with_")]
+    listed = list_strings(_list_keyword_values("collections", document))
     searched = [f"{collection}.{module}" for collection in listed for module in modules]
-    return kit_collections.plugins(modules, [*texts(document), *loops, *searched])
+    return kit_collections.list_used_plugins(modules, [*list_strings(document), *loops, *searched])
 
 
-def _entries(value: t.Any) -> t.Iterator[tuple[str, t.Any]]:
+def _walk_entries(value: t.Any) -> t.Iterator[tuple[str, t.Any]]:
     """Yield the keys of nested dictionaries with their values."""
     if isinstance(value, dict):
         yield from value.items()
     inner = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
     for item in inner:
-        yield from _entries(item)
+        yield from _walk_entries(item)
 
 
-def _values_of(keyword: str, document: t.Any) -> list[t.Any]:
-    return [value for key, value in _entries(document) if key == keyword]
+def _list_keyword_values(keyword: str, document: t.Any) -> list[t.Any]:
+    return [value for key, value in _walk_entries(document) if key == keyword]
 
 
-def _argument(arguments: t.Any, name: str) -> str:
+def _read_argument(arguments: t.Any, name: str) -> str:
     """Return an argument of a module, also from ``name=value``, or the text that stands in place of its arguments."""
     if isinstance(arguments, dict):
         return str(arguments.get(name) or "")
@@ -290,10 +302,10 @@ def _argument(arguments: t.Any, name: str) -> str:
     return given[1] if given else "" if re.match(r"\w+=", str(arguments)) else str(arguments)
 
 
-def _file_read_by(module: str, arguments: t.Any) -> str:
+def _find_input_file(module: str, arguments: t.Any) -> str:
     """Return the file on the controller that a task reads, or an empty text."""
-    if module not in _READ_FILES or _argument(arguments, "remote_src").lower() in ("true", "yes"):
+    if module not in _READ_FILES or _read_argument(arguments, "remote_src").lower() in ("true", "yes"):
         return ""
-    name = _argument(arguments, _READ_FILES[module])
+    name = _read_argument(arguments, _READ_FILES[module])
     # The arguments of a script may be secrets.
     return "".join(re.findall(r"^(?:\{\{.*?\}\}|\S)+", name)) if module == "script" else name

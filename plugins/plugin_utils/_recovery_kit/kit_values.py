@@ -19,56 +19,56 @@ _QUOTED = re.compile(r"""(?<=["'])~?/[^"']+(?=["'])""")
 OPTION = re.compile(r"^--?[\w-]+=")
 
 
-def direct(path: str) -> str:
+def normalize_path(path: str) -> str:
     """Return the absolute path of the same file without ``..``, which leads out of the target of a link."""
     before, up, after = os.path.expanduser(path).rpartition("/../")
     direct = os.path.abspath(f"{os.path.realpath(before + up)}/{after}" if up else after)
     return "/" + direct.lstrip("/")
 
 
-def leaves(value: t.Any) -> list[t.Any]:
+def list_leaf_values(value: t.Any) -> list[t.Any]:
     """Return the single values in nested dictionaries and lists."""
     inner = list(value.values()) if isinstance(value, t.Mapping) else value
-    return [leaf for item in inner for leaf in leaves(item)] if isinstance(inner, (list, tuple)) else [value]
+    return [leaf for item in inner for leaf in list_leaf_values(item)] if isinstance(inner, (list, tuple)) else [value]
 
 
-def texts(value: t.Any) -> list[str]:
-    return [leaf for leaf in leaves(value) if isinstance(leaf, str)]
+def list_strings(value: t.Any) -> list[str]:
+    return [leaf for leaf in list_leaf_values(value) if isinstance(leaf, str)]
 
 
-def named(value: t.Any) -> dict[str, str]:
+def find_named_files(value: t.Any) -> dict[str, str]:
     """Return the files of the site that a value names, by their paths as written there.
 
     A path may have any character if it is a whole argument, the value of an option, or in quotes.
     """
     candidates = []
-    for text in texts(value):
+    for text in list_strings(value):
         whole = OPTION.sub("", text)
-        candidates += [whole] if is_file(whole) else [*_QUOTED.findall(text), *_PATH.findall(text)]
-    return {text: direct(text) for text in candidates if is_file(text)}
+        candidates += [whole] if is_site_file(whole) else [*_QUOTED.findall(text), *_PATH.findall(text)]
+    return {text: normalize_path(text) for text in candidates if is_site_file(text)}
 
 
-def is_file(text: str) -> bool:
+def is_site_file(text: str) -> bool:
     """Return whether a text is the full path of a file on the controller that other hosts may lack."""
     path = os.path.expanduser(text) if text.startswith("~/") else text
-    return os.path.isabs(path) and os.path.isfile(path) and not _SYSTEM.match(direct(path))
+    return os.path.isabs(path) and os.path.isfile(path) and not _SYSTEM.match(normalize_path(path))
 
 
-def raw(hostvars: t.Any, host: str, variable: str) -> t.Any:
+def read_raw_variable(hostvars: t.Any, host: str, variable: str) -> t.Any:
     """Return a variable with its templates and its vaults, None if it is not set."""
     return getattr(hostvars, "raw_get", hostvars.__getitem__)(host).get(variable)
 
 
-def as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:
+def read_variable_as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:
     """Return a variable without evaluating its templates, which may contain secrets. None if it has a vault itself."""
-    value = raw(hostvars, host, variable)
-    kinds = {type(leaf).__name__ for leaf in leaves(value)}
-    return None if kinds & {"AnsibleVaultEncryptedUnicode", "EncryptedString"} else _plain(value)
+    value = read_raw_variable(hostvars, host, variable)
+    kinds = {type(leaf).__name__ for leaf in list_leaf_values(value)}
+    return None if kinds & {"AnsibleVaultEncryptedUnicode", "EncryptedString"} else _to_plain_values(value)
 
 
-def _plain(value: t.Any) -> t.Any:
+def _to_plain_values(value: t.Any) -> t.Any:
     if isinstance(value, t.Mapping):
-        return {str(key): _plain(item) for key, item in value.items()}
+        return {str(key): _to_plain_values(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(item) for item in value]
+        return [_to_plain_values(item) for item in value]
     return str(value) if isinstance(value, str) else value

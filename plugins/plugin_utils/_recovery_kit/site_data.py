@@ -20,7 +20,7 @@ from ...module_utils._base.settings import site_task_files, variables
 from ...module_utils._cluster import local_node
 from .._settings import controller_files, host_variables
 from . import kit_task_files
-from .kit_values import OPTION, as_written, direct, is_file, named, texts
+from .kit_values import OPTION, find_named_files, is_site_file, list_strings, normalize_path, read_variable_as_written
 
 Hostvars = t.Mapping[str, t.Mapping[str, t.Any]]
 
@@ -58,7 +58,7 @@ _CONNECTION = (
 )
 
 
-class _Files:
+class _KitFiles:
     """The files on the controller that go into the kit."""
 
     def __init__(self) -> None:
@@ -72,7 +72,7 @@ class _Files:
         self.written.update(paths)
 
 
-class _Command(t.NamedTuple):
+class _CommandVariable(t.NamedTuple):
     """A variable of a host with a command, or with steps."""
 
     variable: str
@@ -84,66 +84,71 @@ class _Command(t.NamedTuple):
 
     @property
     def _written(self) -> t.Any:
-        return _without_task_files(self.for_kit)
+        return _drop_task_file_steps(self.for_kit)
 
     @property
     def _evaluated(self) -> t.Any:
-        return _without_task_files(self.value)
+        return _drop_task_file_steps(self.value)
 
     @property
     def movable(self) -> dict[str, str]:
         """The files whose paths the kit replaces by those of its copies, by their paths as written."""
         if self.runs_on != "localhost":
             return {}
-        return named([_TEMPLATE.sub(_stand_in, text) for text in texts(self._written)])
+        return find_named_files([_TEMPLATE.sub(_mask_template, text) for text in list_strings(self._written)])
 
     @property
     def immovable(self) -> list[str]:
         """The files that a recovery still looks for where the controller has them."""
         if self.runs_on != "localhost":
             return []
-        templates = [template for text in texts(self._written) for template in _TEMPLATE.findall(text)]
-        only_evaluated = set(named(self._evaluated).values()) - set(self.movable.values())
-        return sorted({*only_evaluated, *named(templates).values()})
+        templates = [template for text in list_strings(self._written) for template in _TEMPLATE.findall(text)]
+        only_evaluated = set(find_named_files(self._evaluated).values()) - set(self.movable.values())
+        return sorted({*only_evaluated, *find_named_files(templates).values()})
 
     @property
     def programs(self) -> list[tuple[str, bool]]:
         """Each program, and whether it runs from the kit. Its name is "" if that is unknown, or may be a secret."""
         if not self.variable.startswith("dsm_"):
             return []
-        for_kit = _first_words(self._written)
-        words = for_kit if self.value is None else _first_words(self._evaluated)
+        for_kit = _list_first_words(self._written)
+        words = for_kit if self.value is None else _list_first_words(self._evaluated)
         if self.value is None and self._written and not words:
             return [("", False)]
         from_kit = set(self.movable).intersection(for_kit)
         return [(word if _is_program(word) else "", word in from_kit) for word in words]
 
 
-def _without_task_files(value: t.Any) -> t.Any:
+def _drop_task_file_steps(value: t.Any) -> t.Any:
     """Return a command as it is, and of steps only the commands."""
-    with_tasks = site_task_files.with_tasks(value)
+    with_tasks = site_task_files.select_task_file_steps(value)
     return [step for step in value if step not in with_tasks] if with_tasks else value
 
 
-def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = "") -> str:
+def encode_site_data(
+    hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = ""
+) -> str:
     """Return the site as JSON in Base64, so that Ansible does not evaluate templates that are for the recovery.
 
     :param used_as: the hosts by purpose
     """
     purposes: dict[str, list[str]] = {}
     for purpose, given in used_as.items():
-        for host in dict.fromkeys(names.items(given)):
+        for host in dict.fromkeys(names.parse_item_list(given)):
             purposes.setdefault(host, []).append(purpose)
-    task_files = kit_task_files.needs(hostvars, list(purposes), inventories)
-    runs_on = _helpers(hostvars, list(purposes))
+    task_files = kit_task_files.collect_task_file_needs(hostvars, list(purposes), inventories)
+    runs_on = _find_helper_hosts(hostvars, list(purposes))
     for helper in runs_on:
         if helper in hostvars:
             purposes.setdefault(helper, ["control_host"])
-    files = _Files()
-    commands = {host: _commands(hostvars, host) for host in purposes}
+    files = _KitFiles()
+    commands = {host: _read_commands(hostvars, host) for host in purposes}
     for host in task_files.hosts:
         purposes.setdefault(host, ["host_of_task_file"])
-    hosts = [_host(hostvars, host, purposes[host], commands.get(host, ()), inventories, files) for host in purposes]
+    hosts = [
+        _collect_host_data(hostvars, host, purposes[host], commands.get(host, ()), inventories, files)
+        for host in purposes
+    ]
     description = {
         "name": name or "this site",
         # After a recovery, a host in the group of DR nodes may be production.
@@ -152,18 +157,18 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
         "files": sorted(files.paths),
         "written": files.written,
         "runs_on": runs_on,
-        "for_all": _common_helpers(hosts),
-        "programs": _programs([command for of_host in commands.values() for command in of_host]),
+        "for_all": _find_common_helpers(hosts),
+        "programs": _list_programs([command for of_host in commands.values() for command in of_host]),
         "uses_buckets": any(_has_a_bucket(hostvars[host]) for host in purposes),
         "steps": task_files.steps,
         "task_files": task_files.as_dict(),
-        "gaps": [*_gaps(commands, purposes), *task_files.gaps],
-        **_login(hosts),
+        "gaps": [*_list_command_warnings(commands, purposes), *task_files.gaps],
+        **_build_login_notes(hosts),
     }
     return base64.b64encode(json.dumps(description, default=str).encode()).decode()
 
 
-def vault_passwords(hostvars: t.Any) -> list[str]:
+def read_vault_passwords(hostvars: t.Any) -> list[str]:
     """Return the vault passwords of this run in Base64, however it has got them.
 
     Ansible has no public interface for that. Where this finds none, the kit needs a password of its own.
@@ -175,34 +180,34 @@ def vault_passwords(hostvars: t.Any) -> list[str]:
 
 def _has_a_bucket(known: t.Mapping[str, t.Any]) -> bool:
     """Return whether a source in the variables of a host is a bucket, for which the store needs more wheels."""
-    given = host_variables.evaluated(
+    given = host_variables.evaluate_variables(
         known, ("dsm_backup_source", "dsm_recovery_sources", "dsm_former_sources")
     ).values()
     sources = [source for value in given for source in (value if isinstance(value, list) else [value])]
     return any(isinstance(source, t.Mapping) and source.get("bucket") for source in sources)
 
 
-def _helpers(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, list[str]]:
+def _find_helper_hosts(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, list[str]]:
     """Return the hosts that work for the controller, each with the variables that name it."""
     found: dict[str, set[str]] = {}
     for host in hosts:
-        for variable, helper in host_variables.evaluated(hostvars[host], _HELPERS).items():
+        for variable, helper in host_variables.evaluate_variables(hostvars[host], _HELPERS).items():
             if helper and helper != "localhost":
                 found.setdefault(str(helper), set()).add(variable)
     return {helper: sorted(named_by, key=_HELPERS.index) for helper, named_by in found.items()}
 
 
-def _helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
+def _read_helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
     """Return the helpers of a host as this run has them. One that follows ``dsm_control_host`` goes on to do so."""
     found = {}
-    for variable, helper in host_variables.evaluated(hostvars[host], _HELPERS).items():
-        written = as_written(hostvars, host, variable)
+    for variable, helper in host_variables.evaluate_variables(hostvars[host], _HELPERS).items():
+        written = read_variable_as_written(hostvars, host, variable)
         if helper:
             found[variable] = written if "dsm_control_host" in str(written) else helper
     return found
 
 
-def _common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
+def _find_common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Return the helpers that all hosts have. They also count for hosts that the kit does not list."""
     common = {}
     for variable in _HELPERS:
@@ -212,65 +217,70 @@ def _common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any
     return common
 
 
-def _commands(hostvars: Hostvars, host: str) -> list[_Command]:
+def _read_commands(hostvars: Hostvars, host: str) -> list[_CommandVariable]:
     """Return the commands of a host."""
     known = hostvars[host]
-    settings = host_variables.evaluated(known, (*COMMANDS, *_HELPERS))
+    settings = host_variables.evaluate_variables(known, (*COMMANDS, *_HELPERS))
     found = []
     for variable in COMMANDS:
-        value, runs_on = settings.get(variable), _runs_on(variable, settings)
-        for_kit = as_written(hostvars, host, variable)
+        value, runs_on = settings.get(variable), _find_command_host(variable, settings)
+        for_kit = read_variable_as_written(hostvars, host, variable)
         same_as = _VARIABLE.fullmatch(for_kit) if isinstance(for_kit, str) else None
         if same_as and same_as["name"] in COMMANDS:
-            for_kit = as_written(hostvars, host, same_as["name"])
+            for_kit = read_variable_as_written(hostvars, host, same_as["name"])
         if runs_on == "localhost":
-            for_kit = _spelled_out(for_kit, value, known)
-        found.append(_Command(variable, runs_on, value, for_kit))
+            for_kit = _expand_path_templates(for_kit, value, known)
+        found.append(_CommandVariable(variable, runs_on, value, for_kit))
     return found
 
 
-def _spelled_out(written: t.Any, value: t.Any, known: t.Mapping[str, t.Any]) -> t.Any:
+def _expand_path_templates(written: t.Any, value: t.Any, known: t.Mapping[str, t.Any]) -> t.Any:
     """Return a variable as written, but with the path of a file for each template that gives no more than that.
 
     Other templates may give secrets, or something else in a recovery. ``value``: the evaluated variable, if known.
     """
     if isinstance(written, dict):
         by_key = value if isinstance(value, dict) else {}
-        return {key: _spelled_out(item, by_key.get(key), known) for key, item in written.items()}
+        return {key: _expand_path_templates(item, by_key.get(key), known) for key, item in written.items()}
     if isinstance(written, list):
         values = value if isinstance(value, list) and len(value) == len(written) else [None] * len(written)
-        return [_spelled_out(item, its_value, known) for item, its_value in zip(written, values)]
+        return [_expand_path_templates(item, its_value, known) for item, its_value in zip(written, values)]
     if not isinstance(written, str):
         return written
-    if isinstance(value, str) and is_file(OPTION.sub("", value)):
+    if isinstance(value, str) and is_site_file(OPTION.sub("", value)):
         return value
 
     def path_or_template(found: re.Match[str]) -> str:
-        start = host_variables.evaluated(known, (found["name"],)).get(found["name"])
-        exists = isinstance(start, str) and is_file(start + found["rest"])
+        start = host_variables.evaluate_variables(known, (found["name"],)).get(found["name"])
+        exists = isinstance(start, str) and is_site_file(start + found["rest"])
         return f"{start}{found['rest']}" if exists else found[0]
 
     return _BELOW_VARIABLE.sub(path_or_template, written)
 
 
-def _stand_in(template: re.Match[str]) -> str:
+def _mask_template(template: re.Match[str]) -> str:
     """Return what counts for a template among paths: a value is a part of the path that it touches."""
     return "_" if template[0].startswith("{{") else " "
 
 
-def _programs(commands: t.Sequence[_Command]) -> list[dict[str, t.Any]]:
-    """Return the programs that isolate nodes and redirect clients, and where each runs. :func:`_gaps` has the rest."""
+def _list_programs(commands: t.Sequence[_CommandVariable]) -> list[dict[str, t.Any]]:
+    """Return the programs that isolate nodes and redirect clients, and where each runs.
+
+    :func:`_list_command_warnings` has the rest.
+    """
     found = []
     for command in commands:
         for name, is_packed in command.programs:
             program = {"variable": command.variable, "name": name, "host": command.runs_on, "is_packed": is_packed}
-            is_gap = not name or (not is_packed and direct(name) in command.immovable)
+            is_gap = not name or (not is_packed and normalize_path(name) in command.immovable)
             if not is_gap and program not in found:
                 found.append(program)
     return found
 
 
-def _gaps(commands: t.Mapping[str, t.Sequence[_Command]], purposes: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+def _list_command_warnings(
+    commands: t.Mapping[str, t.Sequence[_CommandVariable]], purposes: t.Mapping[str, t.Sequence[str]]
+) -> list[str]:
     """Return a warning for each program that the kit does not know, and for each copy that it cannot use."""
     found = []
     for host, of_host in commands.items():
@@ -290,7 +300,7 @@ def _gaps(commands: t.Mapping[str, t.Sequence[_Command]], purposes: t.Mapping[st
     return list(dict.fromkeys(found))
 
 
-def _first_words(value: t.Any) -> list[str]:
+def _list_first_words(value: t.Any) -> list[str]:
     """Return the first word of a command, or those of a list of steps. A template for a whole command counts as one."""
     if not isinstance(value, list):
         return []
@@ -300,28 +310,28 @@ def _first_words(value: t.Any) -> list[str]:
 
 def _is_program(word: str) -> bool:
     """Return whether the first word of a command is no more than a program, so that the pages may show it."""
-    is_path_with_blanks = " " in word.strip() and site_commands.shown_program(word) == word
-    return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or is_file(word)
+    is_path_with_blanks = " " in word.strip() and site_commands.redact_program(word) == word
+    return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or is_site_file(word)
 
 
-def _host(
+def _collect_host_data(
     hostvars: Hostvars,
     host: str,
     purposes: list[str],
-    commands: t.Sequence[_Command],
+    commands: t.Sequence[_CommandVariable],
     inventories: t.Sequence[str],
-    files: _Files,
+    files: _KitFiles,
 ) -> dict[str, t.Any]:
     """Return what the kit needs to know about a host, and add the files that its variables name to ``files``."""
     known = hostvars[host]
     connection = known.get("__recovery_kit_connection") or {}
     # The kit sets these itself: what the inventory lacks, and what has a path on the controller.
-    kit_variables = _not_in_inventory(connection, known)
-    ours, _broken = host_variables.ours(known)
-    settings = {**kit_variables, **ours, **host_variables.read(known, _CONNECTION)}
+    kit_variables = _select_extra_connection_settings(connection, known)
+    ours, _broken = host_variables.read_dsm_variables(known)
+    settings = {**kit_variables, **ours, **host_variables.read_variables(known, _CONNECTION)}
 
     for variable in FILES:
-        if paths := _there(settings.get(variable), inventories):
+        if paths := _find_existing_files(settings.get(variable), inventories):
             files.add(paths)
             kit_variables[variable] = settings[variable]
     for command in commands:
@@ -329,10 +339,10 @@ def _host(
         if paths := command.movable:
             files.add(paths)
             kit_variables[command.variable] = command.for_kit
-    kit_variables.update(_helper_variables(hostvars, host))
+    kit_variables.update(_read_helper_variables(hostvars, host))
 
     asked = str(settings.get("ansible_host") or host)
-    address = _address(asked, is_local=settings.get("ansible_connection") == "local")
+    address = _find_address(asked, is_local=settings.get("ansible_connection") == "local")
     if address and address != asked:
         kit_variables["ansible_host"] = address
     has_key = bool(kit_variables.get("ansible_ssh_private_key_file"))
@@ -350,14 +360,18 @@ def _host(
     }
 
 
-def _not_in_inventory(connection: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _select_extra_connection_settings(
+    connection: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]
+) -> dict[str, t.Any]:
     """Return the settings with which this run has reached a host, and which are no variables of that host."""
     return {
-        key: value for key, value in connection.items() if value and not host_variables.read(known, (key,)).get(key)
+        key: value
+        for key, value in connection.items()
+        if value and not host_variables.read_variables(known, (key,)).get(key)
     }
 
 
-def _runs_on(variable: str, settings: t.Mapping[str, t.Any]) -> str:
+def _find_command_host(variable: str, settings: t.Mapping[str, t.Any]) -> str:
     """Return the host on which the command in a variable runs. The options of ssh always apply on the controller."""
     if not variable.startswith("dsm_"):
         return "localhost"
@@ -365,14 +379,14 @@ def _runs_on(variable: str, settings: t.Mapping[str, t.Any]) -> str:
     return str(own_host or settings.get("dsm_control_host") or "localhost")
 
 
-def _address(name: str, is_local: bool) -> str:
+def _find_address(name: str, is_local: bool) -> str:
     """Return the address of a host, "" if its name cannot be resolved. A local connection needs none."""
-    if address := names.address(name):
+    if address := names.parse_address(name):
         return address
-    return name if is_local else _resolved(name)
+    return name if is_local else _resolve_name(name)
 
 
-def _login(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
+def _build_login_notes(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Return how the kit logs in to the hosts, and notes for the person who builds it."""
     without = [str(host["name"]) for host in hosts if not host["logs_in"]]
     unresolved = [str(host["asked"]) for host in hosts if not host["address"]]
@@ -390,14 +404,14 @@ def _login(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
     }
 
 
-def _there(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
+def _find_existing_files(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
     """Return the absolute paths of existing files in a variable, by the paths as written there."""
     if not given:
         return {}
     texts = given if isinstance(given, (list, tuple)) else [given]
-    paths = {str(text): controller_files.path(text, inventories) for text in texts}
-    return {text: direct(path) for text, path in paths.items() if os.path.exists(path)}
+    paths = {str(text): controller_files.find_controller_file(text, inventories) for text in texts}
+    return {text: normalize_path(path) for text, path in paths.items() if os.path.exists(path)}
 
 
-def _resolved(name: str) -> str:
-    return (local_node.resolve(name) or [""])[0]
+def _resolve_name(name: str) -> str:
+    return (local_node.resolve_host_name(name) or [""])[0]

@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.settings import site_task_files
-from ...module_utils._base.settings.site_task_files import Findings
+from ...module_utils._base.settings.site_task_files import RedirectFindings
 
 Data = t.Mapping[str, t.Any]
 
@@ -34,7 +34,7 @@ _REMEDIES = {
 }
 
 
-class Records(t.TypedDict):
+class DnsRecords(t.TypedDict):
     """What a name should have. With a problem, the rest means nothing."""
 
     problem: str
@@ -46,24 +46,24 @@ class Records(t.TypedDict):
     absent: list[str]
 
 
-def records(step: Data) -> Records:
+def build_dns_records(step: Data) -> DnsRecords:
     """Return the records that ``dsm_step`` asks for."""
     settings = step["settings"]
-    name = _name(step)
+    name = _read_record_name(step)
     written = str(_TTL if settings.get("ttl") in (None, "") else settings["ttl"]).strip()
-    ttl = str(durations.seconds(written))
-    given = site_task_files.addresses(step)
+    ttl = str(durations.parse_duration(written))
+    given = site_task_files.list_redirect_addresses(step)
     targets = {text: text for text in given} or {f"the node {node['name']}": node["address"] for node in step["nodes"]}
     problems = [
-        _of_name(name, names.spelling(str(settings.get("zone") or ""))),
-        _of_targets(targets, are_given=bool(given)),
+        _check_record_name(name, names.normalise_name(str(settings.get("zone") or ""))),
+        _check_target_addresses(targets, are_given=bool(given)),
         "" if ttl.isdecimal() else f"The setting ttl is {written}: write a number of seconds, or a duration like 5m.",
     ]
     if any(problems):
-        return Records(problem=" ".join(filter(None, problems)), name="", ttl=_TTL, present={}, absent=[])
-    addresses = sorted(names.spellings(targets.values()))
+        return DnsRecords(problem=" ".join(filter(None, problems)), name="", ttl=_TTL, present={}, absent=[])
+    addresses = sorted(names.normalise_names(targets.values()))
     by_type = {"A": [one for one in addresses if ":" not in one], "AAAA": [one for one in addresses if ":" in one]}
-    return Records(
+    return DnsRecords(
         problem="",
         name=f"{name}.",
         ttl=int(ttl),
@@ -72,26 +72,26 @@ def records(step: Data) -> Records:
     )
 
 
-def _name(step: Data) -> str:
-    return names.spelling(str(step["settings"].get("record") or step["service_name"] or ""))
+def _read_record_name(step: Data) -> str:
+    return names.normalise_name(str(step["settings"].get("record") or step["service_name"] or ""))
 
 
-def _of_name(name: str, zone: str) -> str:
+def _check_record_name(name: str, zone: str) -> str:
     if not name:
         return "No record is named: set dsm_service_name, or record in the settings of the step."
-    if names.address(name):
+    if names.parse_address(name):
         return f"{name} is an address, which DNS cannot redirect: set dsm_service_name to the name that clients use."
-    if zone and not _is_in(name, zone):
+    if zone and not _is_in_zone(name, zone):
         return f"{name} is not in the zone {zone}: correct the setting zone, or set record to a whole name in it."
     return ""
 
 
-def _is_in(name: str, zone: str) -> bool:
+def _is_in_zone(name: str, zone: str) -> bool:
     return f".{name}".endswith(f".{zone}")
 
 
-def _of_targets(targets: t.Mapping[str, str], are_given: bool) -> str:
-    wrong = ", ".join(called for called, address in targets.items() if not names.address(address))
+def _check_target_addresses(targets: t.Mapping[str, str], are_given: bool) -> str:
+    wrong = ", ".join(called for called, address in targets.items() if not names.parse_address(address))
     if targets and not wrong:
         return ""
     if are_given:
@@ -99,73 +99,77 @@ def _of_targets(targets: t.Mapping[str, str], are_given: bool) -> str:
     return f"No IP address is known of {wrong or 'the cluster'}: set its dsm_address, or addresses in the settings."
 
 
-def nsupdate_problem(results: t.Sequence[Data], step: Data) -> str:
+def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
     """Return why the name cannot be redirected, from the module ``nsupdate`` asked to remove each type in check mode.
 
     The module has no response code for a record that exists, and does not fail if the server refuses.
     """
-    if any(_code(result) not in ("NOERROR", "NXRRSET") for result in results):
-        return nsupdate_failure(results, step)
-    return _of_types([result["__carry_out_type"] for result in results if _code(result) == "NOERROR"], step)
+    if any(_read_response_code(result) not in ("NOERROR", "NXRRSET") for result in results):
+        return describe_nsupdate_failure(results, step)
+    return _check_record_types(
+        [result["__carry_out_type"] for result in results if _read_response_code(result) == "NOERROR"], step
+    )
 
 
-def nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
+def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``nsupdate``, and what to do."""
-    refusal = next((code for code in map(_code, results) if code not in ("NOERROR", "NXRRSET")), "")
+    refusal = next((code for code in map(_read_response_code, results) if code not in ("NOERROR", "NXRRSET")), "")
     failed: Data = next((result for result in results if result.get("failed")), {})
-    said = f"it answers {refusal}" if refusal else site_task_files.why_failed(failed)
+    said = f"it answers {refusal}" if refusal else site_task_files.read_task_error_line(failed)
     remedy = next((f" What to do: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
-    return f"{_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {said}.{remedy}"
+    return (
+        f"{_read_record_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {said}.{remedy}"
+    )
 
 
-def nsupdate_findings(trial: Data, step: Data) -> Findings:
+def build_nsupdate_findings(trial: Data, step: Data) -> RedirectFindings:
     """Return what a trial leaves open, from the answer of ``roles/carry_out/files/try_dns_update.py``."""
-    name, server = _name(step), step["settings"]["server"]
+    name, server = _read_record_name(step), step["settings"]["server"]
     untried = [f"that secondary DNS servers and other views follow a change of {name} on {server}"]
     if trial["ttl"] is None:
         untried.append(f"that {server} stores a change of {name}, and that its TTL is short: it shows no such record")
     elif not trial["is_stored"]:
         untried.append(f"that {server} stores a change of {name}: it did not show the one that was sent")
     ttl = trial["ttl"] or 0
-    return Findings(warnings=_warn_of_ttl(ttl, step), untried=untried, ttl=ttl)
+    return RedirectFindings(warnings=_warn_of_ttl(ttl, step), untried=untried, ttl=ttl)
 
 
 def _warn_of_ttl(ttl: int, step: Data) -> list[str]:
     if step["trial"]:
         warning = (
-            f"{_name(step)} has a TTL of {ttl} seconds, so clients may follow a failover that much later. "
+            f"{_read_record_name(step)} has a TTL of {ttl} seconds, so clients may follow a failover that much later. "
             f"This counts as recovery time. What to do: lower the TTL to {_TTL}."
         )
     else:
         warning = (
-            f"The old record of {_name(step)} has a TTL of {ttl} seconds, and clients may keep it for that long. "
-            "What to do: flush the caches of their resolvers."
+            f"The old record of {_read_record_name(step)} has a TTL of {ttl} seconds, "
+            "and clients may keep it for that long. What to do: flush the caches of their resolvers."
         )
     return [warning] if ttl > _LONG_TTL else []
 
 
-def _code(result: Data) -> str:
+def _read_response_code(result: Data) -> str:
     return str(result.get("dns_rc_str", "NOERROR"))
 
 
-def route53_problem(results: t.Sequence[Data], step: Data, listing: Data) -> str:
+def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) -> str:
     """Return why the name cannot be redirected, from the module ``route53`` asked to get each type.
 
     :param listing: the result of ``route53_info``, which only a trial asks for the zones
     """
-    if step["trial"] and (problem := _of_zones(listing["hosted_zones"], step["settings"])):
+    if step["trial"] and (problem := _check_hosted_zones(listing["hosted_zones"], step["settings"])):
         return problem
     for result in results:
         if result["set"] and (result["set"].get("alias") or result["set"].get("identifier")):
             kind = "is an alias" if result["set"].get("alias") else "has a routing policy, such as weights"
             return (
-                f"{_name(step)} {kind}, and this step only changes simple records. "
+                f"{_read_record_name(step)} {kind}, and this step only changes simple records. "
                 "What to do: redirect it with your own task file, or by hand."
             )
-    return _of_types([result["__carry_out_type"] for result in results if result["set"]], step)
+    return _check_record_types([result["__carry_out_type"] for result in results if result["set"]], step)
 
 
-def _of_zones(zones: t.Sequence[Data], settings: Data) -> str:
+def _check_hosted_zones(zones: t.Sequence[Data], settings: Data) -> str:
     meant = _select_zones(zones, settings)
     if not meant:
         return f"hosted_zone_id is no zone named {settings['zone']}. What to do: correct one of these settings."
@@ -179,18 +183,20 @@ def _of_zones(zones: t.Sequence[Data], settings: Data) -> str:
 
 def _select_zones(zones: t.Sequence[Data], settings: Data) -> list[str]:
     """Return the IDs of the zones that fit the settings of a step."""
-    named = [zone for zone in zones if names.spelling(zone["name"]) == names.spelling(str(settings["zone"]))]
-    if wanted := _zone_id(settings.get("hosted_zone_id") or ""):
-        return [wanted for zone in named if _zone_id(zone["id"]) == wanted]
+    named = [
+        zone for zone in zones if names.normalise_name(zone["name"]) == names.normalise_name(str(settings["zone"]))
+    ]
+    if wanted := _parse_zone_id(settings.get("hosted_zone_id") or ""):
+        return [wanted for zone in named if _parse_zone_id(zone["id"]) == wanted]
     is_private = str(settings.get("private_zone")).strip().lower() in _TRUE
-    return [_zone_id(zone["id"]) for zone in named if zone["config"].get("private_zone", False) == is_private]
+    return [_parse_zone_id(zone["id"]) for zone in named if zone["config"].get("private_zone", False) == is_private]
 
 
-def _zone_id(text: str) -> str:
+def _parse_zone_id(text: str) -> str:
     return str(text).strip().rpartition("/")[2]
 
 
-def route53_findings(results: t.Sequence[Data], step: Data, listing: Data, steps: t.Any) -> Findings:
+def build_route53_findings(results: t.Sequence[Data], step: Data, listing: Data, steps: t.Any) -> RedirectFindings:
     """Return what the step leaves open, from the same results.
 
     :param steps: all that redirect clients. Another one may change another zone.
@@ -198,24 +204,29 @@ def route53_findings(results: t.Sequence[Data], step: Data, listing: Data, steps
     ttl = max((int(result["set"]["ttl"] or 0) for result in results if result["set"]), default=0)
     warnings = _warn_of_ttl(ttl, step)
     if not step["trial"]:
-        return Findings(warnings=warnings, untried=[], ttl=ttl)
+        return RedirectFindings(warnings=warnings, untried=[], ttl=ttl)
     warnings += _warn_of_other_zones(listing["hosted_zones"], step, steps)
-    untried = f"that the key may change {_name(step)} in Route 53 (ChangeResourceRecordSets): a rehearsal only reads"
-    return Findings(warnings=warnings, untried=[untried], ttl=ttl)
+    untried = (
+        f"that the key may change {_read_record_name(step)} in Route 53 (ChangeResourceRecordSets): "
+        "a rehearsal only reads"
+    )
+    return RedirectFindings(warnings=warnings, untried=[untried], ttl=ttl)
 
 
 def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> list[str]:
     """A private zone hides the public one of its name, and a zone hides those above it."""
-    name, own = _name(step), names.spelling(str(step["settings"]["zone"]))
+    name, own = _read_record_name(step), names.normalise_name(str(step["settings"]["zone"]))
     of_steps = [
-        site_task_files.settings_of(one) for one in site_task_files.with_tasks(steps) if one["tasks"] == "route53"
+        site_task_files.read_step_settings(one)
+        for one in site_task_files.select_task_file_steps(steps)
+        if one["tasks"] == "route53"
     ]
     changed = {zone_id for settings in of_steps for zone_id in _select_zones(zones, settings)}
-    by_id = {_zone_id(zone["id"]): names.spelling(zone["name"]) for zone in zones}
+    by_id = {_parse_zone_id(zone["id"]): names.normalise_name(zone["name"]) for zone in zones}
     others = [
         f"{zone} ({zone_id})"
         for zone_id, zone in by_id.items()
-        if zone_id not in changed and _is_in(name, zone) and _is_in(zone, own)
+        if zone_id not in changed and _is_in_zone(name, zone) and _is_in_zone(zone, own)
     ]
     warning = (
         f"Route 53 has other zones that may answer for {name}, and that no step changes: {', '.join(others)}. "
@@ -224,19 +235,22 @@ def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> l
     return [warning] if others else []
 
 
-def route53_failure(results: t.Sequence[Data], step: Data) -> str:
+def describe_route53_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
     failed: Data = next((result for result in results if result.get("failed")), {})
     return (
-        f"{_name(step)} cannot be updated in Route 53: {site_task_files.why_failed(failed)}. "
+        f"{_read_record_name(step)} cannot be updated in Route 53: {site_task_files.read_task_error_line(failed)}. "
         "What to do: check the key, its rights, and the settings zone, private_zone and hosted_zone_id."
     )
 
 
-def _of_types(existing: t.Collection[str], step: Data) -> str:
+def _check_record_types(existing: t.Collection[str], step: Data) -> str:
     """A missing record is probably a wrong name, which a trial reports. A failover creates it, and checks the name."""
     if "CNAME" in existing:
-        return f"{_name(step)} is a CNAME. What to do: set record to the name that it points to."
+        return f"{_read_record_name(step)} is a CNAME. What to do: set record to the name that it points to."
     if step["trial"] and not existing:
-        return f"{_name(step)} has no A or AAAA record. What to do: check that clients use this name, in this zone."
+        return (
+            f"{_read_record_name(step)} has no A or AAAA record. What to do: check that clients use this name, "
+            "in this zone."
+        )
     return ""

@@ -11,7 +11,7 @@ import csv
 import typing as t
 
 from ...module_utils._base import names
-from ...module_utils._base.settings.site_task_files import Findings, why_failed
+from ...module_utils._base.settings.site_task_files import RedirectFindings, read_task_error_line
 
 Data = t.Mapping[str, t.Any]
 
@@ -28,7 +28,7 @@ _UNTRIED = (
 )
 
 
-class Server(t.TypedDict):
+class BackendServer(t.TypedDict):
     """A server of one HAProxy."""
 
     balancer: str  # as the inventory calls it
@@ -36,16 +36,16 @@ class Server(t.TypedDict):
     name: str
 
 
-class Switch(t.TypedDict):
+class SwitchPlan(t.TypedDict):
     """What to change. With a problem, and in a trial, that is nothing."""
 
     problem: str
-    findings: Findings
-    enable: list[Server]
-    disable: list[Server]
+    findings: RedirectFindings
+    enable: list[BackendServer]
+    disable: list[BackendServer]
 
 
-class _Row(t.NamedTuple):
+class _ServerState(t.NamedTuple):
     """What HAProxy says about a server. What it lacks is an empty text."""
 
     backend: str
@@ -62,27 +62,27 @@ class _Row(t.NamedTuple):
 
     @property
     def targets(self) -> frozenset[str]:
-        return names.spellings((self.address, self.fqdn)) - {""}
+        return names.normalise_names((self.address, self.fqdn)) - {""}
 
 
 class _Balancer(t.NamedTuple):
     """The servers of one HAProxy, by what the step does with them."""
 
     name: str
-    enable: list[_Row]
-    disable: list[_Row]
+    enable: list[_ServerState]
+    disable: list[_ServerState]
     #: those of the backends that the step does not name
-    others: list[_Row]
+    others: list[_ServerState]
 
-    def servers(self, rows: t.Iterable[_Row]) -> list[Server]:
-        return [Server(balancer=self.name, backend=row.backend, name=row.name) for row in rows]
+    def servers(self, rows: t.Iterable[_ServerState]) -> list[BackendServer]:
+        return [BackendServer(balancer=self.name, backend=row.backend, name=row.name) for row in rows]
 
 
-class _Unusable(Exception):
+class _UnusableBalancerError(Exception):
     """A balancer responds, but cannot be switched. Each argument is a reason."""
 
 
-def switch(results: t.Sequence[Data], step: Data) -> Switch:
+def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
     """Plan ``dsm_step`` from what each balancer has answered to ``show cli level; show servers state; show stat``."""
     answers = {str(result["__carry_out_balancer"]): result for result in results}
     lost = [name for name, result in answers.items() if result.get("unreachable")]
@@ -91,51 +91,61 @@ def switch(results: t.Sequence[Data], step: Data) -> Switch:
     for name, result in answers.items():
         if name not in lost:
             try:
-                balancers.append(_plan_balancer(name, _parse_rows(result), step))
-            except _Unusable as error:
+                balancers.append(_plan_balancer(name, _parse_server_states(result), step))
+            except _UnusableBalancerError as error:
                 problems += [f"HAProxy on {name} {reason}." for reason in error.args]
         elif step["trial"] or len(lost) == len(answers):
-            problems.append(f"{name} is unreachable: {why_failed(result)}.")
-    if not answers or not _backends(step):
+            problems.append(f"{name} is unreachable: {read_task_error_line(result)}.")
+    if not answers or not _list_backends(step):
         problems.append("The step haproxy needs at least one name in each of the settings hosts and backend.")
 
     warnings = [*_warn_of_other_backends(balancers, step), *_warn_of_templates(balancers)]
     if problems or step["trial"]:
-        findings = Findings(warnings=warnings, untried=list(_UNTRIED), ttl=0)
-        return Switch(problem=" ".join(problems), findings=findings, enable=[], disable=[])
-    warnings += [*_warn_of_lost(lost, step), *_warn_of_reload(balancers), *_warn_of_old_processes(balancers, step)]
-    return Switch(
+        findings = RedirectFindings(warnings=warnings, untried=list(_UNTRIED), ttl=0)
+        return SwitchPlan(problem=" ".join(problems), findings=findings, enable=[], disable=[])
+    warnings += [
+        *_warn_of_unreachable(lost, step),
+        *_warn_of_reload(balancers),
+        *_warn_of_old_processes(balancers, step),
+    ]
+    return SwitchPlan(
         problem="",
-        findings=Findings(warnings=warnings, untried=[], ttl=0),
+        findings=RedirectFindings(warnings=warnings, untried=[], ttl=0),
         enable=[server for balancer in balancers for server in balancer.servers(balancer.enable)],
         disable=[server for balancer in balancers for server in balancer.servers(balancer.disable)],
     )
 
 
-def _backends(step: Data) -> list[str]:
+def _list_backends(step: Data) -> list[str]:
     given = step["settings"]["backend"]
-    return list(dict.fromkeys(names.several(given if isinstance(given, (list, tuple)) else str(given))))
+    return list(dict.fromkeys(names.parse_name_list(given if isinstance(given, (list, tuple)) else str(given))))
 
 
 # -- what a balancer has answered --------------------------------------------------------------------------------------
 
 
-def _parse_rows(result: Data) -> list[_Row]:
+def _parse_server_states(result: Data) -> list[_ServerState]:
     """Return the servers of all backends."""
     if result.get("rc") != 0:
-        raise _Unusable(f"cannot be asked ({why_failed(result)}): check that it runs, and the setting socket")
+        raise _UnusableBalancerError(
+            f"cannot be asked ({read_task_error_line(result)}): check that it runs, and the setting socket"
+        )
     states, header, statistics = result["stdout"].partition("# pxname,")
     lines = [line.split() for line in states.splitlines() if line.strip()]
     if lines[:1] in ([["user"]], [["operator"]]):
-        raise _Unusable(f"has the level {lines[0][0]} on this socket: add 'level admin' to its 'stats socket'")
+        raise _UnusableBalancerError(
+            f"has the level {lines[0][0]} on this socket: add 'level admin' to its 'stats socket'"
+        )
     columns = next((line[1:] for line in lines if line[:2] == ["#", "be_id"]), None)
     if lines[:1] != [["admin"]] or not columns:
-        raise _Unusable("does not list its servers: set socket to a 'stats socket' of HAProxy 2.0 or newer")
+        raise _UnusableBalancerError(
+            "does not list its servers: set socket to a 'stats socket' of HAProxy 2.0 or newer"
+        )
     table = csv.DictReader((header + statistics).splitlines())
     tracked = {(line["# pxname"], line["svname"]): line.get("tracked") for line in table}
     servers = [dict(zip(columns, line)) for line in lines if len(line) == len(columns)]
     return [
-        _Row(
+        _ServerState(
             backend=server["be_name"],
             name=server["srv_name"],
             address="" if server["srv_addr"] == "-" else server["srv_addr"],
@@ -151,14 +161,14 @@ def _parse_rows(result: Data) -> list[_Row]:
 # -- what to change ----------------------------------------------------------------------------------------------------
 
 
-def _plan_balancer(name: str, rows: list[_Row], step: Data) -> _Balancer:
-    backends = _backends(step)
+def _plan_balancer(name: str, rows: list[_ServerState], step: Data) -> _Balancer:
+    backends = _list_backends(step)
     reasons: list[str] = []
-    wanted: list[_Row] = []
+    wanted: list[_ServerState] = []
     for backend in backends:
         try:
-            wanted += _find_wanted(rows, backend, step)
-        except _Unusable as error:
+            wanted += _find_servers_to_enable(rows, backend, step)
+        except _UnusableBalancerError as error:
             reasons += error.args
     balancer = _Balancer(
         name,
@@ -167,45 +177,47 @@ def _plan_balancer(name: str, rows: list[_Row], step: Data) -> _Balancer:
         disable=[row for row in rows if row.backend in backends and row not in wanted],
         others=[row for row in rows if row.backend not in backends],
     )
-    reasons += [f"cannot enable {row.path}, {why}" for row in wanted if (why := _why_stuck(row, balancer))]
+    reasons += [f"cannot enable {row.path}, {why}" for row in wanted if (why := _describe_stuck_server(row, balancer))]
     if reasons:
-        raise _Unusable(*reasons)
+        raise _UnusableBalancerError(*reasons)
     return balancer
 
 
-def _find_wanted(rows: list[_Row], backend: str, step: Data) -> list[_Row]:
+def _find_servers_to_enable(rows: list[_ServerState], backend: str, step: Data) -> list[_ServerState]:
     """Return the servers of a backend that lead to the nodes which get the clients."""
     of_backend = [row for row in rows if row.backend == backend]
     if not of_backend:
         known = ", ".join(sorted({row.backend for row in rows}))
-        raise _Unusable(f"has no backend {backend} with servers (it has: {known or 'none'})")
-    found = [(node, _of_node(of_backend, node, step["leaving"])) for node in step["nodes"]]
+        raise _UnusableBalancerError(f"has no backend {backend} with servers (it has: {known or 'none'})")
+    found = [(node, _find_node_servers(of_backend, node, step["leaving"])) for node in step["nodes"]]
     missing = [f"{node['name']} ({node['address'] or 'no address'})" for node, servers in found if not servers]
     if missing or not found:
-        raise _Unusable(
+        raise _UnusableBalancerError(
             f"has no server for {', '.join(missing) or 'the cluster'} in the backend {backend}: "
             "add one with that address or name, marked 'disabled', and reload HAProxy"
         )
     wanted = list(dict.fromkeys(row for _node, servers in found for row in servers))
     if all(row.weight == "0" for row in wanted):
         weightless = ", ".join(row.name for row in wanted)
-        raise _Unusable(f"would send no client to {weightless} in the backend {backend}: raise the weight above 0")
+        raise _UnusableBalancerError(
+            f"would send no client to {weightless} in the backend {backend}: raise the weight above 0"
+        )
     return wanted
 
 
-def _of_node(rows: list[_Row], node: Data, others: t.Iterable[Data]) -> list[_Row]:
+def _find_node_servers(rows: list[_ServerState], node: Data, others: t.Iterable[Data]) -> list[_ServerState]:
     """Return the servers with the address of a node, else those with its whole name that lead to none of the others.
 
     A name without its domain is not enough, because each site may have a ``dsm1``.
     """
-    by_address = [row for row in rows if names.spelling(node["address"]) in row.targets]
-    called = names.spellings((node["name"], node["host"]))
-    foreign = names.spellings(other["address"] for other in others)
-    by_name = [row for row in rows if called & {names.spelling(row.name), *row.targets}]
+    by_address = [row for row in rows if names.normalise_name(node["address"]) in row.targets]
+    called = names.normalise_names((node["name"], node["host"]))
+    foreign = names.normalise_names(other["address"] for other in others)
+    by_name = [row for row in rows if called & {names.normalise_name(row.name), *row.targets}]
     return by_address or [row for row in by_name if not foreign & row.targets]
 
 
-def _why_stuck(row: _Row, balancer: _Balancer) -> str:
+def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
     """Return why a server would get no client although HAProxy accepts ``enable server``, or an empty text."""
     if row.state & _UNRESOLVED or (row.fqdn and not row.address):
         return f"because {row.fqdn or 'its name'} has no address: give it one in DNS, or write it into the server line"
@@ -220,35 +232,39 @@ def _why_stuck(row: _Row, balancer: _Balancer) -> str:
     return ""
 
 
-def replaced(disable: t.Iterable[Server], enabled: Data) -> list[Server]:
+def select_replaced_servers(disable: t.Iterable[BackendServer], enabled: Data) -> list[BackendServer]:
     """Return those servers to disable whose backend has a new one, after the loop that enables them.
 
     So a failure leaves each backend with one cluster: never with none, and never with two.
     """
-    working = [result["__carry_out_server"] for result in _results(enabled) if not _why_unswitched(result, "enabled")]
+    working = [
+        result["__carry_out_server"]
+        for result in _read_loop_results(enabled)
+        if not _describe_failed_switch(result, "enabled")
+    ]
     served = {(server["balancer"], server["backend"]) for server in working}
     return [server for server in disable if (server["balancer"], server["backend"]) in served]
 
 
-def unswitched(enabled: Data, disabled: Data) -> str:
+def describe_unswitched_servers(enabled: Data, disabled: Data) -> str:
     """Return which servers the two loops over the module ``haproxy`` have not switched, or an empty text."""
-    problems = [_why_unswitched(result, "enabled") for result in _results(enabled)]
-    problems += [_why_unswitched(result, "disabled") for result in _results(disabled)]
+    problems = [_describe_failed_switch(result, "enabled") for result in _read_loop_results(enabled)]
+    problems += [_describe_failed_switch(result, "disabled") for result in _read_loop_results(disabled)]
     return " ".join(dict.fromkeys(filter(None, problems)))
 
 
-def _results(registered: Data) -> t.Sequence[Data]:
+def _read_loop_results(registered: Data) -> t.Sequence[Data]:
     return registered.get("results") or ()
 
 
-def _why_unswitched(result: Data, state: t.Literal["disabled", "enabled"]) -> str:
+def _describe_failed_switch(result: Data, state: t.Literal["disabled", "enabled"]) -> str:
     """The module reports success when HAProxy refuses a command."""
     server = result["__carry_out_server"]
     if result.get("unreachable"):
-        return f"{server['balancer']} has become unreachable: {why_failed(result)}."
+        return f"{server['balancer']} has become unreachable: {read_task_error_line(result)}."
     has_not = f"HAProxy on {server['balancer']} has not {state} {server['backend']}/{server['name']}"
     if not result.get("state_after"):
-        return f"{has_not}: {why_failed(result)}."
+        return f"{has_not}: {read_task_error_line(result)}."
     status = result["state_after"][0]["status"]
     is_switched = status.startswith("MAINT") if state == "disabled" else not status.startswith(("MAINT", "DRAIN"))
     return "" if is_switched else f"{has_not}, whose status is {status}."
@@ -262,17 +278,17 @@ def _warn_of_other_backends(balancers: t.Iterable[_Balancer], step: Data) -> lis
         f"HAProxy on {hosts} also has the nodes in {backends}, which the step does not switch, so the clients of "
         "another port, such as KMIP, do not follow. What to do: list each backend of DSM in the setting backend"
         f"{'' if step['trial'] else ', and switch its servers by hand now'}."
-        for backends, hosts in _group_balancers(balancers, lambda balancer: _left_out(balancer, step))
+        for backends, hosts in _group_balancers(balancers, lambda balancer: _list_unswitched_backends(balancer, step))
     ]
 
 
-def _left_out(balancer: _Balancer, step: Data) -> list[str]:
+def _list_unswitched_backends(balancer: _Balancer, step: Data) -> list[str]:
     """Return the other backends in which a node that leaves is enabled, or one that gets the clients is not."""
 
-    def of_nodes(nodes: t.Iterable[Data], others: t.Iterable[Data]) -> list[_Row]:
+    def of_nodes(nodes: t.Iterable[Data], others: t.Iterable[Data]) -> list[_ServerState]:
         # A balancer may reach a node at an address that only its servers tell.
         rows = [*balancer.enable, *balancer.disable, *balancer.others]
-        found = [row for node in nodes for one in rows for row in _of_node([one], node, others)]
+        found = [row for node in nodes for one in rows for row in _find_node_servers([one], node, others)]
         targets = {target for row in found for target in row.targets}
         return [row for row in balancer.others if row in found or row.targets & targets]
 
@@ -293,11 +309,11 @@ def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[str]:
     ]
 
 
-def _warn_of_lost(lost: list[str], step: Data) -> list[str]:
+def _warn_of_unreachable(lost: list[str], step: Data) -> list[str]:
     warning = (
         f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may send clients to other nodes. "
         f"What to do: before it gets clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
-        f"enabled in {', '.join(_backends(step))}."
+        f"enabled in {', '.join(_list_backends(step))}."
     )
     return [warning] if lost else []
 

@@ -4,14 +4,14 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Lists the hosts that an isolated node is kept from, so that it can warn if ``dsm_isolation_allow`` has one."""
+"""Lists the hosts that an isolated node must not reach, so that it can warn if ``dsm_isolation_allow`` has one."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ...module_utils._lifecycle.firewall import firewall_policy
-from ...module_utils._lifecycle.firewall.firewall_policy import Destination
+from ...module_utils._lifecycle.firewall.firewall_policy import AllowedDestination
 from .._settings import derived_variables, host_variables
 
 Variables = t.Mapping[str, t.Any]
@@ -19,7 +19,7 @@ Hostvars = t.Mapping[str, Variables]
 _SSH = 22
 
 
-def endpoints(
+def list_endpoints_to_block(
     hostvars: Hostvars, production: t.Iterable[Variables], delivery_hosts: t.Iterable[str], store: str
 ) -> list[dict[str, t.Any]]:
     """Return the option ``kept_from`` of module ``node_firewall``.
@@ -27,8 +27,10 @@ def endpoints(
     :param production: its endpoints. All their ports count, because those between nodes are the vendor's.
     """
     places = {
-        "production": [Destination(str(endpoint["address"])) for endpoint in production],
-        "production's delivery host": [one for host in delivery_hosts for one in _deliveries(host, store, hostvars)],
+        "production": [AllowedDestination(str(endpoint["address"])) for endpoint in production],
+        "production's delivery host": [
+            one for host in delivery_hosts for one in _list_delivery_destinations(host, store, hostvars)
+        ],
     }
     return [
         {"what": what, "address": destination.host, "port": destination.port}
@@ -38,19 +40,19 @@ def endpoints(
     ]
 
 
-def _deliveries(host: str, store: str, hostvars: Hostvars) -> list[Destination]:
+def _list_delivery_destinations(host: str, store: str, hostvars: Hostvars) -> list[AllowedDestination]:
     """Return where DSM delivers to a host. It may use another address than Ansible and the store do."""
-    known = host_variables.read(hostvars[host])
-    source = derived_variables.source(host, known)
+    known = host_variables.read_variables(hostvars[host])
+    source = derived_variables.derive_backup_source(host, known)
     if bucket := source.get("bucket"):
-        server = firewall_policy.destination(bucket.get("endpoint") if isinstance(bucket, t.Mapping) else None)
+        server = firewall_policy.parse_destination(bucket.get("endpoint") if isinstance(bucket, t.Mapping) else None)
         return [server] if server else []
     addresses = [
         source.get("address"),
-        derived_variables.address(host, known),
-        derived_variables.delivery_address(known),
+        derived_variables.derive_host_address(host, known),
+        derived_variables.find_delivery_address(known),
     ]
     is_on_store = bool(source and store) and not source.get("address")
     if is_on_store:
-        addresses.append(derived_variables.address(store, host_variables.read(hostvars[store])))
-    return [Destination(str(address), int(source.get("port") or _SSH)) for address in addresses if address]
+        addresses.append(derived_variables.derive_host_address(store, host_variables.read_variables(hostvars[store])))
+    return [AllowedDestination(str(address), int(source.get("port") or _SSH)) for address in addresses if address]

@@ -25,7 +25,7 @@ from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, module_loader
 
-from ...module_utils._base.process.site_commands import redact
+from ...module_utils._base.process.site_commands import redact_secrets
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import site_task_files
 from .._settings import controller_files, entry_checks
@@ -45,11 +45,11 @@ _SKIPPED = re.compile(r"(ansible\.(builtin|legacy)\.)?(command|expect|raw|script
 _SECRET_NAME = re.compile(r"secret|token|pass|pwd|auth|(^|_)key$", re.IGNORECASE)
 
 
-class Unusable(Exception):
+class UnusableTaskFileError(Exception):
     """A file is no list of tasks. The message quotes none of its text, which may have secrets."""
 
 
-class Contents(t.NamedTuple):
+class TaskFileContents(t.NamedTuple):
     """What a task file needs."""
 
     #: the file itself, and those that it includes by a fixed name
@@ -58,22 +58,22 @@ class Contents(t.NamedTuple):
     modules: list[str]
 
 
-def path_of(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
+def find_task_file(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
     """Return the path of a ready file or of an own one."""
     name = str(name).strip()
-    return str(READY_FILES / f"{name}.yml") if name in site_task_files.READY else _own(name, inventories)
+    return str(READY_FILES / f"{name}.yml") if name in site_task_files.READY else _find_own_file(name, inventories)
 
 
-def isolation_file(isolation: t.Any, inventories: t.Iterable[str] = ()) -> str:
+def find_isolation_file(isolation: t.Any, inventories: t.Iterable[str] = ()) -> str:
     """Return the path of the task file in ``dsm_isolation``, or an empty text if it names none."""
-    return _own(site_task_files.isolation_file({site_task_files.ISOLATION: isolation}), inventories)
+    return _find_own_file(site_task_files.read_isolation_file_name({site_task_files.ISOLATION: isolation}), inventories)
 
 
-def _own(name: str, inventories: t.Iterable[str]) -> str:
-    return _copy_in_kit(name) or controller_files.path(name, inventories)
+def _find_own_file(name: str, inventories: t.Iterable[str]) -> str:
+    return _find_copy_in_kit(name) or controller_files.find_controller_file(name, inventories)
 
 
-def _copy_in_kit(name: str) -> str:
+def _find_copy_in_kit(name: str) -> str:
     """Return the copy of a file if this run is one of a recovery kit that has it, or an empty text.
 
     The kit cannot write that path into the variable, which may be in a vault or have secrets beside the path.
@@ -87,59 +87,59 @@ def _copy_in_kit(name: str) -> str:
     return os.path.join(opened, copy) if copy else ""
 
 
-def contents(path: str) -> Contents:
-    """Read a task file and the files that it includes. Raises :class:`Unusable`."""
+def scan_task_file(path: str) -> TaskFileContents:
+    """Read a task file and the files that it includes. Raises :class:`UnusableTaskFileError`."""
     files = [path]
     modules: list[str] = []
     unread = [path]
     while unread:
         file = unread.pop(0)
-        for task in _tasks(document(file)):
-            for module, arguments in _actions(task):
+        for task in _walk_tasks(load_task_file(file)):
+            for module, arguments in _list_actions(task):
                 modules.append(module)
-                included = _included(file, arguments) if _INCLUDE.fullmatch(module) else ""
+                included = _find_included_file(file, arguments) if _INCLUDE.fullmatch(module) else ""
                 if included and included not in files:
                     files.append(included)
                     unread.append(included)
-    return Contents(files, list(dict.fromkeys(modules)))
+    return TaskFileContents(files, list(dict.fromkeys(modules)))
 
 
-def actions(path: str) -> list[tuple[str, t.Any]]:
-    """Return the module and the arguments of each task in one file. Raises :class:`Unusable`."""
-    return [action for task in _tasks(document(path)) for action in _actions(task)]
+def list_task_actions(path: str) -> list[tuple[str, t.Any]]:
+    """Return the module and the arguments of each task in one file. Raises :class:`UnusableTaskFileError`."""
+    return [action for task in _walk_tasks(load_task_file(path)) for action in _list_actions(task)]
 
 
-def document(path: str) -> list[t.Any]:
-    """Return one task file as lists, dictionaries and texts. Raises :class:`Unusable`."""
+def load_task_file(path: str) -> list[t.Any]:
+    """Return one task file as lists, dictionaries and texts. Raises :class:`UnusableTaskFileError`."""
     try:
         # This loader takes tags such as !vault for text.
         tasks = yaml.load(Path(path).read_bytes(), Loader=yaml.BaseLoader)
     except FileNotFoundError:
-        raise Unusable(f"{path} does not exist") from None
+        raise UnusableTaskFileError(f"{path} does not exist") from None
     except OSError as error:
-        raise Unusable(f"{path} cannot be read: {error.strerror}") from None
+        raise UnusableTaskFileError(f"{path} cannot be read: {error.strerror}") from None
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
-        raise Unusable(f"{path} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}") from None
+        raise UnusableTaskFileError(f"{path} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}") from None
     if isinstance(tasks, str) and tasks.startswith("$ANSIBLE_VAULT"):
-        raise Unusable(f"{path} is encrypted, but its secrets belong into variables of a vault")
+        raise UnusableTaskFileError(f"{path} is encrypted, but its secrets belong into variables of a vault")
     if not tasks or not isinstance(tasks, list) or not all(isinstance(task, dict) for task in tasks):
-        raise Unusable(f"{path} is not a list of tasks")
+        raise UnusableTaskFileError(f"{path} is not a list of tasks")
     if any("hosts" in task or "import_playbook" in task for task in tasks):
-        raise Unusable(f"{path} is a playbook, and not a list of tasks")
+        raise UnusableTaskFileError(f"{path} is a playbook, and not a list of tasks")
     return tasks
 
 
-def _tasks(listed: t.Any) -> t.Iterator[Data]:
+def _walk_tasks(listed: t.Any) -> t.Iterator[Data]:
     """Yield the tasks of a list, also those in blocks."""
     for task in listed if isinstance(listed, list) else ():
         if isinstance(task, dict) and "block" in task:
-            yield from (inner for part in _BLOCKS for inner in _tasks(task.get(part)))
+            yield from (inner for part in _BLOCKS for inner in _walk_tasks(task.get(part)))
         elif isinstance(task, dict):
             yield task
 
 
-def _actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
+def _list_actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
     """Yield the keys of a task that are no keywords of Ansible, with their values."""
     for key, value in task.items():
         if key in ("action", "local_action"):
@@ -149,7 +149,7 @@ def _actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
             yield key, value
 
 
-def _included(including: str, arguments: t.Any) -> str:
+def _find_included_file(including: str, arguments: t.Any) -> str:
     """Return the file that a task includes, or an empty text if only the run can tell."""
     name = str(arguments.get("file", "") if isinstance(arguments, dict) else arguments).strip()
     if not name or "{{" in name:
@@ -159,36 +159,36 @@ def _included(including: str, arguments: t.Any) -> str:
     return os.path.normpath(os.path.join(os.path.dirname(including), name))
 
 
-def problems(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
+def check_task_files(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
     """Return why the task files in ``dsm_isolation``, or in a variable with steps, could not run on this controller."""
     if variable == site_task_files.ISOLATION:
-        path = isolation_file(value, inventories)
-        return _of_file(variable, path, site_task_files.FIREWALL) if path else []
-    reasons = entry_checks.of_task_steps(variable, value)
-    for step in site_task_files.automatic(value):
-        reasons += _of_file(variable, path_of(step["tasks"], inventories), ", ".join(site_task_files.READY))
-        reasons += _of_library(variable, str(step["tasks"]))
+        path = find_isolation_file(value, inventories)
+        return _check_file(variable, path, site_task_files.FIREWALL) if path else []
+    reasons = entry_checks.check_task_step_keys(variable, value)
+    for step in site_task_files.select_automatic_steps(value):
+        reasons += _check_file(variable, find_task_file(step["tasks"], inventories), ", ".join(site_task_files.READY))
+        reasons += _check_library(variable, str(step["tasks"]))
     return list(dict.fromkeys(reasons))
 
 
-def _of_file(variable: str, path: str, instead: str) -> list[Reason]:
+def _check_file(variable: str, path: str, instead: str) -> list[Reason]:
     try:
-        modules = contents(path).modules
-    except Unusable as error:
+        modules = scan_task_file(path).modules
+    except UnusableTaskFileError as error:
         return Reasons.of("STEPS_INVALID", f"{variable}: {error}", f"name a file with Ansible tasks, or {instead}")
     missing, removed = [], Reasons()
     for module in modules:
         try:
-            if not _is_known(module):
+            if not _is_known_module(module):
                 missing.append(module)
         except AnsibleError as error:
             said = " ".join(str(error).split()).rstrip(".")
             message = f"{variable}: {os.path.basename(path)} uses {module}, which Ansible refuses: {said}"
             removed.add("STEPS_INVALID", message, "replace that module")
-    return [*removed, *_of_missing(variable, path, missing)]
+    return [*removed, *_explain_missing_modules(variable, path, missing)]
 
 
-def _of_missing(variable: str, path: str, missing: t.Sequence[str]) -> list[Reason]:
+def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str]) -> list[Reason]:
     if not missing:
         return []
     collections = sorted({".".join(module.split(".")[:2]) for module in missing if module.count(".") > 1} - _OF_CORE)
@@ -201,12 +201,12 @@ def _of_missing(variable: str, path: str, missing: t.Sequence[str]) -> list[Reas
 
 
 @functools.lru_cache(maxsize=None)
-def _is_known(module: str) -> bool:
+def _is_known_module(module: str) -> bool:
     """Raises :class:`AnsibleError` for a module that was removed."""
     return any(loader.find_plugin_with_context(module).resolved for loader in (module_loader, action_loader))
 
 
-def _of_library(variable: str, name: str) -> list[Reason]:
+def _check_library(variable: str, name: str) -> list[Reason]:
     ready = site_task_files.READY.get(name)
     if not ready or not ready.library or importlib.util.find_spec(ready.library):
         return []
@@ -214,34 +214,34 @@ def _of_library(variable: str, name: str) -> list[Reason]:
     return Reasons.of("STEPS_INVALID", message, f"install it beside ansible-core: pip install {ready.package}")
 
 
-def of_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
-    """Return the :func:`problems` of ``dsm_open_service_steps`` for a task."""
-    return [reason.as_dict() for reason in problems("dsm_open_service_steps", steps, inventories)]
+def check_redirect_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
+    """Return the :func:`check_task_files` of ``dsm_open_service_steps`` for a task."""
+    return [reason.as_dict() for reason in check_task_files("dsm_open_service_steps", steps, inventories)]
 
 
-def untried(steps: t.Any, inventories: t.Sequence[str]) -> site_task_files.Findings:
+def list_unrehearsed_steps(steps: t.Any, inventories: t.Sequence[str]) -> site_task_files.RedirectFindings:
     """Return what a rehearsal cannot prove of the steps of a site. The ready files say that themselves."""
     claims = []
-    for number, step in enumerate(site_task_files.listed(steps), 1):
-        kind = site_task_files.kind_of(step)
+    for number, step in enumerate(site_task_files.list_steps(steps), 1):
+        kind = site_task_files.classify_redirect_step(step)
         if kind == "command":
             claims.append(f"that step {number} redirects clients: no rehearsal runs its command")
         elif kind == "hand":
             claims.append("that people redirect clients by hand, and how long they take")
         elif str(step["tasks"]).strip() not in site_task_files.READY:
-            claims.append(_untried_of_own(path_of(step["tasks"], inventories)))
-    return site_task_files.Findings(warnings=[], untried=claims, ttl=0)
+            claims.append(_describe_untried_file(find_task_file(step["tasks"], inventories)))
+    return site_task_files.RedirectFindings(warnings=[], untried=claims, ttl=0)
 
 
-def _untried_of_own(path: str) -> str:
-    skipped = ", ".join(filter(_SKIPPED.fullmatch, contents(path).modules))
+def _describe_untried_file(path: str) -> str:
+    skipped = ", ".join(filter(_SKIPPED.fullmatch, scan_task_file(path).modules))
     return (
         f"that {os.path.basename(path)} can make its changes: it ran in check mode, "
         f"which skips {skipped or 'each module that has none'}"
     )
 
 
-def failure(result: Data, task: Data, steps: t.Any) -> str:
+def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
     """Return a sentence about a task that has failed, without the secrets of the steps that it may belong to."""
     if not task:
         return "Ansible could not include a task file, and has said why above."
@@ -251,7 +251,9 @@ def failure(result: Data, task: Data, steps: t.Any) -> str:
         return f"{where} has failed, and no_log hides why."
     said = " ".join(dict.fromkeys(f"{end.get('msg') or ''} {end.get('stderr') or ''}" for end in ends or [result]))
     settings = [
-        setting for step in site_task_files.with_tasks(steps) for setting in site_task_files.settings_of(step).items()
+        setting
+        for step in site_task_files.select_task_file_steps(steps)
+        for setting in site_task_files.read_step_settings(step).items()
     ]
     secrets = [str(value).strip() for key, value in settings if _SECRET_NAME.search(str(key))]
-    return f"{where} says: {' '.join(redact(said, secrets).split()).rstrip('.') or 'nothing'}."
+    return f"{where} says: {' '.join(redact_secrets(said, secrets).split()).rstrip('.') or 'nothing'}."

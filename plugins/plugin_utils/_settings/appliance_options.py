@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads from ``dsm_appliance`` what tasks on other hosts than a node need."""
+"""Reads the port of the API from ``dsm_appliance``, for tasks that do not run on a node."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import typing as t
 from ...module_utils._base.settings import appliance
 
 
-def port(given: t.Any, of_service: bool = False) -> int:
+def read_api_port(given: t.Any, of_service: bool = False) -> int:
     """Return the port of the API on the nodes, or under the service name. ``given`` is ``dsm_appliance``."""
-    settings = appliance.read(given)
+    settings = appliance.parse_appliance(given)
     return settings.port_of_service if of_service else settings.api_port

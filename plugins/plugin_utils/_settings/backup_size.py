@@ -16,7 +16,7 @@ from datetime import datetime, timedelta
 
 from ...module_utils._base.parsers import cron, durations
 from ...module_utils._base.reasons import Reason
-from ...module_utils._report.formatting import size as readable
+from ...module_utils._report.formatting import format_size as readable
 from ...module_utils._store.retention import free_space, retention_history
 
 GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "accounts": 1_000}
@@ -27,7 +27,7 @@ HEADROOM = 0.1
 _CENTURY = 36500 * durations.DAY
 
 
-def backup_size(
+def estimate_backup_size(
     objects: t.Mapping[str, float], seen: t.Sequence[int] = (), objects_then: t.Mapping[str, float] | None = None
 ) -> int:
     """Estimate the size of one backup in bytes.
@@ -39,66 +39,66 @@ def backup_size(
     wrong = sorted({*objects, *(objects_then or {})} - set(GUIDELINE))
     if wrong:
         raise ValueError(f"{', '.join(wrong)} is none of {', '.join(GUIDELINE)}")
-    ahead = _by_guideline(objects)
+    ahead = _estimate_by_guideline(objects)
     if not seen:
         return ahead
-    then = _by_guideline(objects_then or {})
+    then = _estimate_by_guideline(objects_then or {})
     return math.ceil(seen[-1] * max(1.0, ahead / then)) if then else max(seen[-3:])
 
 
-def copies(known: t.Mapping[str, t.Any], now: datetime) -> int | None:
+def count_retained_backups(known: t.Mapping[str, t.Any], now: datetime) -> int | None:
     """Return how many backups retention keeps at most, or None if it does not delete any.
 
     :param known: the variables of retention, and ``schedule``
     """
     keep, most = (int(known.get(name) or 0) for name in ("dsm_keep", "dsm_max_copies"))
-    max_age, keep_within = (_duration(known, name) for name in ("dsm_max_age", "dsm_keep_within"))
-    counts = history_counts(known)
-    schedule = cron.parse(str(known["schedule"])) if known.get("schedule") else None
-    limits = [max(most, _firings(schedule, now, keep_within) if schedule else 0)] if most else []
+    max_age, keep_within = (_read_duration(known, name) for name in ("dsm_max_age", "dsm_keep_within"))
+    counts = read_history_counts(known)
+    schedule = cron.parse_cron_schedule(str(known["schedule"])) if known.get("schedule") else None
+    limits = [max(most, _count_firings(schedule, now, keep_within) if schedule else 0)] if most else []
     if max_age and schedule:
-        limits.append(_firings(schedule, now, max_age))
+        limits.append(_count_firings(schedule, now, max_age))
     if not limits:
         return None
     recent = max(keep or 3, min(limits))
-    interval = _interval(schedule, now) if schedule and counts else 0.0
-    return recent + retention_history.count_beyond(counts, recent * interval, interval)
+    interval = _estimate_interval(schedule, now) if schedule and counts else 0.0
+    return recent + retention_history.count_history_backups(counts, recent * interval, interval)
 
 
-def history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
+def read_history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
     """Return ``dsm_keep_history`` with numbers. Raises ValueError if it is wrong."""
     counts = known.get("dsm_keep_history") or {}
-    for problem in retention_history.problems("dsm_keep_history", counts):
+    for problem in retention_history.check_history_counts("dsm_keep_history", counts):
         raise ValueError(problem)
     return {kind: int(count or 0) for kind, count in counts.items()}
 
 
-def _duration(known: t.Mapping[str, t.Any], name: str) -> timedelta:
+def _read_duration(known: t.Mapping[str, t.Any], name: str) -> timedelta:
     """Return a variable that is a duration, 0 if it has no value. Raises ValueError if it is unclear."""
-    if durations.is_unclear(known.get(name)):
-        raise ValueError(durations.refusal(name, known[name]).message)
-    return timedelta(seconds=min(durations.seconds(known.get(name)) or 0, _CENTURY))
+    if durations.is_invalid_duration(known.get(name)):
+        raise ValueError(durations.build_duration_refusal(name, known[name]).message)
+    return timedelta(seconds=min(durations.parse_duration(known.get(name)) or 0, _CENTURY))
 
 
-def _interval(schedule: cron.Schedule, now: datetime) -> float:
+def _estimate_interval(schedule: cron.CronSchedule, now: datetime) -> float:
     """Return the mean number of seconds between two backups, over four weeks."""
     period = timedelta(weeks=4)
-    return period.total_seconds() / max(1, _firings(schedule, now, period))
+    return period.total_seconds() / max(1, _count_firings(schedule, now, period))
 
 
-def _firings(schedule: cron.Schedule, now: datetime, within: timedelta) -> int:
+def _count_firings(schedule: cron.CronSchedule, now: datetime, within: timedelta) -> int:
     """Count how often a schedule fires in a period that begins now."""
     if schedule.every:
         return int(within / schedule.every)
     fired = 0
-    moment = schedule.next_after(now)
+    moment = schedule.find_next_firing(now)
     while moment <= now + within and fired < 100_000:
         fired += 1
-        moment = schedule.next_after(moment)
+        moment = schedule.find_next_firing(moment)
     return fired
 
 
-def forecast(
+def forecast_store_space(
     size: int, kept: int | None, free: int, stored: int, store: str, history: int = 0
 ) -> tuple[list[str], list[Reason]]:
     """Return lines about the space that the backups need, and a reason if the store is too small.
@@ -109,7 +109,7 @@ def forecast(
     if kept is None:
         number = int((free / (1 + HEADROOM)) // size) if size else 0
         return [f"A backup has about {readable(size)}. Retention deletes none; {store} has room for {number} more."], []
-    need = free_space.with_headroom(size * kept, HEADROOM)
+    need = free_space.add_headroom(size * kept, HEADROOM)
     line = f"A backup has about {readable(size)}. Retention keeps {kept}, which need {readable(need)}; {store} has "
     line += f"{readable(free + stored)}."
     if need <= free + stored:
@@ -125,7 +125,7 @@ def forecast(
     return [], [reason]
 
 
-def _by_guideline(objects: t.Mapping[str, float]) -> int:
+def _estimate_by_guideline(objects: t.Mapping[str, float]) -> int:
     """Estimate by the kind with the highest share, because the guideline has no size for a single object."""
     share = max((float(objects.get(kind) or 0) / number for kind, number in GUIDELINE.items()), default=0.0)
     return math.ceil(GUIDELINE_BYTES * share)

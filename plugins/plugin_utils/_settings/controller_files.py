@@ -17,7 +17,7 @@ import typing as t
 _SEARCHED = " (searched in "
 
 
-def path(given: t.Any, inventories: t.Iterable[str] = ()) -> str:
+def find_controller_file(given: t.Any, inventories: t.Iterable[str] = ()) -> str:
     """Return the path of a file or directory on the controller.
 
     If a relative path does not exist, the returned text also names the searched directories, so that they appear in
@@ -37,7 +37,7 @@ def path(given: t.Any, inventories: t.Iterable[str] = ()) -> str:
     return f"{name}{_SEARCHED}{' and '.join(places)})"
 
 
-def on(given: t.Any, host: str) -> str:
+def resolve_output_path(given: t.Any, host: str) -> str:
     """Return the path of a file that is written on the controller or on another host.
 
     A relative path starts in the working directory on the controller, and in the home directory on another host.
@@ -48,8 +48,8 @@ def on(given: t.Any, host: str) -> str:
     return os.path.realpath(os.path.expanduser(name)) if name else ""
 
 
-def paths(given: t.Any, inventories: t.Iterable[str] = ()) -> t.Any:
-    """Apply :func:`path` to one path, or to each path in a list."""
+def find_controller_files(given: t.Any, inventories: t.Iterable[str] = ()) -> t.Any:
+    """Apply :func:`find_controller_file` to one path, or to each path in a list."""
     if isinstance(given, (list, tuple)):
-        return [path(item, inventories) for item in given]
-    return path(given, inventories)
+        return [find_controller_file(item, inventories) for item in given]
+    return find_controller_file(given, inventories)

@@ -14,49 +14,53 @@ from ...module_utils._base import names
 Known = t.Mapping[str, t.Any]
 
 
-def address(host: str, known: Known) -> str:
+def derive_host_address(host: str, known: Known) -> str:
     """Return ``dsm_address``. The default is ``ansible_host`` or the name of the host, if that is an address."""
     reached = str(known.get("ansible_host") or host)
-    return str(known.get("dsm_address") or names.address(reached) or "")
+    return str(known.get("dsm_address") or names.parse_address(reached) or "")
 
 
-def addresses_of_others(stores: t.Mapping[str, Known], delivery_hosts: t.Mapping[str, Known]) -> list[tuple[str, str]]:
+def list_store_and_delivery_addresses(
+    stores: t.Mapping[str, Known], delivery_hosts: t.Mapping[str, Known]
+) -> list[tuple[str, str]]:
     """Return these hosts, each with every address that its variables tell. Names are not resolved."""
-    found = [(host, address(host, known)) for host, known in {**stores, **delivery_hosts}.items()]
-    return found + [(host, str(source(host, known).get("address") or "")) for host, known in delivery_hosts.items()]
+    found = [(host, derive_host_address(host, known)) for host, known in {**stores, **delivery_hosts}.items()]
+    return found + [
+        (host, str(derive_backup_source(host, known).get("address") or "")) for host, known in delivery_hosts.items()
+    ]
 
 
-def delivery_address(known: Known) -> str:
+def find_delivery_address(known: Known) -> str:
     """Return the server to which ``dsm_backup`` has DSM deliver by SCP, or an empty text."""
-    destination = _destination(known.get("dsm_backup"))
+    destination = _read_scp_destination(known.get("dsm_backup"))
     return destination[0] if destination else ""
 
 
-def source(host: str, known: Known) -> dict[str, t.Any]:
+def derive_backup_source(host: str, known: Known) -> dict[str, t.Any]:
     """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if that has path and user.
 
     ``audit_log`` says that the backups of the audit log are delivered there, too.
     """
-    found = _source(host, known)
+    found = _build_source(host, known)
     is_shared = takes_audit_logs(found, known.get("dsm_backup"), known.get("dsm_audit_backup"))
     return {"audit_log": True, **found} if is_shared else found
 
 
 def takes_audit_logs(source: Known, backup: t.Any, audit_backup: t.Any) -> bool:
     """Whether both kinds of backups have one destination, and a source takes every name in it."""
-    same_place = _destination(backup) == _destination(audit_backup) != ()
-    return same_place and str(source.get("path")).endswith(f"{_destination(backup)[-1]}/*")
+    same_place = _read_scp_destination(backup) == _read_scp_destination(audit_backup) != ()
+    return same_place and str(source.get("path")).endswith(f"{_read_scp_destination(backup)[-1]}/*")
 
 
-def _destination(section: t.Any) -> tuple[str, ...]:
+def _read_scp_destination(section: t.Any) -> tuple[str, ...]:
     """Return server and directory of a backup section of ``config.yaml``; empty if it has none."""
     scp = section.get("scp") if isinstance(section, t.Mapping) and section.get("state") != "absent" else None
     if not isinstance(scp, t.Mapping) or not scp.get("path"):
         return ()
-    return names.spelling(str(scp.get("server_ip"))), posixpath.normpath(str(scp["path"]))
+    return names.normalise_name(str(scp.get("server_ip"))), posixpath.normpath(str(scp["path"]))
 
 
-def _source(host: str, known: Known) -> dict[str, t.Any]:
+def _build_source(host: str, known: Known) -> dict[str, t.Any]:
     if known.get("dsm_backup_source"):
         return dict(known["dsm_backup_source"])
     backup = known.get("dsm_backup")
@@ -66,13 +70,13 @@ def _source(host: str, known: Known) -> dict[str, t.Any]:
     return {
         "name": host,
         # ansible_host may be a name that only the controller knows.
-        "address": names.address(str(known.get("ansible_host") or "")) or str(scp.get("server_ip") or host),
+        "address": names.parse_address(str(known.get("ansible_host") or "")) or str(scp.get("server_ip") or host),
         "user": str(scp["username"]),
         "path": f"{str(scp['path']).rstrip('/')}/*",
     }
 
 
-def value(variable: str, host: str, known: Known) -> t.Any:
+def derive_variable(variable: str, host: str, known: Known) -> t.Any:
     """Return a variable of a host from the inventory, or its derived value."""
-    derive = {"dsm_address": address, "dsm_backup_source": source}.get(variable)
+    derive = {"dsm_address": derive_host_address, "dsm_backup_source": derive_backup_source}.get(variable)
     return derive(host, known) if derive else known.get(variable)

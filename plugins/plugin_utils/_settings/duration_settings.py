@@ -46,75 +46,79 @@ OPTIONS_OF_STEPS = (
 )
 
 
-def convert_options(arguments: Data, task_vars: Data) -> tuple[dict[str, t.Any], list[Reason]]:
+def convert_duration_options(arguments: Data, task_vars: Data) -> tuple[dict[str, t.Any], list[Reason]]:
     """Return the arguments of a module with durations in seconds and without unclear ones, and why those are."""
     converted = dict(arguments)
     reasons = []
     for option, value in arguments.items():
         if option in WITH_OPTIONS and isinstance(value, t.Mapping):
-            converted[option], of_suboptions = convert_options(value, task_vars)
+            converted[option], of_suboptions = convert_duration_options(value, task_vars)
             reasons += of_suboptions
         elif option in OPTIONS and isinstance(value, str) and value.strip():
-            converted[option] = durations.seconds(value)
+            converted[option] = durations.parse_duration(value)
             if converted[option] is None:
                 del converted[option]
-                reasons.append(_refusal(option, value, task_vars))
+                reasons.append(_build_refusal(option, value, task_vars))
     return converted, reasons
 
 
-def require_clear_steps(settings: setting_lookup.Settings, task_vars: Data, evaluate: setting_lookup.Evaluate) -> None:
+def require_valid_step_durations(
+    settings: setting_lookup.Settings, task_vars: Data, evaluate: setting_lookup.Evaluate
+) -> None:
     """Raise :class:`Refused` if a step of a plan would stumble over a duration."""
     given = {name: evaluate(task_vars.get(name)) for name in OPTIONS_OF_STEPS}
-    given.update(settings.of_play(_VARIABLES_OF_STEPS))
-    read_all(given, task_vars)
+    given.update(settings.read_for_play(_VARIABLES_OF_STEPS))
+    parse_durations(given, task_vars)
 
 
-def read_all(given: Data, task_vars: Data) -> dict[str, float]:
+def parse_durations(given: Data, task_vars: Data) -> dict[str, float]:
     """Return variables in seconds, 0 for those without a value. Raises :class:`Refused` with all unclear ones."""
-    if reasons := _refusals(given, task_vars):
-        raise refused(reasons)
-    return {name: durations.seconds(value) or 0 for name, value in given.items()}
+    if reasons := _list_refusals(given, task_vars):
+        raise build_duration_error(reasons)
+    return {name: durations.parse_duration(value) or 0 for name, value in given.items()}
 
 
-def refused(reasons: t.Sequence[Reason]) -> Refused:
+def build_duration_error(reasons: t.Sequence[Reason]) -> Refused:
     """Return the error about unclear durations."""
     return Refused("A duration is not understood.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
 
 
-def problems(given: Data) -> list[dict[str, t.Any]]:
+def check_durations(given: Data) -> list[dict[str, t.Any]]:
     """Return why durations are not understood, given by the names of their variables."""
-    return [reason.as_dict() for reason in _refusals(given, {})]
+    return [reason.as_dict() for reason in _list_refusals(given, {})]
 
 
-def _refusals(given: Data, literals: Data) -> list[Reason]:
-    return [_refusal(name, value, literals) for name, value in given.items() if durations.is_unclear(value)]
+def _list_refusals(given: Data, literals: Data) -> list[Reason]:
+    return [
+        _build_refusal(name, value, literals) for name, value in given.items() if durations.is_invalid_duration(value)
+    ]
 
 
-def _refusal(name: str, value: t.Any, literals: Data) -> Reason:
+def _build_refusal(name: str, value: t.Any, literals: Data) -> Reason:
     """Return the refusal of a value by the name of a public variable that has this very text, else by ``name``."""
     holders = [
         holder
         for holder, text in literals.items()
         if isinstance(text, str) and text == value and not holder.startswith("_")
     ]
-    return durations.refusal(name if name in holders or not holders else holders[0], value)
+    return durations.build_duration_refusal(name if name in holders or not holders else holders[0], value)
 
 
 @setting_lookup.reads_undefined
 @jinja2.pass_context
-def seconds(context: t.Any, name: str) -> int | float | jinja2.Undefined:
+def read_variable_seconds(context: t.Any, name: str) -> int | float | jinja2.Undefined:
     """Return a variable of a role in seconds, 0 if it has no value: ``'join_node_timeout' | ..._seconds``."""
     value = context.resolve(name)
     if isinstance(value, jinja2.Undefined):
         return value
-    if not durations.is_unclear(value):
-        return durations.seconds(value) or 0
+    if not durations.is_invalid_duration(value):
+        return durations.parse_duration(value) or 0
     # The default of the variable may be a variable of the inventory.
-    origins = {origin: setting_lookup.setting(context, origin) for origin in variables.DURATIONS}
-    reason = _refusal(name, value, origins)
+    origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
+    reason = _build_refusal(name, value, origins)
     raise AnsibleFilterError(f"{reason.code}: {reason.message}. What to do: {reason.remedy}.")
 
 
-def in_words(value: t.Any) -> str:
+def format_duration_setting(value: t.Any) -> str:
     """Format a duration for people, whether it is given with units or in seconds."""
-    return formatting.duration(durations.seconds(value))
+    return formatting.format_seconds(durations.parse_duration(value))

@@ -25,7 +25,7 @@ Filter = t.Callable[..., t.Any]
 _PATCHED = {(2, 16): 14, (2, 17): 7, (2, 18): 1}
 
 
-def marking(function: Filter) -> Filter:
+def mark_results_unsafe(function: Filter) -> Filter:
     """Return the same filter, but the result of a template that uses it is never evaluated again."""
     if not host_variables.BEFORE_2_19:
         return function
@@ -40,12 +40,12 @@ def marking(function: Filter) -> Filter:
     return marked
 
 
-def as_text(value: t.Any) -> t.Any:
+def pass_host_value(value: t.Any) -> t.Any:
     """Return a value from ``hostvars`` as it is, in a template that needs no other filter."""
     return value
 
 
-def notes(version: str = __version__) -> list[str]:
+def list_unpatched_ansible_notes(version: str = __version__) -> list[str]:
     """Return a note if this release of ansible-core lacks the patch, which other playbooks and roles may need."""
     major, minor, rest = version.split(".")[:3]
     patched = _PATCHED.get((int(major), int(minor)), 0)

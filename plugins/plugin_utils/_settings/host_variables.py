@@ -26,7 +26,7 @@ _OURS = re.compile("(?i)dsm[_-]")
 BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
-def read(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict[str, t.Any]:
+def read_variables(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict[str, t.Any]:
     """Return the variables that are set and can be read."""
     found: dict[str, t.Any] = {}
     for name in names:
@@ -38,49 +38,49 @@ def read(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict
     return found
 
 
-def evaluated(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, t.Any]:
+def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, t.Any]:
     """Return variables as plain values, without those whose templates cannot be evaluated."""
     found: dict[str, t.Any] = {}
-    for name, value in read(known, names).items():
+    for name, value in read_variables(known, names).items():
         with contextlib.suppress(*FAILURES):
-            found[name] = _plain(value)
+            found[name] = _evaluate_value(value)
     return found
 
 
-def ours(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], dict[str, str]]:
+def read_dsm_variables(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], dict[str, str]]:
     """Return all variables whose names begin like those of this collection, and why others cannot be read."""
     found: dict[str, t.Any] = {}
     broken: dict[str, str] = {}
     for name in [name for name in known if _OURS.match(str(name))]:
         try:
-            found[name] = _plain(known[name])
+            found[name] = _evaluate_value(known[name])
         except FAILURES as error:
-            broken[name] = _message(error)
+            broken[name] = _describe_error(error)
     return found, broken
 
 
-def failures(names: t.Iterable[str], value_of: t.Callable[[str], t.Any]) -> dict[str, str]:
+def find_unreadable_variables(names: t.Iterable[str], value_of: t.Callable[[str], t.Any]) -> dict[str, str]:
     """Return the message of Ansible for each variable that cannot be read. It may quote secrets."""
     found = {}
     for name in names:
         try:
-            _plain(value_of(name))
+            _evaluate_value(value_of(name))
         except FAILURES as error:
-            found[name] = _message(error)
+            found[name] = _describe_error(error)
     return found
 
 
-def _message(error: Exception) -> str:
+def _describe_error(error: Exception) -> str:
     """Return what Ansible says of a failure. In a filter, ansible-core 2.19 names a closed vault in the cause."""
     return f"{error} {error.__cause__ or ''}".strip()
 
 
-def never_templated(value: t.Any) -> t.Any:
+def protect_from_templating(value: t.Any) -> t.Any:
     """Return a copy of a value in which Ansible leaves ``{{ ... }}`` as it is."""
     if isinstance(value, t.Mapping):
-        return {str(key): never_templated(item) for key, item in value.items()}
+        return {str(key): protect_from_templating(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [never_templated(item) for item in value]
+        return [protect_from_templating(item) for item in value]
     if not isinstance(value, str):
         return value
     if BEFORE_2_19:
@@ -90,12 +90,12 @@ def never_templated(value: t.Any) -> t.Any:
     return "".join(iter(value))
 
 
-def _plain(value: t.Any) -> t.Any:
+def _evaluate_value(value: t.Any) -> t.Any:
     """Convert a value to plain types, which also evaluates templates and decrypts vaults in it."""
     if isinstance(value, t.Mapping):
-        return {key if isinstance(key, bool) else str(key): _plain(item) for key, item in value.items()}
+        return {key if isinstance(key, bool) else str(key): _evaluate_value(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(item) for item in value]
+        return [_evaluate_value(item) for item in value]
     if value is None or isinstance(value, (bool, int, float)):
         return value
     text = str(value)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds slips in the settings of retention that are valid values, and would delete more than people mean. Pure."""
+"""Finds retention settings that are valid, but would delete more backups than people intend. Pure."""
 
 from __future__ import annotations
 
@@ -26,35 +26,40 @@ _STRAY_WORDS = "_raw_params"
 _MOST_MONTHS = 24
 
 
-def find_slips(names: t.Collection[str], given: Known) -> list[Reason]:
+def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Reason]:
     """Return why a run that deletes does not begin.
 
     :param names: those of all variables of the store
     :param given: the values of :data:`AGES` and :data:`HISTORY`
     """
-    return [*_split_options(names), *_mistyped_names(names), *_unindented_history(names, given), *_months(given)]
+    return [
+        *_check_split_options(names),
+        *_check_mistyped_names(names),
+        *_check_history_indentation(names, given),
+        *_check_minutes_or_months(given),
+    ]
 
 
-def _split_options(names: t.Collection[str]) -> t.Iterator[Reason]:
+def _check_split_options(names: t.Collection[str]) -> t.Iterator[Reason]:
     if _STRAY_WORDS in names:
         why = "Ansible has split an option -e at a blank, so that 30 days would be 30 seconds"
         yield Reason("VARIABLE_TYPE", why, "write durations without blanks, such as -e dsm_max_age=30d")
 
 
-def _mistyped_names(names: t.Collection[str]) -> t.Iterator[Reason]:
+def _check_mistyped_names(names: t.Collection[str]) -> t.Iterator[Reason]:
     for name in names:
         near = difflib.get_close_matches(name.lower(), _KEEPING, 1, 0.87)
         if near and name not in variables.BY_NAME:
             yield Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")
 
 
-def _unindented_history(names: t.Collection[str], given: Known) -> t.Iterator[Reason]:
+def _check_history_indentation(names: t.Collection[str], given: Known) -> t.Iterator[Reason]:
     beside = [period for period in _PERIODS if period in names]
     if HISTORY in names and not given.get(HISTORY) and beside:
         yield Reason("VARIABLE_TYPE", f"{HISTORY} is empty", f"indent {' and '.join(beside)} below it")
 
 
-def _months(given: Known) -> t.Iterator[Reason]:
+def _check_minutes_or_months(given: Known) -> t.Iterator[Reason]:
     for name in AGES:
         amount = re.fullmatch(r"([0-9]+) *m", str(given.get(name)).strip())
         if amount and 0 < int(amount[1]) <= _MOST_MONTHS:

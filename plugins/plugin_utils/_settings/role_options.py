@@ -90,18 +90,18 @@ _OWN = {
 _RESTORING = ("open_service", "rehearsal")
 
 
-def standing_for(names: t.Iterable[str], role: str) -> list[dict[str, str]]:
+def map_options_to_variables(names: t.Iterable[str], role: str) -> list[dict[str, str]]:
     """Return each ``option`` among these names that stands for a ``variable`` in a role. A later one wins."""
     names = list(names)
-    inherited = standing_for(names, "dr_restore") if role in _RESTORING else []
+    inherited = map_options_to_variables(names, "dr_restore") if role in _RESTORING else []
     own = {name: _OWN.get(name) or _SHARED.get(name[len(role) + 1 :]) for name in names if name.startswith(f"{role}_")}
     return inherited + [{"option": name, "variable": variable} for name, variable in own.items() if variable]
 
 
-def by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mapping[str, str]]) -> dict[str, t.Any]:
+def key_values_by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mapping[str, str]]) -> dict[str, t.Any]:
     """Return the values of options by their variables, as plain values.
 
-    :param given: the options in the same order, as :func:`standing_for` returns them
+    :param given: the options in the same order, as :func:`map_options_to_variables` returns them
     """
     found = {option["variable"]: value for option, value in zip(given, values)}
-    return host_variables.evaluated(found, found)
+    return host_variables.evaluate_variables(found, found)

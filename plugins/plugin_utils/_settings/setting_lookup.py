@@ -19,14 +19,14 @@ from ansible import template
 from ansible.errors import AnsibleUndefinedVariable
 
 from ...module_utils._base.settings import variables
-from ...module_utils._base.settings.variables import SameAs, Scope
+from ...module_utils._base.settings.variables import SameAs, VariableScope
 from . import host_variables
 
 #: The fact with the options that the calling role got, by the names of the variables that they stand for
 OPTIONS = "__carry_out_options"
 #: The variable that names this role. Facts outlive a role, so the options only count for tasks that have it.
 CALLING_ROLE = "carry_out_entry"
-#: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see _selection.py)
+#: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see host_selection.py)
 SELECTION = "__dsm_selection"
 #: Types for which 0 and false are values
 _COUNTED = ("int", "float", "bool", variables.DURATION)
@@ -63,22 +63,22 @@ class Settings:
             return given
         default = variables.BY_NAME[name].default
         if not isinstance(default, SameAs):
-            return variables.default_of(name)
+            return variables.find_variable_default(name)
         other, _dot, key = default.path.partition(".")
         inherited = self.value(other, host, anywhere)
         if key:
-            return self._evaluate_of_host(inherited.get(key)) or variables.default_of(name)
+            return self._evaluate_of_host(inherited.get(key)) or variables.find_variable_default(name)
         return inherited
 
     def has_option(self, name: str) -> bool:
         """Return whether the role that runs got the option that stands for a variable."""
         return name in self._options
 
-    def of_play(self, names: t.Iterable[str]) -> dict[str, t.Any]:
+    def read_for_play(self, names: t.Iterable[str]) -> dict[str, t.Any]:
         """Return those variables of the host of the task that are set and can be read, as plain values."""
         return self._readable(names, None)
 
-    def of_host(self, host: str, names: t.Iterable[str]) -> dict[str, t.Any]:
+    def read_for_host(self, host: str, names: t.Iterable[str]) -> dict[str, t.Any]:
         """Return the same for any host. A node of a replaced production may be no host of the inventory any more."""
         return self._readable(names, host) if host in self._task_vars["hostvars"] else {}
 
@@ -92,7 +92,7 @@ class Settings:
                 return self._evaluate(self._task_vars.get(name))
             return value
 
-        return host_variables.failures(names, value_of) if host in self._task_vars["hostvars"] else {}
+        return host_variables.find_unreadable_variables(names, value_of) if host in self._task_vars["hostvars"] else {}
 
     def _readable(self, names: t.Iterable[str], host: str | None) -> dict[str, t.Any]:
         found = {}
@@ -103,7 +103,7 @@ class Settings:
                 value = self._of_inventory(host, name) if host and is_of_ansible else self._given(name, host)
                 if value is not None:
                     found[name] = value
-        return host_variables.evaluated(found, found)
+        return host_variables.evaluate_variables(found, found)
 
     def _given(self, name: str, host: str | None) -> t.Any:
         """Return the first value that is set, or None."""
@@ -116,14 +116,14 @@ class Settings:
         """Yield the values that count for a setting, the strongest first. Later ones are only evaluated on demand."""
         scope = variables.BY_NAME[name].scope
         is_own_host = host is None or host == self._of_task("inventory_hostname")
-        if name in self._options and (is_own_host or scope is not Scope.ONE_HOST):
+        if name in self._options and (is_own_host or scope is not VariableScope.ONE_HOST):
             yield self._options[name]
             # An empty option switches its variable off. But there is no run without the settings of the store.
-            if scope is not Scope.STORE:
+            if scope is not VariableScope.STORE:
                 return
-        if host is not None and (scope is Scope.STORE or not is_own_host):
+        if host is not None and (scope is VariableScope.STORE or not is_own_host):
             yield self._of_inventory(host, name)
-        if is_own_host or scope in (Scope.SITE, Scope.STORE):
+        if is_own_host or scope in (VariableScope.SITE, VariableScope.STORE):
             yield self._of_task(name)
 
     def _of_task(self, name: str) -> t.Any:
@@ -157,7 +157,7 @@ reads_undefined = getattr(template, "accept_lazy_markers", lambda function: func
 
 @reads_undefined
 @jinja2.pass_context
-def setting(context: t.Any, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
+def look_up_setting(context: t.Any, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
     """Return :meth:`Settings.value` for a template: ``'dsm_store_path' | kmsops.fortanix_dsm._setting(store)``."""
 
     def if_defined(value: t.Any) -> t.Any:
@@ -169,6 +169,6 @@ def setting(context: t.Any, name: str, host: str | None = None, anywhere: bool =
     return Settings(context, if_defined, if_defined).value(name, host, anywhere)
 
 
-def setting_in(known: t.Mapping[str, t.Any], name: str) -> t.Any:
+def look_up_setting_in(known: t.Mapping[str, t.Any], name: str) -> t.Any:
     """Return a setting from these variables alone, or its default: ``hostvars[store] | ..._setting_in(name)``."""
     return Settings(known, lambda value: value).value(name)

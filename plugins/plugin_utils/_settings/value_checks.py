@@ -17,7 +17,12 @@ from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._lifecycle.firewall import firewall_policy
-from ...module_utils._plan.facts.backup_requests import TIME_FORM, asks_for_older, utc, wish_problems
+from ...module_utils._plan.facts.backup_requests import (
+    TIME_FORM,
+    asks_for_older_backup,
+    check_backup_request,
+    parse_zoned_time,
+)
 from ...module_utils._readiness import scenarios
 from ...module_utils._store.retention import retention_history
 from . import entry_checks
@@ -77,27 +82,27 @@ class _Mistake(t.NamedTuple):
     remedy: str
 
 
-def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
+def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     """Return what is wrong with the variables that the user set for this run.
 
     :param hosts: names of the hosts in the inventory and in Kubernetes
     """
     found = Reasons()
-    known = {names.spelling(host): host for host in hosts}
+    known = {names.normalise_name(host): host for host in hosts}
     for name in HOSTS:
-        for value in names.items(str(given.get(name) or ""), " ,\n"):
-            if names.matching(value, known):
+        for value in names.parse_item_list(str(given.get(name) or ""), " ,\n"):
+            if names.find_matching_names(value, known):
                 continue
-            near = difflib.get_close_matches(names.spelling(value), known, 1, 0.6)
+            near = difflib.get_close_matches(names.normalise_name(value), known, 1, 0.6)
             found.add(
                 "HOST_UNKNOWN",
                 f"{name} is {value}, but the inventory has no host {value}",
                 f"write {known[near[0]]}" if near else "write the name as the inventory has it, or add the host",
             )
-    found += wish_problems(str(given.get("dsm_backup_id") or ""))
+    found += check_backup_request(str(given.get("dsm_backup_id") or ""))
     if given.get("dsm_disaster_at"):
         try:
-            canary_rules.parse_time(str(given["dsm_disaster_at"]))
+            canary_rules.parse_iso_time(str(given["dsm_disaster_at"]))
         except ValueError:
             found.add(
                 "TIME_INVALID",
@@ -111,26 +116,26 @@ def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
 _NAMES_A_CHOICE = re.compile(r"_(before|until|(restore|recovery|backup)_(id|point|time|to))$")
 
 
-def like_backup_id(given: t.Iterable[t.Any]) -> list[str]:
+def list_backup_id_typos(given: t.Iterable[t.Any]) -> list[str]:
     """Return the names of variables that no playbook reads, and that are similar to ``dsm_backup_id``."""
     candidates = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
     similar = [name for name in candidates if difflib.get_close_matches(name.lower(), ["dsm_backup_id"], 1, 0.8)]
     return [name for name in candidates if name in similar or _NAMES_A_CHOICE.search(name.lower())]
 
 
-def mistyped_choice(similar: Known) -> list[Reason]:
+def check_backup_id_typos(similar: Known) -> list[Reason]:
     """Find a request for an older backup under a mistyped name. A failover would restore the newest one.
 
-    :param similar: the values of :func:`like_backup_id`
+    :param similar: the values of :func:`list_backup_id_typos`
     """
     found = Reasons()
     for name, value in similar.items():
-        if isinstance(value, str) and (asks_for_older(value) or utc(value)):
+        if isinstance(value, str) and (asks_for_older_backup(value) or parse_zoned_time(value)):
             found.add("VARIABLE_UNKNOWN", f"{name} asks for a backup, but no playbook reads it", "write dsm_backup_id")
     return found
 
 
-def unknown(name: str) -> list[Reason]:
+def check_variable_name(name: str) -> list[Reason]:
     """Find a mistyped name: no playbook reads it, but it is similar to a known one. Other names are the operator's."""
     if name in variables.BY_NAME:
         return []
@@ -138,44 +143,52 @@ def unknown(name: str) -> list[Reason]:
     return [Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")] if near else []
 
 
-def wrong(name: str, value: t.Any) -> list[Reason]:
+def check_variable_value(name: str, value: t.Any) -> list[Reason]:
     """Return what is wrong with a value. Messages contain no values, except for numbers and words of commands."""
     if name not in variables.BY_NAME or value is None or value == "":
         return []
     if name == bandwidth.VARIABLE:
-        return bandwidth.problems(value)
+        return bandwidth.check_bandwidth_limit(value)
     kind = variables.BY_NAME[name].type
     if kind == variables.DURATION:
-        return [durations.refusal(name, value)] if durations.is_unclear(value) else []
-    mistake = _wrong_command(name, kind, value) or _misread(name, kind, value) or _wrong_type(name, kind, value)
+        return [durations.build_duration_refusal(name, value)] if durations.is_invalid_duration(value) else []
+    mistake = (
+        _find_command_mistake(name, kind, value)
+        or _find_misread_value(name, kind, value)
+        or _find_type_mistake(name, kind, value)
+    )
     if mistake:
         return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
     if name == appliance.VARIABLE:
-        return appliance.problems(value)
+        return appliance.check_appliance_keys(value)
     if name == firewall_policy.VARIABLE:
-        return firewall_policy.problems(names.items(value))
+        return firewall_policy.check_allowed_destinations(names.parse_item_list(value))
     if name == "dsm_keep_history":
         remedy = f"write {name}: {{daily: 14, weekly: 8, monthly: 12}}"
-        return [Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.problems(name, value)]
+        return [
+            Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.check_history_counts(name, value)
+        ]
     if name == "dsm_scenario":
-        return scenarios.problems(value)
+        return scenarios.check_scenario(value)
     if name in _CHOICES and value not in _CHOICES[name]:
         return [Reason("VARIABLE_TYPE", f"{name} is none of its choices", f"write {' or '.join(_CHOICES[name])}")]
     if name in ("dsm_watch_metrics", "dsm_store_metrics"):
-        return watch_rules.metrics_reasons(name, str(value))
+        return watch_rules.check_metrics_path(name, str(value))
     if name == "dsm_watch_references":
-        return watch_rules.reference_reasons([value] if isinstance(value, str) else value)
+        return watch_rules.check_reference_hosts([value] if isinstance(value, str) else value)
     if name == "dsm_watch_notify_on":
-        return watch_rules.notify_reasons(names.several(value))
+        return watch_rules.check_report_kinds(names.parse_name_list(value))
     if name.endswith("_backup") and kind == "dict":
-        return _backup(name, value)
+        return _check_backup_section(name, value)
     doubts = [
-        reason for words in _arguments(name, kind, value) for reason in unquoted_arguments.in_arguments(name, words)
+        reason
+        for words in _list_argument_lists(name, kind, value)
+        for reason in unquoted_arguments.check_unquoted_arguments(name, words)
     ]
-    return entry_checks.problems(name, value) + list(dict.fromkeys(doubts))
+    return entry_checks.check_variable_keys(name, value) + list(dict.fromkeys(doubts))
 
 
-def _arguments(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
+def _list_argument_lists(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
     """Return the lists of arguments in a variable."""
     if kind == variables.STEPS:
         found = [step.get("argv") for step in value]
@@ -184,26 +197,26 @@ def _arguments(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
     return [words for words in found if isinstance(words, (list, tuple))]
 
 
-def _wrong_command(name: str, kind: str, value: t.Any) -> _Mistake | None:
+def _find_command_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
     """Return why a command or a list of steps cannot be run, or None."""
     if kind == variables.COMMAND:
         if isinstance(value, str) and len(value.split()) > 1:
             remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
             return _Mistake("is a string, but a command must be a list of arguments", remedy)
-        if not isinstance(value, str) and not _words_only(value):
+        if not isinstance(value, str) and not _is_word_list(value):
             return _Mistake("must be a list of arguments", f"write {name}: [/path/of/the/program, argument]")
     redirects = name.endswith("_service_steps")
-    if kind == variables.STEPS and not (isinstance(value, list) and all(_step(step, redirects) for step in value)):
+    if kind == variables.STEPS and not (isinstance(value, list) and all(_is_step(step, redirects) for step in value)):
         remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
         remedy += ", or [{tasks: FILE}]" if redirects else ""
         return _Mistake("must be a list of steps", remedy)
     return None
 
 
-def _misread(name: str, kind: str, value: t.Any) -> _Mistake | None:
+def _find_misread_value(name: str, kind: str, value: t.Any) -> _Mistake | None:
     """Return how YAML or INI has read a value as something else than the user meant, or None."""
-    if kind in ("str", "dict", "list") and _truths(value):
-        read = "true" if any(_truths(value)) else "false"
+    if kind in ("str", "dict", "list") and _list_booleans(value):
+        read = "true" if any(_list_booleans(value)) else "false"
         typed = "ON" if read == "true" else "NO"
         verb = "is" if isinstance(value, bool) else "contains"
         predicate = f"{verb} {read}, because YAML reads {typed} without quotes as {read}"
@@ -217,13 +230,13 @@ def _misread(name: str, kind: str, value: t.Any) -> _Mistake | None:
         if is_text and not is_free_text and _COMMENT.search(value):
             predicate = "has a comment in its value, because an INI inventory has no comments after values"
             return _Mistake(predicate, "write the comment on a line of its own")
-    place = next(_retyped(name, value), "")
+    place = next(_list_retyped_texts(name, value), "")
     if place:
         return _Mistake(f"has {place} as a number, a date or a truth value, not as text", "put it in quotes")
     return None
 
 
-def _wrong_type(name: str, kind: str, value: t.Any) -> _Mistake | None:
+def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
     """Return why a value does not have the type of its variable, or None."""
     if kind == "dict" and not isinstance(value, t.Mapping):
         return _Mistake("must be a dictionary", "write its keys below it, as in examples/inventory")
@@ -245,43 +258,45 @@ def _is_number(value: t.Any) -> bool:
     return not isinstance(value, bool) and bool(_NUMBER.match(str(value)))
 
 
-def _backup(name: str, value: Known) -> list[Reason]:
+def _check_backup_section(name: str, value: Known) -> list[Reason]:
     """Check the keys and the schedule of ``dsm_backup`` and similar variables."""
     scp = value.get("scp")
-    reasons = entry_checks.unknown_keys(name, value, _BACKUP)
+    reasons = entry_checks.check_unknown_keys(name, value, _BACKUP)
     if isinstance(scp, t.Mapping):
-        reasons += entry_checks.unknown_keys(f"{name}.scp", scp, _SCP)
+        reasons += entry_checks.check_unknown_keys(f"{name}.scp", scp, _SCP)
     for key in ("scp", "settings", "secret_settings"):
         if value.get(key) and not isinstance(value[key], t.Mapping):
             reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "write its keys below it"))
     option = {"state": "present", **value, "scp": scp if isinstance(scp, t.Mapping) else None}
     if not reasons and option["state"] == "present" and value.get("cron_schedule"):
-        found = backup_config_rules.lint({"backup": backup_config_rules.desired(None, option)})
+        found = backup_config_rules.check_backup_blocks(
+            {"backup": backup_config_rules.build_desired_block(None, option)}
+        )
         reasons += [reason for reason in found if reason.code.startswith("CRON_")]
     return reasons
 
 
-def _retyped(place: str, value: t.Any) -> t.Iterator[str]:
+def _list_retyped_texts(place: str, value: t.Any) -> t.Iterator[str]:
     """Return the places of texts that YAML has read as something else, such as a password of digits."""
     if isinstance(value, t.Mapping):
         for key, entry in value.items():
             if key in _TEXTS and not isinstance(entry, (str, type(None), t.Mapping, list)):
                 yield f"{place}.{key}"
-            yield from _retyped(f"{place}.{key}", entry)
+            yield from _list_retyped_texts(f"{place}.{key}", entry)
     elif isinstance(value, (list, tuple)):
         for entry in value:
-            yield from _retyped(place, entry)
+            yield from _list_retyped_texts(place, entry)
 
 
-def _truths(value: t.Any) -> list[bool]:
+def _list_booleans(value: t.Any) -> list[bool]:
     """Return the names that YAML has read as true or false: the value itself, entries of a list, or keys."""
     entries = value if isinstance(value, (list, tuple, t.Mapping)) else [value]
     return [entry for entry in entries if isinstance(entry, bool)]
 
 
-def _words_only(value: t.Any) -> bool:
+def _is_word_list(value: t.Any) -> bool:
     return isinstance(value, (list, tuple)) and all(isinstance(word, (str, int, float)) for word in value)
 
 
-def _step(value: t.Any, may_have_tasks: bool) -> bool:
+def _is_step(value: t.Any, may_have_tasks: bool) -> bool:
     return isinstance(value, t.Mapping) and bool(value.get("argv") or (may_have_tasks and value.get("tasks")))

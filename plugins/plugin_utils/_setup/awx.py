@@ -14,7 +14,7 @@ import string
 import typing as t
 
 from ...module_utils._base.output import awx_launch, pasteable_commands
-from ...module_utils._base.output.playbook_commands import prepare
+from ...module_utils._base.output.playbook_commands import format_prepare_command
 from ...module_utils._base.parsers import durations, secret_trimming
 from ...module_utils._base.reasons import Reason, Reasons
 from . import team_host_keys
@@ -57,7 +57,7 @@ PROMPTS = {
 }
 
 
-class Site(t.NamedTuple):
+class InventoryValues(t.NamedTuple):
     """Values from the inventory: names of the DR nodes and of the store, its directory, and the CA file of the API."""
 
     dr_nodes: t.Sequence[str] = ()
@@ -73,25 +73,25 @@ class Site(t.NamedTuple):
     store_groups: t.Sequence[str] = ("dsm_store", "dsm_second_store")
 
 
-def text(value: t.Any) -> str:
+def to_text(value: t.Any) -> str:
     """Return a variable as text. It may be missing, null or a number."""
     return "" if value is None else str(value).strip()
 
 
-def reasons(kit: Data, wish: Data, site: Site, environment: t.Mapping[str, str]) -> list[Reason]:
+def check_awx_settings(kit: Data, wish: Data, site: InventoryValues, environment: t.Mapping[str, str]) -> list[Reason]:
     """Return everything that is missing or wrong, before the first request to AWX."""
     return [
-        *_missing_settings(wish, environment),
-        *_inventory_reasons(site),
-        *_host_key_reasons(wish, site),
-        *_unknown_entries(kit, wish, "schedules"),
-        *_schedule_reasons(kit, wish),
-        *_unknown_entries(kit, wish, "credentials"),
-        *_invalid_values(wish),
+        *_check_required_settings(wish, environment),
+        *_check_inventory(site),
+        *_check_host_key_settings(wish, site),
+        *_check_entry_names(kit, wish, "schedules"),
+        *_check_schedules(kit, wish),
+        *_check_entry_names(kit, wish, "credentials"),
+        *_check_values(wish),
     ]
 
 
-def _missing_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reason]:
+def _check_required_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reason]:
     """Return a reason for each empty setting that has no default."""
     found = Reasons()
     for name, what in (("CONTROLLER_HOST", "address of AWX"), ("CONTROLLER_OAUTH_TOKEN", "token of an administrator")):
@@ -102,12 +102,12 @@ def _missing_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reas
         ("project_url", "the address of the Git repository with the wrappers and the inventory"),
         ("image", "the address of the execution environment"),
     ):
-        if not text(wish.get(name)):
+        if not to_text(wish.get(name)):
             found.add("VARIABLE_MISSING", f"dsm_awx_{name} is empty", f"set it to {what}")
     return found
 
 
-def _inventory_reasons(site: Site) -> list[Reason]:
+def _check_inventory(site: InventoryValues) -> list[Reason]:
     """Return reasons unless the inventory has a store and exactly one DR node."""
     found = Reasons()
     if not site.store:
@@ -117,29 +117,32 @@ def _inventory_reasons(site: Site) -> list[Reason]:
         listed = ", ".join(site.dr_nodes) or "none"
         remedy = "name the one that failovers and rehearsals use in dsm_dr_host"
         if not site.dr_nodes:
-            remedy = f"AWX stays as it is until there is one. Add a host to dsm_dr_nodes, then prepare it: {prepare()}"
+            remedy = (
+                "AWX stays as it is until there is one. Add a host to dsm_dr_nodes, then prepare it: "
+                f"{format_prepare_command()}"
+            )
         found.add("DR_HOST_UNCLEAR", f"one DR node is needed, the inventory has {listed}", remedy)
     return found
 
 
-def _checks_host_keys(wish: Data, site: Site) -> bool:
+def _uses_team_host_keys(wish: Data, site: InventoryValues) -> bool:
     """Whether jobs get the keys of the team: it has any, and has not taken care of the check in its own way."""
-    return bool(site.with_key) and "ansible_host_key_checking" not in _own_variables(wish)
+    return bool(site.with_key) and "ansible_host_key_checking" not in _read_own_variables(wish)
 
 
-def _own_variables(wish: Data) -> Data:
+def _read_own_variables(wish: Data) -> Data:
     given = wish.get("variables")
     return given if isinstance(given, t.Mapping) else {}
 
 
-def _host_key_reasons(wish: Data, site: Site) -> list[Reason]:
+def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Reason]:
     """Return why jobs that check host keys could not run."""
-    if not _checks_host_keys(wish, site):
+    if not _uses_team_host_keys(wish, site):
         return []
     found = Reasons()
     if unknown := [host for host in (site.store, *site.dr_nodes) if host and host not in site.with_key]:
-        found.append(team_host_keys.lacking(unknown))
-    if site.with_ssh_args and "ansible_ssh_args" not in _own_variables(wish):
+        found.append(team_host_keys.explain_missing_host_keys(unknown))
+    if site.with_ssh_args and "ansible_ssh_args" not in _read_own_variables(wish):
         found.add(
             "VARIABLE_INVALID",
             f"{site.with_ssh_args[0]} has ansible_ssh_args, which jobs replace to check SSH host keys",
@@ -148,16 +151,16 @@ def _host_key_reasons(wish: Data, site: Site) -> list[Reason]:
     return found
 
 
-def _host_key_warnings(wish: Data, site: Site) -> list[str]:
+def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
     """Return what jobs will not check, or not reach."""
-    if _checks_host_keys(wish, site):
+    if _uses_team_host_keys(wish, site):
         unknown = [host for host in site.hosts if host not in site.with_key]
-        reason = team_host_keys.lacking(unknown)
+        reason = team_host_keys.explain_missing_host_keys(unknown)
         return [f"Warning: {reason.message}. What to do: {reason.remedy}."] if unknown else []
-    return [] if _own_variables(wish).get("ansible_host_key_checking") else [team_host_keys.UNCHECKED]
+    return [] if _read_own_variables(wish).get("ansible_host_key_checking") else [team_host_keys.UNCHECKED]
 
 
-def _unknown_entries(kit: Data, wish: Data, kind: str) -> list[Reason]:
+def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Reason]:
     """Return reasons unless a variable is a dictionary of what the kit has. ``kind``: schedules or credentials."""
     given = wish.get(kind) or {}
     choices = ", ".join(kit[kind])
@@ -171,33 +174,33 @@ def _unknown_entries(kit: Data, wish: Data, kind: str) -> list[Reason]:
     ]
 
 
-def _schedule_reasons(kit: Data, wish: Data) -> list[Reason]:
+def _check_schedules(kit: Data, wish: Data) -> list[Reason]:
     """Return a reason for each schedule that is no time after the user's changes."""
     given = wish.get("schedules") or {}
     if not isinstance(given, t.Mapping):
         return []
     found = []
     for name, default in kit["schedules"].items():
-        changes = _changes(given, name)
+        changes = _read_schedule_changes(given, name)
         unknown = sorted({str(key) for key in changes} - {"every", "day", "at"})
-        found += _time_reasons(name, {**default, **changes}, unknown)
+        found += _check_schedule_time(name, {**default, **changes}, unknown)
     return found
 
 
-def _approval_timeout(wish: Data) -> int | None:
+def _read_approval_timeout(wish: Data) -> int | None:
     """Return the time limit of approvals in seconds, or None if it is unclear or negative."""
-    seconds = durations.seconds(text(wish.get("approval_timeout")) or "4h")
+    seconds = durations.parse_duration(to_text(wish.get("approval_timeout")) or "4h")
     return None if seconds is None or seconds < 0 else math.ceil(seconds)
 
 
-def _invalid_values(wish: Data) -> list[Reason]:
+def _check_values(wish: Data) -> list[Reason]:
     """Return what is wrong with the time zone, the time limit of approvals and the notification."""
     found = Reasons()
-    if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _zone(wish)):
+    if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _read_time_zone(wish)):
         remedy = "use a name such as Europe/Madrid"
         found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is {wish['time_zone']}", remedy)
-    if _approval_timeout(wish) is None:
-        unclear = durations.refusal("dsm_awx_approval_timeout", wish["approval_timeout"])
+    if _read_approval_timeout(wish) is None:
+        unclear = durations.build_duration_refusal("dsm_awx_approval_timeout", wish["approval_timeout"])
         found.add("VARIABLE_INVALID", unclear.message, unclear.remedy)
     notification = wish.get("notification") or {}
     if notification and not (isinstance(notification, t.Mapping) and notification.get("type")):
@@ -208,38 +211,38 @@ def _invalid_values(wish: Data) -> list[Reason]:
     return found
 
 
-def _changes(given: Data, name: str) -> Data:
+def _read_schedule_changes(given: Data, name: str) -> Data:
     """Return the user's changes to a schedule. There are none if it is ``false``, which disables the schedule."""
     changed = given.get(name)
     return changed if isinstance(changed, t.Mapping) else {}
 
 
-def _time_reasons(name: str, schedule: Data, unknown: t.Sequence[str]) -> list[Reason]:
+def _check_schedule_time(name: str, schedule: Data, unknown: t.Sequence[str]) -> list[Reason]:
     every = schedule.get("every")
     day = schedule.get("day")
     wrong = [f"use every, day and at instead of {', '.join(unknown)}"] if unknown else []
     if every not in FREQUENCIES:
         wrong.append(f"every must be one of {', '.join(FREQUENCIES)}")
-    if not re.fullmatch(r"([01]\d|2[0-3]):[0-5]\d", text(schedule.get("at"))):
+    if not re.fullmatch(r"([01]\d|2[0-3]):[0-5]\d", to_text(schedule.get("at"))):
         wrong.append('at must be a time in quotes, such as "02:30"')
-    if every == "week" and text(day).upper() not in WEEKDAYS:
+    if every == "week" and to_text(day).upper() not in WEEKDAYS:
         wrong.append(f"day must be one of {', '.join(WEEKDAYS)}")
     # Schedules skip months that do not have the day, such as February without a 29th.
-    if every == "month" and text(day) not in map(str, range(1, 29)):
+    if every == "month" and to_text(day) not in map(str, range(1, 29)):
         wrong.append("day must be a number from 1 to 28")
     return [Reason("VARIABLE_INVALID", f"dsm_awx_schedules.{name} is no time", "; ".join(wrong))] if wrong else []
 
 
-def _zone(wish: Data) -> str:
-    return text(wish.get("time_zone")) or "UTC"
+def _read_time_zone(wish: Data) -> str:
+    return to_text(wish.get("time_zone")) or "UTC"
 
 
-def rule(schedule: Data, zone: str) -> str:
+def build_schedule_rule(schedule: Data, zone: str) -> str:
     """Return the rule of a schedule. AWX requires a time zone and an interval in it."""
-    hour, minute = text(schedule["at"]).split(":")
+    hour, minute = to_text(schedule["at"]).split(":")
     parts = [f"FREQ={FREQUENCIES[schedule['every']]}", "INTERVAL=1"]
     if schedule["every"] == "week":
-        parts.append(f"BYDAY={text(schedule['day']).upper()}")
+        parts.append(f"BYDAY={to_text(schedule['day']).upper()}")
     if schedule["every"] == "month":
         parts.append(f"BYMONTHDAY={schedule['day']}")
     # An hour that comes twice, or never, would change the time between two runs.
@@ -247,88 +250,89 @@ def rule(schedule: Data, zone: str) -> str:
     return f"DTSTART;TZID={zone}:20260101T{hour}{minute}00 RRULE:{';'.join(parts)}"
 
 
-def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
+def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) -> dict[str, t.Any]:
     """Return all objects that AWX should have, by kind.
 
     :param found: the objects that AWX has, by endpoint
     """
-    organization = _organization(wish)
+    organization = _read_organization(wish)
     existing = {}
     for endpoint in [*ENDPOINTS, "notified"]:
-        existing[endpoint] = [entry for entry in found[endpoint] if _belongs(entry, organization)]
+        existing[endpoint] = [entry for entry in found[endpoint] if _belongs_to_organization(entry, organization)]
 
-    credentials = _credentials(kit, wish, existing["credentials"])
-    templates = _templates(kit, wish, credentials)
-    variables = _job_variables(wish, site)
+    credentials = _plan_credentials(kit, wish, existing["credentials"])
+    templates = _build_template_fields(kit, wish, credentials)
+    variables = _build_job_variables(wish, site)
     wanted: dict[str, t.Any] = {
         "credential_types": [
-            dict(entry, name=_name(wish, entry["name"]), key=key) for key, entry in kit["credential_types"].items()
+            dict(entry, name=_build_object_name(wish, entry["name"]), key=key)
+            for key, entry in kit["credential_types"].items()
         ],
         "credentials": credentials,
-        "git": _attached(kit, credentials, "project"),
-        "reasons": [reason.as_dict() for reason in _login_reasons(kit, wish, credentials)],
-        "image": _name(wish, "execution environment"),
-        "project": _name(wish, kit["projects"]["playbooks"]["name"]),
-        "inventory_project": _name(wish, kit["projects"]["inventory"]["name"]),
-        "inventory": _name(wish, "inventory"),
-        "inventory_source": _name(wish, "inventory from Git"),
-        "notification": _notification(wish, _name(wish, "failures"), existing),
-        "workflows": [_workflow(workflow, wish, site, templates) for workflow in kit["workflows"]],
-        "warnings": _host_key_warnings(wish, site),
-        "roles_in_organization": _role_ids(existing["organizations"], organization),
+        "git": _select_credentials(kit, credentials, "project"),
+        "reasons": [reason.as_dict() for reason in _check_login_credential(kit, wish, credentials)],
+        "image": _build_object_name(wish, "execution environment"),
+        "project": _build_object_name(wish, kit["projects"]["playbooks"]["name"]),
+        "inventory_project": _build_object_name(wish, kit["projects"]["inventory"]["name"]),
+        "inventory": _build_object_name(wish, "inventory"),
+        "inventory_source": _build_object_name(wish, "inventory from Git"),
+        "notification": _plan_notification(wish, _build_object_name(wish, "failures"), existing),
+        "workflows": [_build_workflow(workflow, wish, site, templates) for workflow in kit["workflows"]],
+        "warnings": _list_host_key_warnings(wish, site),
+        "roles_in_organization": _read_role_ids(existing["organizations"], organization),
     }
 
     for workflow in wanted["workflows"]:
-        workflow["survey"] = _with_hosts(workflow["survey"], text(variables["dsm_control_host"]), site)
+        workflow["survey"] = _add_survey_choices(workflow["survey"], to_text(variables["dsm_control_host"]), site)
         workflow["exists"] = any(one["name"] == workflow["name"] for one in existing["workflow_job_templates"])
-        workflow["roles"] = _role_ids(existing["workflow_job_templates"], workflow["name"])
+        workflow["roles"] = _read_role_ids(existing["workflow_job_templates"], workflow["name"])
 
     finished_jobs = existing["job_templates"]
     if wanted["notification"]:
         # A template that does not notify yet has to be written again.
         notifying = {job["id"] for job in existing["notified"]}
         finished_jobs = [job for job in finished_jobs if job["id"] in notifying]
-    jobs = _job_templates(templates, variables, wanted)
-    wanted["job_templates"] = _compared(jobs, finished_jobs)
-    wanted["schedules"] = _compared(_schedules(kit, wish, site, templates, wanted), existing["schedules"])
-    wanted.update(_new(organization, wanted, existing))
+    jobs = _build_job_templates(templates, variables, wanted)
+    wanted["job_templates"] = _mark_unchanged(jobs, finished_jobs)
+    wanted["schedules"] = _mark_unchanged(_build_schedules(kit, wish, site, templates, wanted), existing["schedules"])
+    wanted.update(_list_missing_objects(organization, wanted, existing))
     return wanted
 
 
-def _organization(wish: Data) -> str:
-    return text(wish.get("organization")) or "DSM"
+def _read_organization(wish: Data) -> str:
+    return to_text(wish.get("organization")) or "DSM"
 
 
-def _name(wish: Data, name_in_kit: str) -> str:
+def _build_object_name(wish: Data, name_in_kit: str) -> str:
     """Return the name that an object has in AWX."""
-    prefix = text(wish.get("prefix")) or "DSM"
+    prefix = to_text(wish.get("prefix")) or "DSM"
     return f"{prefix} {name_in_kit}"
 
 
-def _credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+def _plan_credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
     """Return the credentials of the kit that AWX has already, or for which the user has given values."""
     existing_names = {credential["name"] for credential in existing}
     given = wish.get("credentials") or {}
     credentials = []
     for key, entry in kit["credentials"].items():
-        name = _name(wish, entry["name"])
+        name = _build_object_name(wish, entry["name"])
         exists = name in existing_names
         if exists or given.get(key):
-            kind = entry.get("type") or _name(wish, kit["credential_types"][entry["own_type"]]["name"])
+            kind = entry.get("type") or _build_object_name(wish, kit["credential_types"][entry["own_type"]]["name"])
             credentials.append({"key": key, "name": name, "credential_type": kind, "exists": exists})
     return credentials
 
 
-def _attached(kit: Data, credentials: t.Iterable[Data], purpose: str) -> list[str]:
+def _select_credentials(kit: Data, credentials: t.Iterable[Data], purpose: str) -> list[str]:
     """Return the names of the credentials for one purpose, such as a playbook. An empty purpose means every job."""
     return [entry["name"] for entry in credentials if kit["credentials"][entry["key"]].get("for", "") == purpose]
 
 
-def _login_reasons(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Reason]:
+def _check_login_credential(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Reason]:
     """Return a reason if there is no credential with which jobs log in to hosts."""
     if any(credential["key"] == "hosts" for credential in credentials):
         return []
-    name = _name(wish, kit["credentials"]["hosts"]["name"])
+    name = _build_object_name(wish, kit["credentials"]["hosts"]["name"])
     return Reasons.of(
         "CREDENTIAL_MISSING",
         f'AWX has no credential "{name}", so no job could log in to a host',
@@ -336,44 +340,46 @@ def _login_reasons(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list
     )
 
 
-def _templates(kit: Data, wish: Data, credentials: t.Sequence[Data]) -> dict[str, Data]:
+def _build_template_fields(kit: Data, wish: Data, credentials: t.Sequence[Data]) -> dict[str, Data]:
     """Return the fields in which job templates differ, by their key in the kit."""
-    folder = text(wish.get("project_path")).strip("/")
-    for_every_job = _attached(kit, credentials, "")
+    folder = to_text(wish.get("project_path")).strip("/")
+    for_every_job = _select_credentials(kit, credentials, "")
     return {
         key: {
-            "name": _name(wish, entry.get("name") or key.replace("_", " ")),
+            "name": _build_object_name(wish, entry.get("name") or key.replace("_", " ")),
             "description": entry["description"],
             "playbook": f"{folder}/{entry.get('playbook', key)}.yml".lstrip("/"),
-            "credentials": sorted(for_every_job + _attached(kit, credentials, key)),
+            "credentials": sorted(for_every_job + _select_credentials(kit, credentials, key)),
             "extra_vars": entry.get("variables", {}),
         }
         for key, entry in kit["job_templates"].items()
     }
 
 
-def _job_variables(wish: Data, site: Site) -> dict[str, t.Any]:
+def _build_job_variables(wish: Data, site: InventoryValues) -> dict[str, t.Any]:
     """Return the extra variables of every job."""
     variables: dict[str, t.Any] = {"dsm_control_host": site.store}
     ca_is_in_inventory = site.inventory and site.api_ca and site.api_ca.startswith(f"{site.inventory}/")
     if ca_is_in_inventory:
-        variables["dsm_api_ca"] = _in_project(wish, site.api_ca[len(site.inventory) + 1 :])
+        variables["dsm_api_ca"] = _build_project_path(wish, site.api_ca[len(site.inventory) + 1 :])
     variables.update(wish.get("variables") or {})
     preset = {name: value for name, value in variables.items() if pasteable_commands.may_be_shown(name, value)}
-    if _checks_host_keys(wish, site):
-        own_arguments = text(variables.get("ansible_ssh_args"))
-        variables.update(team_host_keys.job_variables(_in_project(wish, team_host_keys.FILE), own_arguments))
+    if _uses_team_host_keys(wish, site):
+        own_arguments = to_text(variables.get("ansible_ssh_args"))
+        variables.update(
+            team_host_keys.build_host_key_variables(_build_project_path(wish, team_host_keys.FILE), own_arguments)
+        )
     return {**variables, awx_launch.PRESET: preset}
 
 
-def _in_project(wish: Data, beside_inventory: str) -> str:
+def _build_project_path(wish: Data, beside_inventory: str) -> str:
     """Return the path of a file for jobs. AWX passes the inventory as one file, so only the project has the others."""
-    source = text(wish.get("inventory_path")) or "inventory"
+    source = to_text(wish.get("inventory_path")) or "inventory"
     is_file = bool(posixpath.splitext(source)[1])
     return posixpath.join(posixpath.dirname(source) if is_file else source, beside_inventory)
 
 
-def _with_hosts(survey: Data, control_host: str, site: Site) -> dict[str, t.Any]:
+def _add_survey_choices(survey: Data, control_host: str, site: InventoryValues) -> dict[str, t.Any]:
     """Return a survey that offers the hosts of the inventory as the control host, and the groups of its stores.
 
     They get the API key and the backups before any approval, so people cannot type others.
@@ -384,14 +390,14 @@ def _with_hosts(survey: Data, control_host: str, site: Site) -> dict[str, t.Any]
     return {**survey, "spec": spec}
 
 
-def _role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
+def _read_role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
     """Return the IDs of the roles of the object with this name, by the names that ``awx.awx.role`` has for them."""
     summary: Data = next((one.get("summary_fields") or {} for one in found if one["name"] == name), {})
     roles = summary.get("object_roles") or {}
     return {re.sub("_role$", "", field): role["id"] for field, role in roles.items()}
 
 
-def roles_of(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+def list_role_holders(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
     """Return each ``role`` that anybody holds, with the IDs of its ``users`` and ``teams``, and their ``names``.
 
     :param answers: the results of ``playbooks/private/awx/holders.yml``
@@ -406,7 +412,7 @@ def roles_of(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
     return held
 
 
-def _job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[str, t.Any]]:
+def _build_job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[str, t.Any]]:
     """Return the job templates with all of their fields."""
     common = {
         **PROMPTS,
@@ -421,18 +427,18 @@ def _job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[
     ]
 
 
-def _compared(wanted: t.Iterable[Data], existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+def _mark_unchanged(wanted: t.Iterable[Data], existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
     """Return the wanted objects, each with ``same``: whether AWX has it with these fields."""
     by_name = {entry["name"]: entry for entry in existing}
-    return [dict(entry, same=_same(entry, by_name.get(entry["name"]))) for entry in wanted]
+    return [dict(entry, same=_has_same_fields(entry, by_name.get(entry["name"]))) for entry in wanted]
 
 
-def _same(wanted: Data, found: Data | None) -> bool:
+def _has_same_fields(wanted: Data, found: Data | None) -> bool:
     """Whether AWX has an object with these fields."""
-    return found is not None and all(_shown(found, key) == value for key, value in wanted.items())
+    return found is not None and all(_read_field(found, key) == value for key, value in wanted.items())
 
 
-def _shown(found: Data, key: str) -> t.Any:
+def _read_field(found: Data, key: str) -> t.Any:
     """Return a field as it was sent. AWX returns the names of other objects in a summary, and variables as text."""
     other = (found.get("summary_fields") or {}).get(key)
     if isinstance(other, list):
@@ -448,13 +454,13 @@ def _shown(found: Data, key: str) -> t.Any:
     return found.get(key)
 
 
-def _belongs(awx_object: Data, organization: str) -> bool:
+def _belongs_to_organization(awx_object: Data, organization: str) -> bool:
     """Whether an object in AWX belongs to this organization or to none."""
     owner = (awx_object.get("summary_fields") or {}).get("organization") or {}
     return bool(owner.get("name", organization) == organization)
 
 
-def _new(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
+def _list_missing_objects(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
     """Return the objects that AWX lacks, and for each kind whether AWX has all objects that it may refer to."""
     names = {
         "organizations": [organization],
@@ -478,18 +484,18 @@ def _new(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
     return {"new": new, "ready": ready}
 
 
-def notification_fields(given: Data) -> dict[str, t.Any]:
+def build_notification_fields(given: Data) -> dict[str, t.Any]:
     """Return the fields of a notification as AWX saves them."""
-    fields = {key: secret_trimming.trimmed(value) for key, value in given.items() if key != "type"}
+    fields = {key: secret_trimming.trim_line_break(value) for key, value in given.items() if key != "type"}
     return {**MAIL, **fields} if given.get("type") == "email" else fields
 
 
-def _notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
+def _plan_notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
     """Return the notification for failures, without secrets. ``same``: AWX already has it, as far as it shows."""
     given: Data = wish.get("notification") or {}
     if not given:
         return {}
-    fields = notification_fields(given)
+    fields = build_notification_fields(given)
     now: Data = next((template for template in found["notification_templates"] if template["name"] == name), {})
     shown = now.get("notification_configuration") or {}
     same = now.get("notification_type") == given["type"] and shown.keys() == fields.keys()
@@ -497,7 +503,9 @@ def _notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
     return {"name": name, "type": given["type"], "same": same}
 
 
-def _schedules(kit: Data, wish: Data, site: Site, templates: Data, wanted: Data) -> list[dict[str, t.Any]]:
+def _build_schedules(
+    kit: Data, wish: Data, site: InventoryValues, templates: Data, wanted: Data
+) -> list[dict[str, t.Any]]:
     """Return all schedules. Those that the user switched off are created, but disabled."""
     given = wish.get("schedules") or {}
     schedules = []
@@ -505,8 +513,8 @@ def _schedules(kit: Data, wish: Data, site: Site, templates: Data, wanted: Data)
         starts = wanted[entry["updates"]] if "updates" in entry else templates[entry["template"]]["name"]
         schedules.append(
             {
-                "name": _name(wish, entry["name"]),
-                "rrule": rule({**entry, **_changes(given, key)}, _zone(wish)),
+                "name": _build_object_name(wish, entry["name"]),
+                "rrule": build_schedule_rule({**entry, **_read_schedule_changes(given, key)}, _read_time_zone(wish)),
                 "unified_job_template": starts,
                 "enabled": given.get(key) is not False,
                 "extra_data": {entry["confirms"]: site.dr_nodes[0]} if "confirms" in entry else {},
@@ -515,10 +523,10 @@ def _schedules(kit: Data, wish: Data, site: Site, templates: Data, wanted: Data)
     return schedules
 
 
-def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str, t.Any]:
+def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: Data) -> dict[str, t.Any]:
     """Return a workflow for ``awx.awx.workflow_job_template``. Each step that can end it has its own report."""
     nodes = []
-    organization = {"name": _organization(wish)}
+    organization = {"name": _read_organization(wish)}
     steps = given["steps"]
     names = {key: f'"{template["name"]}"' for key, template in templates.items()}
 
@@ -542,7 +550,7 @@ def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str,
                 "name": step["step"],
                 "description": " ".join(step["approval"].split()),
                 "type": "workflow_approval",
-                "timeout": _approval_timeout(wish),
+                "timeout": _read_approval_timeout(wish),
             }
         else:
             node["unified_job_template"] = job(step["template"])
@@ -556,26 +564,26 @@ def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str,
             ending = f"report: {step['step']}"
             node["related"]["success_nodes"] = [{"identifier": after}]
             node["related"]["failure_nodes"] = [{"identifier": ending}]
-            nodes.append(report(ending, _ended(step), False))
+            nodes.append(report(ending, _describe_early_end(step), False))
         nodes.append(node)
     nodes.append(report("report", given["complete"], True))
     return {
-        "name": _name(wish, given["name"]),
-        "unfinished": _name(wish, given["name"]) + UNFINISHED,
+        "name": _build_object_name(wish, given["name"]),
+        "unfinished": _build_object_name(wish, given["name"]) + UNFINISHED,
         "description": given["description"],
         "survey": given["survey"],
         "nodes": nodes,
     }
 
 
-def _ended(step: Data) -> str:
+def _describe_early_end(step: Data) -> str:
     """Return the text of the report if this step ends the workflow, which AWX may show as successful."""
     if "approval" not in step:
         return f'The step "{step["step"]}" failed. {step["ended"]}'
     return f'The approval "{step["step"]}" was not given. {step["ended"]}'
 
 
-def steps(found: t.Iterable[Data]) -> list[str]:
+def format_workflow_steps(found: t.Iterable[Data]) -> list[str]:
     """Return the status of each step of a workflow that ran, in the order of their start. AWX calls them nodes.
 
     An approval that was denied or timed out has the status of a failed job in AWX.
@@ -593,16 +601,16 @@ def steps(found: t.Iterable[Data]) -> list[str]:
     return lines
 
 
-def complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
+def is_workflow_complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
     """Whether the workflow in AWX has all nodes with the right jobs and variables, and all links."""
     listed = list(found)
     here = {node["identifier"]: node for node in listed}
     names = {node["id"]: node["identifier"] for node in listed}
     nodes = {node["identifier"]: node for node in wanted}
-    return sorted(nodes) == sorted(names.values()) and all(_same_node(nodes[key], here[key], names) for key in nodes)
+    return sorted(nodes) == sorted(names.values()) and all(_is_same_node(nodes[key], here[key], names) for key in nodes)
 
 
-def _same_node(wanted: Data, found: Data, names: t.Mapping[int, str]) -> bool:
+def _is_same_node(wanted: Data, found: Data, names: t.Mapping[int, str]) -> bool:
     """Whether a node in AWX is as wanted. ``names``: the identifier of each node of the workflow, by its ID."""
     for edge in EDGES:
         if {names.get(to) for to in found[edge]} != {to["identifier"] for to in wanted["related"].get(edge, ())}:

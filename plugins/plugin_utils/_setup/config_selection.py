@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.tables import grouped
-from ...module_utils._base.reasons import Reason, Reasons, passed_on
-from .._inventory.checks.setup_check import merged, unreachable
+from ...module_utils._base.output.tables import group_by_key
+from ...module_utils._base.reasons import Reason, Reasons, read_failure_reasons
+from .._inventory.checks.setup_check import explain_unreachable_host, merge_host_reasons
 
 Result = t.Mapping[str, t.Any]
 
 
-def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> list[dict[str, t.Any]]:
+def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> list[dict[str, t.Any]]:
     """Return why no file may be changed. Missing files, empty files and unreachable hosts only matter if no other host
     has the file.
 
@@ -42,8 +42,8 @@ def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> li
 
     refusals = []
     for host, result in refused.items():
-        refusals += passed_on(result, host, "BACKUP_UNREADABLE", "check the file there")
-    reasons = Reasons(merged(refusals) + _differences(read, path))
+        refusals += read_failure_reasons(result, host, "BACKUP_UNREADABLE", "check the file there")
+    reasons = Reasons(merge_host_reasons(refusals) + _check_configs_agree(read, path))
     some_host_has_it = bool(read or refused)
     if not some_host_has_it:
         if without:
@@ -52,28 +52,32 @@ def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> li
                 f"there is no {path} on {', '.join(without)}",
                 "set dsm_config_path to the file that the cluster was created with, or put it there on one node",
             )
-        reasons += merged(unreachable(host, result) for host, result in silent.items())
+        reasons += merge_host_reasons(explain_unreachable_host(host, result) for host, result in silent.items())
     return [reason.as_dict() for reason in reasons]
 
 
-def first(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
+def choose_config_host(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
     """Return the host whose file is applied, or an empty string if no host has one. A file that an earlier run changed
     but did not apply comes first, then one that this run changes, then one that the cluster was configured with."""
     read = {host: result for host, result in zip(hosts, found) if "config" in result}
 
     def order(host: str) -> tuple[bool, bool, bool]:
-        return read[host]["before"]["applied"], not _changes(read[host]), bool(read[host].get("inherited"))
+        return (
+            read[host]["before"]["applied"],
+            not _changes_backup_sections(read[host]),
+            bool(read[host].get("inherited")),
+        )
 
     return min(read, key=order, default="")
 
 
-def _changes(result: Result) -> bool:
+def _changes_backup_sections(result: Result) -> bool:
     return any(result["before"][key] != result["after"][key] for key in ("backup", "auditBackup"))
 
 
-def _differences(read: t.Mapping[str, Result], path: str) -> list[Reason]:
+def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason]:
     """Check that the files differ in their backup sections only, which this run sets."""
-    versions = grouped((repr(sorted(result["settings"].items())), host) for host, result in read.items())
+    versions = group_by_key((repr(sorted(result["settings"].items())), host) for host, result in read.items())
     if len(versions) < 2:
         return []
     every = [set(result["settings"].items()) for result in read.values()]

@@ -26,7 +26,7 @@ _ROUTE = ("ansible_ssh_common_args", "ansible_ssh_extra_args")
 _CONNECTION = ("ansible_host", "ansible_port", "ansible_ssh_host", "ansible_ssh_port", "ansible_ssh_args", *_ROUTE)
 
 
-class _Reached(t.NamedTuple):
+class _SshRoute(t.NamedTuple):
     """How Ansible reaches a host."""
 
     address: str
@@ -37,18 +37,18 @@ class _Reached(t.NamedTuple):
     def pattern(self) -> str:
         """Its name in ``known_hosts``."""
         port = int(self.port) if self.port.isdecimal() else 22
-        return names.host_pattern(self.address.lower(), port)
+        return names.format_known_hosts_name(self.address.lower(), port)
 
 
-def _reached(host: str, hostvars: Hostvars, usual_port: t.Any = "") -> _Reached:
+def _read_ssh_route(host: str, hostvars: Hostvars, usual_port: t.Any = "") -> _SshRoute:
     """Return how a host is reached. ``usual_port``: that of the command line, and of hosts outside the inventory."""
-    given = host_variables.read(hostvars[host], _CONNECTION) if host in hostvars else {}
+    given = host_variables.read_variables(hostvars[host], _CONNECTION) if host in hostvars else {}
     address = given.get("ansible_ssh_host") or given.get("ansible_host") or host
     port = given.get("ansible_ssh_port") or given.get("ansible_port") or usual_port or ""
-    return _Reached(str(address), str(port).strip(), given)
+    return _SshRoute(str(address), str(port).strip(), given)
 
 
-def discovered(
+def build_known_hosts_file(
     hostvars: Hostvars,
     hosts: t.Iterable[str],
     others: t.Iterable[Variables],
@@ -70,25 +70,27 @@ def discovered(
     shown = []
     for host, answer in answers.items():
         port = ports.get(host) if host in hostvars else usual_port
-        keys = host_keys.public_keys(str(answer.get("stdout") or ""))
-        shown.append(host_keys.Shown(host, _reached(host, hostvars, port).pattern, keys))
+        keys = host_keys.parse_public_keys(str(answer.get("stdout") or ""))
+        shown.append(host_keys.ReportedHostKeys(host, _read_ssh_route(host, hostvars, port).pattern, keys))
     text = base64.b64decode(existing.get("content") or "").decode("utf-8", "replace")
-    found = team_host_keys.renewed(text, shown, reasons.codes(accept), path)
-    return dict(host_variables.never_templated({**found._asdict(), "differs": found.text != text}))
+    found = team_host_keys.update_known_hosts(text, shown, reasons.parse_accepted_codes(accept), path)
+    return dict(host_variables.protect_from_templating({**found._asdict(), "differs": found.text != text}))
 
 
-def of_inventory(hostvars: Hostvars, hosts: t.Iterable[str], directory: str) -> dict[str, t.Any]:
-    """Return the fields of :class:`awx.Site` about the host keys in the directory of an inventory."""
-    lines = _lines(os.path.join(directory, team_host_keys.FILE)) if directory else []
-    reached = {host: _reached(host, hostvars) for host in hosts if host not in ("localhost", "127.0.0.1")}
+def read_inventory_host_keys(hostvars: Hostvars, hosts: t.Iterable[str], directory: str) -> dict[str, t.Any]:
+    """Return the fields of :class:`awx.InventoryValues` about the host keys in the directory of an inventory."""
+    lines = _read_lines(os.path.join(directory, team_host_keys.FILE)) if directory else []
+    reached = {host: _read_ssh_route(host, hostvars) for host in hosts if host not in ("localhost", "127.0.0.1")}
     return {
         "hosts": list(reached),
-        "with_key": [host for host, way in reached.items() if host_keys.knows(lines, way.pattern)],
+        "with_key": [host for host, way in reached.items() if host_keys.is_known_host(lines, way.pattern)],
         "with_ssh_args": [host for host, way in reached.items() if way.variables.get("ansible_ssh_args")],
     }
 
 
-def of_job(hostvars: Hostvars, hosts: t.Iterable[str], path: str, checking: t.Any, accept: t.Any) -> dict[str, t.Any]:
+def plan_job_host_keys(
+    hostvars: Hostvars, hosts: t.Iterable[str], path: str, checking: t.Any, accept: t.Any
+) -> dict[str, t.Any]:
     """Return what a job in AWX has ``told`` about host keys, and the commands that ``learn`` the accepted ones.
 
     :param path: of the file with the keys, if ``awx_setup`` has given the job one
@@ -96,13 +98,15 @@ def of_job(hostvars: Hostvars, hosts: t.Iterable[str], path: str, checking: t.An
     """
     if not path:
         return {"told": [] if boolean(checking, strict=False) else [team_host_keys.UNCHECKED], "learn": []}
-    told = [] if os.path.isfile(path) else [team_host_keys.not_in_project(path)]
+    told = [] if os.path.isfile(path) else [team_host_keys.describe_missing_key_file(path)]
     learn = []
-    for host in team_host_keys.accepted_hosts(reasons.codes(accept), hosts):
-        way = _reached(host, hostvars)
+    for host in team_host_keys.select_accepted_hosts(reasons.parse_accepted_codes(accept), hosts):
+        way = _read_ssh_route(host, hostvars)
         route = [str(way.variables.get(name) or "") for name in ("ansible_ssh_args", *_ROUTE)]
         learn.append(
-            team_host_keys.learning_argv(way.address, way.port, route, os.path.abspath(team_host_keys.ACCEPTED_FILE))
+            team_host_keys.build_key_fetch_argv(
+                way.address, way.port, route, os.path.abspath(team_host_keys.ACCEPTED_FILE)
+            )
         )
         told.append(
             f"This job trusts the SSH host key that {host} shows first. To keep it, {team_host_keys.HOW_TO_GET_KEYS}."
@@ -110,7 +114,7 @@ def of_job(hostvars: Hostvars, hosts: t.Iterable[str], path: str, checking: t.An
     return {"told": told, "learn": learn}
 
 
-def _lines(path: str) -> list[str]:
+def _read_lines(path: str) -> list[str]:
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read().splitlines()

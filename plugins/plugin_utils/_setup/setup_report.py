@@ -14,17 +14,17 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 from ...module_utils._base import module
-from ...module_utils._base.reasons import Reason, split
-from ...module_utils._base.settings.variables import VARIABLES, default_of
+from ...module_utils._base.reasons import Reason, split_by_acceptance
+from ...module_utils._base.settings.variables import VARIABLES, find_variable_default
 from ...module_utils._cluster.event_log import EventLog
-from ...module_utils._cluster.local_node import resolve
+from ...module_utils._cluster.local_node import resolve_host_name
 from ...module_utils._cluster.log_records import FoldedLog
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._lifecycle import reason_wording
 from ...module_utils._plan.observe import observed_appliance
-from ...module_utils._plan.observe.host_reports import Endpoint
-from ...module_utils._plan.observe.node_identities import Host
-from ...module_utils._plan.observe.observed_site import remembered
+from ...module_utils._plan.observe.host_reports import ReportedEndpoint
+from ...module_utils._plan.observe.node_identities import InventoryHost
+from ...module_utils._plan.observe.observed_site import build_site_from_store
 from ...module_utils._plan.site import Node
 from ...module_utils._ship import recovery_places
 from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters
@@ -63,7 +63,7 @@ class _Setup:
         self.hostvars = hostvars
         self.groups = groups
         #: The name of each group in this inventory, and its hosts, both by the default name of the group
-        self.names = inventory_filters.group_names(renamed, discovery.GROUPS)
+        self.names = inventory_filters.resolve_group_names(renamed, discovery.GROUPS)
         self.members = {group: list(groups.get(name) or ()) for group, name in self.names.items()}
         self.hosts = list(dict.fromkeys(self.hosts_of(*discovery.GROUPS))) or list(groups.get("all") or ())
 
@@ -75,18 +75,18 @@ class _Setup:
             self.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
         )
         for host in self.hosts:
-            self.variables[host], broken = host_variables.ours(hostvars[host])
+            self.variables[host], broken = host_variables.read_dsm_variables(hostvars[host])
             # Commands are about a node, and may refer to what only nodes have, such as dsm_address.
             unused = _COMMANDS if host in without_dsm else ()
             self.broken[host] = {name: why for name, why in broken.items() if name not in unused}
-            self.results[host] = _results(hostvars[host])
+            self.results[host] = _read_results(hostvars[host])
         #: The variables of all hosts, each with its value on the first host that has it
         self.given: dict[str, t.Any] = {}
         for host in reversed(self.hosts):
             self.given.update(self.variables[host])
 
         self.store_host = next(iter(self.members["dsm_store"]), "")
-        self.store = self.results[self.store_host] if self.store_host else _results({})
+        self.store = self.results[self.store_host] if self.store_host else _read_results({})
         self.backups: t.Sequence[Known] = self.store["backups"].get("backups") or []
         self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
 
@@ -98,35 +98,41 @@ class _Setup:
         """Return the name that a host has in Kubernetes."""
         return str(self.variables[host].get("dsm_node_name") or host)
 
-    def described(self, host: str) -> Host:
+    def described(self, host: str) -> InventoryHost:
         """Return a node as plans know it from the inventory."""
-        address = derived_variables.address(
-            host, host_variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address"))
+        address = derived_variables.derive_host_address(
+            host, host_variables.evaluate_variables(self.hostvars[host], ("ansible_host", "dsm_address"))
         )
         service_address = str(self.variables[host].get("dsm_service_address") or "").strip()
         owner = self._recovery_address_owner(host)
-        return Host(host, self.node_name(host), address, service_address=service_address, recovery_address_owner=owner)
+        return InventoryHost(
+            host, self.node_name(host), address, service_address=service_address, recovery_address_owner=owner
+        )
 
     def _recovery_address_owner(self, node: str) -> str:
         """Return the store or delivery host that has the address for a recovery on a node."""
         report = self.results[node]["cluster"]
-        if not observed_appliance.recovery_address(report):
+        if not observed_appliance.read_recovery_address(report):
             return ""
 
         def variables_in(group: str) -> dict[str, Known]:
             return {
-                host: host_variables.evaluated(self.hostvars[host], host_variables.SOURCES)
+                host: host_variables.evaluate_variables(self.hostvars[host], host_variables.SOURCES)
                 for host in self.members[group]
             }
 
-        addresses = derived_variables.addresses_of_others(variables_in("dsm_store"), variables_in("dsm_backup_sources"))
+        addresses = derived_variables.list_store_and_delivery_addresses(
+            variables_in("dsm_store"), variables_in("dsm_backup_sources")
+        )
         reported = (self.store["cluster"].get("host") or {}).get("addresses") or ()
         addresses += [(self.store_host, address) for address in reported]
-        return observed_appliance.owner_among(addresses, report)
+        return observed_appliance.find_recovery_address_owner(addresses, report)
 
     def is_prepared(self, host: str) -> bool:
         """Whether a host is a DR node that has joined production once."""
-        return host in self.members["dsm_dr_nodes"] and bool(EventLog(self.folded_log).joined(self.node_name(host)))
+        return host in self.members["dsm_dr_nodes"] and bool(
+            EventLog(self.folded_log).find_last_join(self.node_name(host))
+        )
 
     def datacenter(self, host: str) -> str:
         """Return the data centre of a host by the inventory, or an empty string."""
@@ -139,7 +145,7 @@ class _Setup:
         return [self.results[host]["cluster"].get("cluster") or {} for host in self.members["dsm_nodes"]]
 
 
-def report(
+def build_setup_report(
     hostvars: ByHost,
     groups: t.Mapping[str, t.Sequence[str]],
     names: t.Mapping[str, str],
@@ -148,27 +154,27 @@ def report(
 ) -> dict[str, t.Any]:
     """Return all problems of the setup, and notes for the user."""
     setup = _Setup(hostvars, groups, names)
-    notes, lack_of_room = _room(setup)
+    notes, lack_of_room = _forecast_store_space(setup)
     notes += connection_variables.describe_slow_hosts({host: hostvars[host] for host in setup.hosts})
-    notes += _delivery_notes(setup)
-    notes += host_text.notes()
+    notes += _list_delivery_notes(setup)
+    notes += host_text.list_unpatched_ansible_notes()
     reasons = [
-        *_inventory_problems(hostvars, groups, setup.names),
-        *_group_problems(setup),
-        *_source_problems(setup),
-        *_command_problems(setup),
-        *_task_file_problems(setup, inventories),
-        *setup_check.merged(_host_problems(setup) + _standby_problems(setup)),
-        *_production_problems(setup),
-        *_canary_problems(setup),
-        *_unfinished_checks(setup),
+        *_check_inventory(hostvars, groups, setup.names),
+        *_check_groups(setup),
+        *_check_sources(setup),
+        *_check_commands(setup),
+        *_check_task_files(setup, inventories),
+        *setup_check.merge_host_reasons(_check_hosts(setup) + _check_standby_nodes(setup)),
+        *_check_production(setup),
+        *_check_canary(setup),
+        *_check_preflight_ended(setup),
         *lack_of_room,
     ]
-    standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
+    standing, _accepted = split_by_acceptance(list(dict.fromkeys(reasons)), accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
     hard += setup_check.merge_refusals(_list_refusals(setup))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
-    soft = [reason_wording.explained(reason) for reason in standing if not reason.hard]
+    soft = [reason_wording.format_reason(reason) for reason in standing if not reason.hard]
     if not soft:
         verdict = [] if hard else ["Nothing is wrong with the setup."]
     else:
@@ -180,8 +186,8 @@ def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
     """Yield what the checks of the next playbooks have found."""
     nodes = [host for host in setup.members["dsm_nodes"] if "backup_config_look" in setup.hostvars[host]]
     configs = [setup.hostvars[host]["backup_config_look"] for host in nodes]
-    path = str(setup.given.get("dsm_config_path") or default_of("dsm_config_path"))
-    for reason in config_selection.problems(configs, nodes, path):
+    path = str(setup.given.get("dsm_config_path") or find_variable_default("dsm_config_path"))
+    for reason in config_selection.check_config_files(configs, nodes, path):
         yield setup_check.ForeseenRefusal("configure_backup", "production", reason)
     # On the first day, configure_backup runs before the preparation.
     ended_before = ("BACKUP_NOT_CONFIGURED", "BACKUP_NOT_APPLIED") if nodes else ()
@@ -192,7 +198,7 @@ def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
                     yield setup_check.ForeseenRefusal(collected["playbook"], host, reason)
 
 
-def _unfinished_checks(setup: _Setup) -> list[Reason]:
+def _check_preflight_ended(setup: _Setup) -> list[Reason]:
     """Return a reason if hosts have failed or were lost during the checks of the next playbooks."""
     begun = [host for host in setup.hosts if not setup.hostvars[host].get("__dsm_is_blocked", True)]
     unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
@@ -202,72 +208,74 @@ def _unfinished_checks(setup: _Setup) -> list[Reason]:
     return [Reason("NOT_READ", message, "repair what has failed there, and run this again")]
 
 
-def _results(variables: Known) -> Known:
+def _read_results(variables: Known) -> Known:
     """Return the results of a host. That of a task that did not run is empty."""
     return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
 
 
-def _group_problems(setup: _Setup) -> list[Reason]:
+def _check_groups(setup: _Setup) -> list[Reason]:
     """Return where the groups differ from the event log, wrong variables, and hosts that are alike or too few."""
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
-    production = inventory_filters.production(
+    production = inventory_filters.find_current_production(
         setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
     )
     return [
         *(Reason.from_dict(reason) for reason in production["reasons"]),
-        *setup_check.variable_problems(setup.variables, setup.broken),
-        *setup_check.alike_problems(inventory_filters.identities(setup.hostvars, setup.groups, node_groups)),
-        *setup_check.standby_problems(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
+        *setup_check.check_variables(setup.variables, setup.broken),
+        *setup_check.check_duplicate_hosts(
+            inventory_filters.collect_host_aliases(setup.hostvars, setup.groups, node_groups)
+        ),
+        *setup_check.check_spare_count(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
     ]
 
 
-def _source_problems(setup: _Setup) -> list[Reason]:
+def _check_sources(setup: _Setup) -> list[Reason]:
     """Return what is wrong with the places to which production and a restored cluster deliver their backups."""
-    production = backup_destinations.production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
-    recovery = recovery_places.sources(setup.given)
+    production = backup_destinations.list_production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
+    recovery = recovery_places.list_recovery_sources(setup.given)
     sources = [*production, *recovery]
     sections = [results["sections"] for results in setup.results.values()]
     listings = setup.store["listings"].get("results") or ()
     return [
-        *recovery_destination.whole_directories(setup.given.get("dsm_backup"), production),
-        *recovery_destination.whole_directories(setup.given.get(recovery_places.BACKUP), recovery),
-        *_recovery_problems(setup),
-        *setup_check.audit_problems(sources, setup.given, sections),
-        *setup_check.bucket_problems(sources, setup.given.get("dsm_bucket_credentials"), listings),
-        *setup_check.empty_buckets(production, listings),
+        *recovery_destination.check_source_patterns(setup.given.get("dsm_backup"), production),
+        *recovery_destination.check_source_patterns(setup.given.get(recovery_places.BACKUP), recovery),
+        *_check_recovery_backups(setup),
+        *setup_check.check_audit_log_separation(sources, setup.given, sections),
+        *setup_check.check_buckets(sources, setup.given.get("dsm_bucket_credentials"), listings),
+        *setup_check.check_empty_buckets(production, listings),
     ]
 
 
-def _recovery_problems(setup: _Setup) -> list[Reason]:
+def _check_recovery_backups(setup: _Setup) -> list[Reason]:
     """Return why a restored cluster would make no backups, or unsafe ones. That blocks nothing before a failover."""
     host = next(iter(setup.members["dsm_dr_nodes"]), "")
     if not host or not setup.broken[host].keys().isdisjoint(recovery_destination.VARIABLES):
         return []
     given = setup.variables[host]
     reports = {name: results["cluster"] for name, results in setup.results.items()}
-    places = backup_destinations.places(
+    places = backup_destinations.read_delivery_places(
         setup.hostvars, setup.store_host, setup.members["dsm_backup_sources"], setup.members["dsm_nodes"], reports
     )
     # A wrong key or type is reported with the variables.
-    reported = {reason.code for reason in setup_check.variable_problems({host: given}, {})}
-    refused = recovery_destination.refused_settings(given, places.production)
+    reported = {reason.code for reason in setup_check.check_variables({host: given}, {})}
+    refused = recovery_destination.check_recovery_backup_settings(given, places.production)
     looked = setup.store["directories"].get("results") or ()
     return [
         *(replace(reason, hard=False) for reason in refused if reason.code not in reported),
-        *recovery_destination.destination_problems(given, places),
-        *setup_check.recovery_directory_problems(setup.store_host, looked),
-        *_failed_deliveries(setup),
+        *recovery_destination.check_recovery_destination(given, places),
+        *setup_check.check_recovery_directories(setup.store_host, looked),
+        *_check_delivery_trial(setup),
     ]
 
 
-def _failed_deliveries(setup: _Setup) -> list[Reason]:
+def _check_delivery_trial(setup: _Setup) -> list[Reason]:
     """Return the tries of the destination that have failed. A module that could not run has other reasons."""
     tried = setup.store["delivery"]
     failed = tried["reasons"] if "worked" in tried else ()
     return [replace(Reason.from_dict(reason), hard=False) for reason in failed]
 
 
-def _delivery_notes(setup: _Setup) -> list[str]:
+def _list_delivery_notes(setup: _Setup) -> list[str]:
     """Return which tries of the destination have worked, and what is untried."""
     tried = setup.store["delivery"]
     if not tried or tried.get("skipped"):
@@ -279,87 +287,87 @@ def _delivery_notes(setup: _Setup) -> list[str]:
     return [f"The delivery to {recovery_places.BACKUP} is untried: it needs dsm_store_python, from prepare_dr_node."]
 
 
-def _command_problems(setup: _Setup) -> list[Reason]:
+def _check_commands(setup: _Setup) -> list[Reason]:
     """Return what is wrong with the operator's commands, and with the place where files are written."""
     reasons = []
     if os.path.isdir(EXECUTION_ENVIRONMENT):
-        reasons += setup_check.container_problems(setup.given)
+        reasons += setup_check.check_execution_environment(setup.given)
     searches: list[Known] = []
     for host in setup.hosts:
-        searches += _looked(setup.hostvars[host], host)
+        searches += _list_program_searches(setup.hostvars[host], host)
     # What cannot be read is reported with the variables, and must not be called missing.
     unread = {name: True for broken in setup.broken.values() for name in broken}
     given = {**unread, **setup.given}
-    reasons += command_checks.problems(given, searches)
-    reasons += command_checks.unset(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
+    reasons += command_checks.check_site_commands(given, searches)
+    reasons += command_checks.check_required_variables(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
     standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
     for host in setup.members["dsm_dr_nodes"]:
         own_commands = {name: setup.variables[host].get(name) for name in command_checks.FOR_ONE_HOST}
-        reasons += target_checks.command_reasons(own_commands, host, standby, setup.variables)
+        reasons += target_checks.check_hosts_in_commands(own_commands, host, standby, setup.variables)
     return reasons
 
 
-def _task_file_problems(setup: _Setup, inventories: t.Sequence[str]) -> list[Reason]:
+def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Reason]:
     """Return why the task files that isolate nodes and redirect clients could not run on this controller."""
     return [
         reason
         for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
         for name in ("dsm_isolation", "dsm_open_service_steps", "dsm_home_service_steps")
-        for reason in task_files.problems(name, setup.variables[host].get(name), inventories)
+        for reason in task_files.check_task_files(name, setup.variables[host].get(name), inventories)
     ]
 
 
-def _host_problems(setup: _Setup) -> list[Reason]:
+def _check_hosts(setup: _Setup) -> list[Reason]:
     """Return what the results of each host show, and the hosts that have another serial number than expected."""
     nodes = setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
     reasons = []
     for host in setup.hosts:
-        config_path = str(setup.variables[host].get("dsm_config_path") or default_of("dsm_config_path"))
+        config_path = str(setup.variables[host].get("dsm_config_path") or find_variable_default("dsm_config_path"))
         is_only_a_store = host in setup.members["dsm_store"] and host not in nodes
         results = {**setup.results[host], "cluster": {}} if is_only_a_store else setup.results[host]
-        reasons += setup_check.host_problems(host, results, config_path, setup.is_prepared(host))
+        reasons += setup_check.check_host_results(host, results, config_path, setup.is_prepared(host))
         identity = results["cluster"].get("host")
         serial = setup.variables[host].get("dsm_serial")
         if identity and serial:
-            mismatches = module.reported_identity_reasons(identity, serial=serial)
+            mismatches = module.check_reported_identity(identity, serial=serial)
             reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
     reports = {host: setup.results[host]["cluster"] for host in nodes}
     described = [setup.described(host) for host in nodes]
-    replaces_an_address = any(map(observed_appliance.recovery_address, reports.values()))
+    replaces_an_address = any(map(observed_appliance.read_recovery_address, reports.values()))
     service = _resolve_service(setup) if replaces_an_address else []
-    return reasons + setup_check.create_problems(described, setup.members["dsm_dr_nodes"], reports, service)
+    return reasons + setup_check.check_create_configs(described, setup.members["dsm_dr_nodes"], reports, service)
 
 
-def _resolve_service(setup: _Setup) -> list[Endpoint]:
+def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
     """Return the addresses of the service name, which plans take from DNS unless the inventory has one."""
     name = str(setup.given.get("dsm_service_name") or "").strip()
     if not name or setup.given.get("dsm_service_address"):
         return []
     try:
-        return [Endpoint(address=address, service=True) for address in resolve(name)]
+        return [ReportedEndpoint(address=address, service=True) for address in resolve_host_name(name)]
     except UnicodeError:  # no name of DNS, such as one with two dots in a row
         return []
 
 
-def _standby_problems(setup: _Setup) -> list[Reason]:
+def _check_standby_nodes(setup: _Setup) -> list[Reason]:
     """Return the DR and spare nodes with another release than production, and the DR nodes that open no backup."""
     releases = (cluster.get("version") for cluster in setup.clusters())
     production_release = str(next(filter(None, releases), ""))
-    site = remembered(setup.folded_log, setup.backups)
+    site = build_site_from_store(setup.folded_log, setup.backups)
     reasons = []
     for host in setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes"):
-        release = versions.printed(str(setup.results[host]["version"].get("stdout") or ""))
-        reasons += setup_check.release_problems(host, release, production_release)
+        release = versions.find_version_in_output(str(setup.results[host]["version"].get("stdout") or ""))
+        reasons += setup_check.check_dsm_release(host, release, production_release)
         shown = setup.results[host]["cluster"]
         # A node that was never prepared is no surprise.
         if shown.get("membership") == "none" and setup.is_prepared(host):
             name = setup.node_name(host)
             serial = (shown.get("host") or {}).get("serial")
-            reasons += setup_check.backup_problems(Node(name, str(serial or name), release), site)
+            reasons += setup_check.check_backup_decryptable(Node(name, str(serial or name), release), site)
     return reasons
 
 
-def _production_problems(setup: _Setup) -> list[Reason]:
+def _check_production(setup: _Setup) -> list[Reason]:
     """Return weak spots of production, hosts that the same disaster would hit, and secrets that a restore lacks."""
     clusters = setup.clusters()
     aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
@@ -374,21 +382,21 @@ def _production_problems(setup: _Setup) -> list[Reason]:
     modes = [str(cluster.get("server_mode")) for cluster in clusters]
     restore_steps = [setup.variables[host].get("dsm_restore_steps") for host in setup.members["dsm_dr_nodes"]]
     return [
-        *setup_check.production_problems(clusters),
-        *setup_check.place_problems(datacenters, {host: setup.datacenter(host) for host in aside}),
-        *setup_check.secrets_problems(modes, list(filter(None, restore_steps)), setup.backups),
+        *setup_check.check_production_cluster(clusters),
+        *setup_check.check_datacenters(datacenters, {host: setup.datacenter(host) for host in aside}),
+        *setup_check.check_kubernetes_secrets(modes, list(filter(None, restore_steps)), setup.backups),
     ]
 
 
-def _canary_problems(setup: _Setup) -> list[Reason]:
+def _check_canary(setup: _Setup) -> list[Reason]:
     """Return why the canary cannot be written. A key that cannot be read is reported with the variables."""
     if any("dsm_api_key" in broken for broken in setup.broken.values()):
         return []
     answer: Known = next((results["canary"] for results in setup.results.values() if results["canary"]), {})
-    return setup_check.canary_problems(bool(setup.given.get("dsm_api_key")), answer)
+    return setup_check.check_canary_app(bool(setup.given.get("dsm_api_key")), answer)
 
 
-def _inventory_problems(
+def _check_inventory(
     hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
 ) -> list[Reason]:
     """Return the problems for which any playbook would refuse the inventory."""
@@ -396,13 +404,13 @@ def _inventory_problems(
     aside = [names["dsm_dr_nodes"], names["dsm_spare_nodes"]]
     wanted = {"dsm_address": aside, "dsm_backup_source": [names["dsm_backup_sources"]]}
     wanted = {name: [group for group in where if groups.get(group)] for name, where in wanted.items()}
-    found = inventory_filters.inventory_problems(
+    found = inventory_filters.check_inventory(
         groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
     )
     return [Reason.from_dict(reason) for reason in found]
 
 
-def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
+def _list_program_searches(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
     """Yield the results of searching programs on a host, and on the controller for this host."""
     for name, where in (("programs", host), ("controller_programs", "")):
         for search in (seen.get(f"__setup_check_{name}") or {}).get("results") or ():
@@ -410,7 +418,7 @@ def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
                 yield {"program": search["__setup_check_program"], "host": where, "rc": search["rc"]}
 
 
-def _room(setup: _Setup) -> tuple[list[str], list[Reason]]:
+def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Reason]]:
     """Return a forecast of the store's space, and a reason if it is too small for the backups that retention keeps."""
     output_of_df = str(setup.store["free"].get("stdout") or "").split()
     if not output_of_df or not output_of_df[-1].isdigit():
@@ -425,16 +433,20 @@ def _room(setup: _Setup) -> tuple[list[str], list[Reason]]:
         counts = backup_size.GUIDELINE
         assumptions.append("dsm_object_counts is not set: 100,000 security objects are assumed.")
     try:
-        size = backup_size.backup_size(counts, sizes)
-        kept = backup_size.copies({**known, "schedule": _schedule(known)}, datetime.now(timezone.utc))
-        history = sum(backup_size.history_counts(known).values())
+        size = backup_size.estimate_backup_size(counts, sizes)
+        kept = backup_size.count_retained_backups(
+            {**known, "schedule": _find_backup_schedule(known)}, datetime.now(timezone.utc)
+        )
+        history = sum(backup_size.read_history_counts(known).values())
     except ValueError as error:
         return [f"The size of backups cannot be estimated: {error}."], []
-    lines, reasons = backup_size.forecast(size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history)
+    lines, reasons = backup_size.forecast_store_space(
+        size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history
+    )
     return assumptions + lines, reasons
 
 
-def _schedule(known: Known) -> t.Any:
+def _find_backup_schedule(known: Known) -> t.Any:
     """Return the schedule of backups by the variables of a host, if they have one."""
     backup = known.get("dsm_backup")
     configured = backup.get("cron_schedule") if isinstance(backup, t.Mapping) else ""

@@ -15,9 +15,9 @@ import re
 import shlex
 import typing as t
 
-from ...module_utils._base.names import host_pattern
+from ...module_utils._base.names import format_known_hosts_name
 from ...module_utils._base.parsers import host_keys
-from ...module_utils._base.reasons import Reason, Reasons, codes
+from ...module_utils._base.reasons import Reason, Reasons, parse_accepted_codes
 
 Result = t.Mapping[str, t.Any]
 Results = t.Sequence[Result]
@@ -47,7 +47,7 @@ _UNCONFINED = re.compile(
 _INCLUDE = re.compile(r"(?mi)^\s*Include\s+(\S+\s+)*/etc/ssh/sshd_config\.d/\*\.conf")
 
 
-def units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
+def list_timer_units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
     """Return the unit files for systemd, each with its ``path``, its ``template`` and the variables of the template.
 
     :param timers: each with a ``job`` and its ``calendar``
@@ -55,9 +55,9 @@ def units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
     return [
         {
             **JOBS[timer["job"]],
-            "name": _unit(timer),
+            "name": _build_unit_name(timer),
             "calendar": timer["calendar"],
-            "path": f"{UNITS}/{_unit(timer)}.{kind}",
+            "path": f"{UNITS}/{_build_unit_name(timer)}.{kind}",
             "template": f"timer.{kind}.j2",
         }
         for timer in timers
@@ -65,11 +65,11 @@ def units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
     ]
 
 
-def _unit(timer: Result) -> str:
+def _build_unit_name(timer: Result) -> str:
     return f"kmsops-store-{timer['job']}"
 
 
-def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
+def plan_store_setup(wish: Result, seen: Result) -> dict[str, t.Any]:
     """The steps that are left to do.
 
     :param wish: arguments of the role, without their prefix
@@ -78,73 +78,73 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
     :returns: the ``steps``, the ``reasons`` against them, the lines of ``known_hosts``, ``changed_keys``: why the
         store refuses some of its sources, ``leftovers``: units of timers that are not wanted, and ``unconfined_keys``
     """
-    known_hosts, changes = _known_hosts(wish, seen)
-    changed_keys = list(map(_changed_key, changes))
+    known_hosts, changes = _build_known_hosts(wish, seen)
+    changed_keys = list(map(_build_changed_key_reason, changes))
     # One host must not keep the backups of the others from being shipped.
     refused = {change.name for change in changes}
     has_other_sources = any(source.get("name") not in refused for source in wish["sources"])
-    leftovers = _leftovers(wish, seen)
-    unconfined_keys = _unconfined_keys(wish, seen)
+    leftovers = _list_unwanted_units(wish, seen)
+    unconfined_keys = _find_unconfined_keys(wish, seen)
     needed = {
-        "directories": any(map(_is_badly_kept, seen["directories"])),
-        "python": _failed(seen["python"]),
-        "key": _failed(seen["key"]),
-        "introduce": _is_stranger(wish, seen, known_hosts),
+        "directories": any(map(_needs_directory_fix, seen["directories"])),
+        "python": _has_failed(seen["python"]),
+        "key": _has_failed(seen["key"]),
+        "introduce": _needs_key_exchange(wish, seen, known_hosts),
         "let_in": _lacks_access(wish, seen),
-        "drop_box": _wants_box(wish) and not _has_box(wish, seen),
+        "drop_box": _wants_drop_box(wish) and not _has_drop_box(wish, seen),
         "no_drop_box": bool(wish["drop_user"])
-        and not _wants_box(wish)
-        and (_home(seen) != "" or any(_texts(seen["drop_files"])[:2])),
+        and not _wants_drop_box(wish)
+        and (_read_drop_box_home(seen) != "" or any(_read_texts(seen["drop_files"])[:2])),
         "timers": bool(wish["timers"]) and not _has_timers(seen),
         "no_timers": bool(leftovers) and not wish["leave_timers"],
         "confine": bool(unconfined_keys),
     }
     reasons = (
-        _file_system_reasons(seen)
-        + _own_key_reasons(seen)
-        + _key_reasons(seen)
+        _check_file_system(seen)
+        + _check_own_key(seen)
+        + _check_host_keys(seen)
         + ([] if has_other_sources else changed_keys)
-        + _drop_reasons(wish, seen)
-        + _timer_reasons(wish, seen, leftovers)
-        + _wheel_reasons(wish, seen)
+        + _check_drop_box(wish, seen)
+        + _check_timers(wish, seen, leftovers)
+        + _check_wheelhouse(wish, seen)
     )
     return {
         "steps": [step for step, is_needed in needed.items() if is_needed],
-        "reasons": list(map(_with_token, reasons)),
+        "reasons": list(map(_dump_reason, reasons)),
         "known_hosts": known_hosts,
-        "changed_keys": list(map(_with_token, changed_keys)),
+        "changed_keys": list(map(_dump_reason, changed_keys)),
         "leftovers": leftovers,
         "unconfined_keys": unconfined_keys,
     }
 
 
-def _with_token(reason: Reason) -> dict[str, t.Any]:
+def _dump_reason(reason: Reason) -> dict[str, t.Any]:
     return {**reason.as_dict(), "token": reason.token} if reason.about else reason.as_dict()
 
 
-def _failed(result: Result) -> bool:
+def _has_failed(result: Result) -> bool:
     return bool(result.get("rc", 1) != 0)
 
 
-def _text(result: Result) -> str:
+def _read_text(result: Result) -> str:
     """Return what ``slurp`` read; empty when there is no such file."""
     return base64.b64decode(result.get("content") or "").decode("utf-8", "replace")
 
 
-def _texts(results: Results) -> list[str]:
-    return [_text(result) for result in results]
+def _read_texts(results: Results) -> list[str]:
+    return [_read_text(result) for result in results]
 
 
-def _stat(result: Result) -> Result:
+def _read_stat(result: Result) -> Result:
     return t.cast(Result, result.get("stat") or {})
 
 
-def _is_badly_kept(directory: Result) -> bool:
-    stat = _stat(directory)
+def _needs_directory_fix(directory: Result) -> bool:
+    stat = _read_stat(directory)
     return not stat.get("exists") or stat["mode"] != "0700" or stat["uid"] != 0
 
 
-def _file_system_reasons(seen: Result) -> list[Reason]:
+def _check_file_system(seen: Result) -> list[Reason]:
     """Return a reason if an operation that the store needs has failed when it was tried."""
     failed = seen.get("file_system")
     if not failed:
@@ -159,7 +159,7 @@ def _file_system_reasons(seen: Result) -> list[Reason]:
     )
 
 
-def _known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host_keys.Change]]:
+def _build_known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host_keys.HostKeyChange]]:
     """Return the lines of ``known_hosts``, and the sources whose pinned keys stay although they show others.
 
     Pinned keys also stay if their host does not respond or is no source any more: a failback pulls the last backup from
@@ -168,30 +168,30 @@ def _known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host_keys.
     sources = []
     for answer in seen["host_keys"]:
         source = answer["__backup_store_source"]
-        pattern = host_pattern(source["address"], int(source.get("port", 22)))
-        sources.append(host_keys.Shown(source["name"], pattern, _keys(answer)))
-    pinned = [line for line in _text(seen["known_hosts"]).splitlines() if line != _PINS_HEADER]
-    lines, changes = host_keys.followed(pinned, dict.fromkeys(sources), codes(wish.get("accept")))
+        pattern = format_known_hosts_name(source["address"], int(source.get("port", 22)))
+        sources.append(host_keys.ReportedHostKeys(source["name"], pattern, _read_host_keys(answer)))
+    pinned = [line for line in _read_text(seen["known_hosts"]).splitlines() if line != _PINS_HEADER]
+    lines, changes = host_keys.merge_host_keys(pinned, dict.fromkeys(sources), parse_accepted_codes(wish.get("accept")))
     return [_PINS_HEADER, *lines], changes
 
 
-def _keys(answer: Result) -> tuple[str, ...]:
+def _read_host_keys(answer: Result) -> tuple[str, ...]:
     """Return the type and content of the host keys of a source."""
-    return tuple(host_keys.public_keys(answer.get("stdout") or ""))
+    return tuple(host_keys.parse_public_keys(answer.get("stdout") or ""))
 
 
-def _changed_key(change: host_keys.Change) -> Reason:
+def _build_changed_key_reason(change: host_keys.HostKeyChange) -> Reason:
     message = f"{change.message}, so the store pulls nothing from it"
     return Reason("HOST_KEY_CHANGED", message, change.remedy, hard=False, about=change.shown[0])
 
 
-def _own_key_reasons(seen: Result) -> list[Reason]:
+def _check_own_key(seen: Result) -> list[Reason]:
     """Return a reason if ssh-keygen cannot read the private key of the store.
 
     The role creates a key only if there is none.
     """
     _before, loading, why = (seen["key"].get("stderr") or "").partition("Load key ")
-    if not (_failed(seen["key"]) and loading):
+    if not (_has_failed(seen["key"]) and loading):
         return []
     return Reasons.of(
         "KEY_UNREADABLE",
@@ -201,7 +201,7 @@ def _own_key_reasons(seen: Result) -> list[Reason]:
     )
 
 
-def _key_reasons(seen: Result) -> list[Reason]:
+def _check_host_keys(seen: Result) -> list[Reason]:
     """Return a reason for each source that responds, but has no host key to pin."""
     return [
         Reason(
@@ -212,18 +212,18 @@ def _key_reasons(seen: Result) -> list[Reason]:
             "create the keys (ssh-keygen -A)",
         )
         for answer in seen["host_keys"]
-        if "stdout" in answer and not _keys(answer)
+        if "stdout" in answer and not _read_host_keys(answer)
     ]
 
 
-def _is_stranger(wish: Result, seen: Result, known_hosts: list[str]) -> bool:
+def _needs_key_exchange(wish: Result, seen: Result, known_hosts: list[str]) -> bool:
     """Return whether the store and its sources still have to exchange keys."""
     if not seen["host_keys"]:
         return False
-    lets_in = [seen["key_line"] in _text(answer).splitlines() for answer in seen["authorized_keys"]]
+    lets_in = [seen["key_line"] in _read_text(answer).splitlines() for answer in seen["authorized_keys"]]
     return (
-        _failed(seen["key"])
-        or set(_text(seen["known_hosts"]).splitlines()) != set(known_hosts)
+        _has_failed(seen["key"])
+        or set(_read_text(seen["known_hosts"]).splitlines()) != set(known_hosts)
         or (wish["authorize"] and not wish["second"] and not all(lets_in))
     )
 
@@ -232,26 +232,26 @@ def _lacks_access(wish: Result, seen: Result) -> bool:
     """Return whether the other store has yet to admit the key of a second store, confined to its directory."""
     if not (wish["second"] and wish["authorize"] and seen["host_keys"]):
         return False
-    return _failed(seen["key"]) or any(result.get("changed") for result in seen.get("access", ()))
+    return _has_failed(seen["key"]) or any(result.get("changed") for result in seen.get("access", ()))
 
 
-def _unconfined_keys(wish: Result, seen: Result) -> list[str]:
+def _find_unconfined_keys(wish: Result, seen: Result) -> list[str]:
     """Return the keys of other stores that can read all files of this host, and need only the store."""
     logins = [(source.get("name"), source.get("user")) for source in wish.get("deliveries", ())]
     serves_deliveries_as_root = (wish.get("name"), "root") in logins
     if serves_deliveries_as_root or not wish["authorize"]:
         return []
-    return _UNCONFINED.findall(_text(seen.get("keys_of_root", {})))
+    return _UNCONFINED.findall(_read_text(seen.get("keys_of_root", {})))
 
 
 # -- the drop box --
 
 
-def _wants_box(wish: Result) -> bool:
+def _wants_drop_box(wish: Result) -> bool:
     return bool(wish["drop_user"]) and wish["drop_state"] == "present"
 
 
-def _home(seen: Result) -> str:
+def _read_drop_box_home(seen: Result) -> str:
     """Return the home directory of the drop box account, '' if there is none.
 
     An account with another home is not a drop box.
@@ -259,34 +259,34 @@ def _home(seen: Result) -> str:
     return "".join((seen["drop_account"].get("stdout") or "").split(":")[5:6])
 
 
-def _has_box(wish: Result, seen: Result) -> bool:
-    root, incoming = map(_stat, seen["drop_directories"])
+def _has_drop_box(wish: Result, seen: Result) -> bool:
+    root, incoming = map(_read_stat, seen["drop_directories"])
     return (
-        _home(seen) == wish["drop_path"]
-        and _texts(seen["drop_files"])[:2] == wish["drop_texts"]
+        _read_drop_box_home(seen) == wish["drop_path"]
+        and _read_texts(seen["drop_files"])[:2] == wish["drop_texts"]
         and (root.get("mode"), root.get("uid")) == ("0755", 0)
         and (incoming.get("mode"), incoming.get("pw_name")) == ("0700", wish["drop_user"])
     )
 
 
-def _drop_reasons(wish: Result, seen: Result) -> list[Reason]:
+def _check_drop_box(wish: Result, seen: Result) -> list[Reason]:
     user = wish["drop_user"]
     path = wish["drop_path"]
     store = wish["path"]
     if not user:
         return []
     found = Reasons()
-    if _wants_box(wish) and not _ACCOUNT.fullmatch(user):
+    if _wants_drop_box(wish) and not _ACCOUNT.fullmatch(user):
         found.add(
             "DROP_USER_BAD",
             f"{user} is not a valid account name",
             "set dsm_drop_user to lower-case letters, digits, - and _, for example kmsops-drop",
         )
-    if _home(seen) not in ("", path):
+    if _read_drop_box_home(seen) not in ("", path):
         found.add(
             "DROP_USER_TAKEN",
-            f"{user} is an existing account of another user (its home is {_home(seen)}), so this role neither "
-            "restricts nor removes it",
+            f"{user} is an existing account of another user (its home is {_read_drop_box_home(seen)}), "
+            "so this role neither restricts nor removes it",
             "choose a separate account for the drop box (dsm_drop_user)",
         )
     if not _DIRECTORY.fullmatch(path) or f"{path}/".startswith(f"{store}/") or f"{store}/".startswith(f"{path}/"):
@@ -296,7 +296,7 @@ def _drop_reasons(wish: Result, seen: Result) -> list[Reason]:
             f"overlaps the store ({store})",
             "set dsm_drop_path to a separate directory, for example /srv/dsm-drop",
         )
-    if _wants_box(wish) and not (wish["drop_keys"] and all(map(_PUBLIC_KEY.match, wish["drop_keys"]))):
+    if _wants_drop_box(wish) and not (wish["drop_keys"] and all(map(_PUBLIC_KEY.match, wish["drop_keys"]))):
         found.add(
             "DROP_KEY_BAD",
             "dsm_drop_keys contains something other than public keys"
@@ -305,13 +305,13 @@ def _drop_reasons(wish: Result, seen: Result) -> list[Reason]:
             "set dsm_drop_keys to the public key that DSM delivers with, in the format of its .pub file (type, "
             "key, comment), without options",
         )
-    if _wants_box(wish) and not any(map(_INCLUDE.search, _texts(seen["drop_files"])[2:])):
+    if _wants_drop_box(wish) and not any(map(_INCLUDE.search, _read_texts(seen["drop_files"])[2:])):
         found.add(
             "SSHD_INCLUDES_NOTHING",
             "/etc/ssh/sshd_config does not include /etc/ssh/sshd_config.d/*.conf, or cannot be read",
             "put `Include /etc/ssh/sshd_config.d/*.conf` as its first line, as in Debian",
         )
-    if _failed(seen["sshd"]):
+    if _has_failed(seen["sshd"]):
         found.add(
             "SSHD_BROKEN",
             f"sshd does not understand its configuration: {seen['sshd'].get('stderr') or 'no response'}",
@@ -323,8 +323,8 @@ def _drop_reasons(wish: Result, seen: Result) -> list[Reason]:
 # -- timers --
 
 
-def _leftovers(wish: Result, seen: Result) -> list[str]:
-    wanted = set(map(_unit, wish["timers"]))
+def _list_unwanted_units(wish: Result, seen: Result) -> list[str]:
+    wanted = set(map(_build_unit_name, wish["timers"]))
     paths = [file["path"] for file in seen["units"]]
     return sorted(path for path in paths if posixpath.splitext(posixpath.basename(path))[0] not in wanted)
 
@@ -333,22 +333,22 @@ def _has_timers(seen: Result) -> bool:
     """Return whether systemd has the wanted unit files and runs the timers."""
     awake = {"ActiveState=active", "UnitFileState=enabled"}
     return (
-        bool(_stat(seen["collection"]).get("exists"))
-        and _texts(seen["timer_files"]) == seen["timer_texts"]
+        bool(_read_stat(seen["collection"]).get("exists"))
+        and _read_texts(seen["timer_files"]) == seen["timer_texts"]
         and all(awake <= set(timer.get("stdout_lines") or ()) for timer in seen["running"])
     )
 
 
-def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> list[Reason]:
+def _check_timers(wish: Result, seen: Result, leftovers: t.Container[str]) -> list[Reason]:
     """Return what is wrong with the times of the timers, and with their jobs."""
-    return _calendar_reasons(wish["timers"], seen["calendars"]) + _job_reasons(wish, leftovers)
+    return _check_calendars(wish["timers"], seen["calendars"]) + _check_jobs(wish, leftovers)
 
 
-def _calendar_reasons(timers: t.Sequence[Result], analyses: t.Sequence[Result]) -> list[Reason]:
+def _check_calendars(timers: t.Sequence[Result], analyses: t.Sequence[Result]) -> list[Reason]:
     """Return reasons for times that are invalid or never come, by the results of ``systemd-analyze calendar``."""
     found = Reasons()
     analysed = [(timer["calendar"], analysis) for timer, analysis in zip(timers, analyses)]
-    bad_times = [calendar for calendar, analysis in analysed if _failed(analysis)]
+    bad_times = [calendar for calendar, analysis in analysed if _has_failed(analysis)]
     past = [calendar for calendar, analysis in analysed if "Next elapse: never" in (analysis.get("stdout") or "")]
     if bad_times:
         found.add(
@@ -366,7 +366,7 @@ def _calendar_reasons(timers: t.Sequence[Result], analyses: t.Sequence[Result]) 
     return found
 
 
-def _job_reasons(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
+def _check_jobs(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
     """Return reasons for jobs that have two timers, or that cannot run on this store."""
     found = Reasons()
     jobs = [timer["job"] for timer in wish["timers"]]
@@ -411,7 +411,7 @@ def _job_reasons(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
 # -- Python packages of the store --
 
 
-def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
+def _check_wheelhouse(wish: Result, seen: Result) -> list[Reason]:
     wheels = [posixpath.basename(path) for path in seen["wheels"]]
     directory = wish["wheelhouse"]
     needed = ["paramiko"]
@@ -420,7 +420,7 @@ def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
     if wish.get("buckets"):
         needed += ["boto3", "azure_storage_blob"]
     lacking = [name for name in needed if not any(wheel.startswith(f"{name}-") for wheel in wheels)]
-    if not (directory and lacking and _failed(seen["python"])):
+    if not (directory and lacking and _has_failed(seen["python"])):
         return []
     lists = " ".join(f"-r {shlex.quote(name)}" for name in wish["lists"])
     return Reasons.of(

@@ -13,7 +13,7 @@ import re
 import shlex
 import typing as t
 
-from ...module_utils._base.output.playbook_commands import command
+from ...module_utils._base.output.playbook_commands import format_command
 from ...module_utils._base.parsers import host_keys
 from ...module_utils._base.reasons import Reason
 
@@ -35,34 +35,36 @@ HOW_TO_GET_KEYS = (
 UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. What to do: {HOW_TO_GET_KEYS}."
 
 
-class Renewed(t.NamedTuple):
+class UpdatedKnownHosts(t.NamedTuple):
     """The text that :data:`FILE` should have, which is empty if no key is known, and what people should know."""
 
     text: str
     told: list[str]
 
 
-def renewed(existing: str, hosts: t.Sequence[host_keys.Shown], accepted: t.Sequence[str], path: str) -> Renewed:
+def update_known_hosts(
+    existing: str, hosts: t.Sequence[host_keys.ReportedHostKeys], accepted: t.Sequence[str], path: str
+) -> UpdatedKnownHosts:
     """Return the file with the keys of new hosts. A host that shows no key, or another one, keeps its lines."""
     usable = [host for host in hosts if _PATTERN.fullmatch(host.pattern)]
-    lines, changes = host_keys.followed(existing.splitlines() or [_HEADER], usable, accepted)
-    told = [_kept(change, path, accepted) for change in changes]
-    if unknown := [host.name for host in usable if not host_keys.knows(lines, host.pattern)]:
+    lines, changes = host_keys.merge_host_keys(existing.splitlines() or [_HEADER], usable, accepted)
+    told = [_describe_changed_key(change, path, accepted) for change in changes]
+    if unknown := [host.name for host in usable if not host_keys.is_known_host(lines, host.pattern)]:
         told.append(f"{path} has no SSH host key of {', '.join(unknown)}. Jobs in AWX need them.")
     if lines == existing.splitlines():
-        return Renewed(existing, told)
-    return Renewed("" if lines == [_HEADER] else "\n".join(lines) + "\n", told)
+        return UpdatedKnownHosts(existing, told)
+    return UpdatedKnownHosts("" if lines == [_HEADER] else "\n".join(lines) + "\n", told)
 
 
-def _kept(change: host_keys.Change, path: str, accepted: t.Sequence[str]) -> str:
+def _describe_changed_key(change: host_keys.HostKeyChange, path: str, accepted: t.Sequence[str]) -> str:
     tokens = [*accepted, f"{host_keys.CHANGED}:{change.shown[0]}"]
-    replace = command("discover", dsm_accept=",".join(tokens))
+    replace = format_command("discover", dsm_accept=",".join(tokens))
     return (
         f"HOST_KEY_CHANGED: {change.message}, which {path} keeps. What to do: {change.remedy}. To replace it: {replace}"
     )
 
 
-def job_variables(path: str, own_arguments: str = "") -> dict[str, t.Any]:
+def build_host_key_variables(path: str, own_arguments: str = "") -> dict[str, t.Any]:
     """Return the variables with which a job only connects to known hosts.
 
     :param path: of :data:`FILE` in the project, which is the working directory of a job
@@ -77,7 +79,7 @@ def job_variables(path: str, own_arguments: str = "") -> dict[str, t.Any]:
     }
 
 
-def not_in_project(path: str) -> str:
+def describe_missing_key_file(path: str) -> str:
     """Return what a job says whose project lacks the keys."""
     return (
         f"Warning: the project has no file {path}, so this job knows no host. What to do: push that file to Git, and "
@@ -85,12 +87,12 @@ def not_in_project(path: str) -> str:
     )
 
 
-def accepted_hosts(accepted: t.Container[str], hosts: t.Iterable[str]) -> list[str]:
+def select_accepted_hosts(accepted: t.Container[str], hosts: t.Iterable[str]) -> list[str]:
     """Return the hosts for which a person accepts the key that they show to this job."""
     return [host for host in hosts if f"{host_keys.CHANGED}:{host}" in accepted]
 
 
-def learning_argv(address: str, port: str, arguments: t.Iterable[str], file: str) -> list[str]:
+def build_key_fetch_argv(address: str, port: str, arguments: t.Iterable[str], file: str) -> list[str]:
     """Return the command that adds the key of a host to a file. It offers no credential, so its login fails.
 
     :param arguments: the options of the team for ssh, which may lead through a jump host
@@ -110,7 +112,7 @@ def learning_argv(address: str, port: str, arguments: t.Iterable[str], file: str
     return ["ssh", *ours, *theirs, "--", address, "true"]
 
 
-def lacking(hosts: t.Sequence[str]) -> Reason:
+def explain_missing_host_keys(hosts: t.Sequence[str]) -> Reason:
     """Return the reason against a set-up whose jobs would refuse these hosts."""
     return Reason(
         "UNKNOWN_HOST",

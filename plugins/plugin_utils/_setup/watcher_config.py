@@ -14,27 +14,29 @@ import typing as t
 Result = t.Mapping[str, t.Any]
 
 
-def installed(results: t.Iterable[Result]) -> list[Result]:
+def select_installed_watchers(results: t.Iterable[Result]) -> list[Result]:
     """Return those results of ``slurp`` that have the configuration of a watcher."""
-    return [result for result in results if _config(result.get("content")).get("endpoints")]
+    return [result for result in results if _parse_config(result.get("content")).get("endpoints")]
 
 
-def watched(results: t.Iterable[Result]) -> dict[str, list[str]]:
+def list_watched_nodes(results: t.Iterable[Result]) -> dict[str, list[str]]:
     """Return the nodes that the watcher on each host asks, from a loop of ``slurp`` over the hosts."""
     return {
-        str(result[result["ansible_loop_var"]]): [str(node["name"]) for node in _config(result["content"])["endpoints"]]
-        for result in installed(results)
+        str(result[result["ansible_loop_var"]]): [
+            str(node["name"]) for node in _parse_config(result["content"])["endpoints"]
+        ]
+        for result in select_installed_watchers(results)
     }
 
 
-def following(content: str, nodes: Result) -> dict[str, t.Any]:
+def replace_watched_nodes(content: str, nodes: Result) -> dict[str, t.Any]:
     """Return a configuration with other ``endpoints`` and ``replaced`` nodes. They have the port of the former ones."""
-    config = _config(content)
+    config = _parse_config(content)
     port = {"port": config["endpoints"][0].get("port", 443)}
     return {**config, **{key: [{**port, **node} for node in nodes[key]] for key in ("endpoints", "replaced")}}
 
 
-def _config(content: str | None) -> dict[str, t.Any]:
+def _parse_config(content: str | None) -> dict[str, t.Any]:
     try:
         found = json.loads(base64.b64decode(content or ""))
     except ValueError:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The next step of a site. The status, the scheduled jobs and runs that have failed all get it here. Pure.
+"""Chooses the next command that people should run, for the status, scheduled jobs and failed runs. Pure.
 
 Advice never switches off what the service name leads to, or may lead to, and never goes on with an abandoned recovery.
 Switching off a cluster that works is never the only advice, and never the first.
@@ -13,14 +13,28 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ...module_utils._base.output.playbook_commands import CHECK_BACKUP_JOB, HOST, YOUR_NAME, command, prepare
-from ...module_utils._plan.facts.site_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, REPLACED, Overview, Seen
-from ...module_utils._plan.messages.remedies import Action, Remedy
+from ...module_utils._base.output.playbook_commands import (
+    CHECK_BACKUP_JOB,
+    HOST,
+    YOUR_NAME,
+    format_command,
+    format_prepare_command,
+)
+from ...module_utils._plan.facts.site_overview import (
+    ABANDONED,
+    BEGUN,
+    CALLED_OFF,
+    RECOVERED,
+    REPLACED,
+    ClusterOverview,
+    SiteOverview,
+)
+from ...module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ...module_utils._plan.observe.host_reports import Result
 from ...module_utils._plan.site import RECOVERY
-from .second_cluster import alarm
+from .second_cluster import warn_of_replaced_production
 
-_DECLARE = command("declare_production", dsm_attested_by=YOUR_NAME)
+_DECLARE = format_command("declare_production", dsm_attested_by=YOUR_NAME)
 _SEE_ABOVE = "Deal with the other cluster first, as described above."
 _CANNOT_TELL = (
     "This run cannot tell which cluster clients use, because the service name points to a load balancer or to no known "
@@ -28,14 +42,14 @@ _CANNOT_TELL = (
 )
 _CARRY_ON = (
     "If production is lost, carry on with the runbook, also if this run has failed. This shows which backup a failover "
-    f"restores: {command('fail_over', '--check', dsm_confirm=HOST)}"
+    f"restores: {format_command('fail_over', '--check', dsm_confirm=HOST)}"
 )
 _MAY_BE_REPLACED = (
     "Neither the store nor a node tells whether this is still production: after a failover, start none of its nodes."
 )
 
 
-class Compared(t.TypedDict):
+class ProductionComparison(t.TypedDict):
     """The inventory and the event log, as :mod:`production_hosts` and :mod:`second_cluster` compare them."""
 
     hosts: list[str]  # of production
@@ -48,7 +62,7 @@ class Compared(t.TypedDict):
     urgent: str  # and their next step then
 
 
-class Advice(t.NamedTuple):
+class SiteAdvice(t.NamedTuple):
     """What people are told."""
 
     told: t.Sequence[str] = ()  # before the report
@@ -56,27 +70,27 @@ class Advice(t.NamedTuple):
     alone: bool = False  # it stands in place of starting the nodes of the report
 
 
-class Standby(t.NamedTuple):
+class StandbyHosts(t.NamedTuple):
     """The hosts that the inventory keeps for a disaster."""
 
     dr_nodes: t.Sequence[str]
     spare_nodes: t.Sequence[str]
 
 
-def advise(
-    compared: Compared, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
+def build_status_advice(
+    compared: ProductionComparison, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
-    """Return the ``hosts`` to report on, and the fields of :class:`Advice`.
+    """Return the ``hosts`` to report on, and the fields of :class:`SiteAdvice`.
 
-    :param state: an :class:`Overview` as module ``plan`` returns it; empty if no host was asked
+    :param state: an :class:`SiteOverview` as module ``plan`` returns it; empty if no host was asked
     """
-    overview = Overview.from_result(state) if state else None
-    hosts, advice = _hosts_and_advice(compared, overview, Standby(dr_nodes, spare_nodes))
+    overview = SiteOverview.from_result(state) if state else None
+    hosts, advice = _choose_hosts_and_advice(compared, overview, StandbyHosts(dr_nodes, spare_nodes))
     return {"hosts": hosts, "told": list(advice.told), "urgent": advice.urgent, "alone": advice.alone}
 
 
 def find_next_step(
-    compared: Compared | None, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
+    compared: ProductionComparison | None, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
 ) -> list[str]:
     """Return the same advice as lines, for a run that prints no report on the nodes. It is empty if all is well.
 
@@ -84,10 +98,10 @@ def find_next_step(
     """
     if not state:
         return list(compared["told"]) if compared else []
-    overview = Overview.from_result(state)
-    standby = Standby(dr_nodes, spare_nodes)
+    overview = SiteOverview.from_result(state)
+    standby = StandbyHosts(dr_nodes, spare_nodes)
     if compared:
-        _hosts, advice = _hosts_and_advice(compared, overview, standby)
+        _hosts, advice = _choose_hosts_and_advice(compared, overview, standby)
     else:
         # The inventory follows a failover later.
         is_outdated = not overview.production.hosts.keys().isdisjoint(dr_nodes)
@@ -98,13 +112,15 @@ def find_next_step(
     return list(filter(None, lines))
 
 
-def _hosts_and_advice(compared: Compared, overview: Overview | None, standby: Standby) -> tuple[list[str], Advice]:
+def _choose_hosts_and_advice(
+    compared: ProductionComparison, overview: SiteOverview | None, standby: StandbyHosts
+) -> tuple[list[str], SiteAdvice]:
     listed = list(compared["hosts"])
-    by_the_records = Advice(compared["told"], compared["urgent"])
+    by_the_records = SiteAdvice(compared["told"], compared["urgent"])
     if not overview:
         return listed, by_the_records
     production = overview.production
-    hosts = list(production.hosts) if _knows_better(compared, overview) else listed
+    hosts = list(production.hosts) if _shows_later_production(compared, overview) else listed
     if production.hosts and production.hosts.keys().isdisjoint(hosts):
         # The planner has missed the present production, for example because of --limit.
         return hosts, by_the_records
@@ -119,12 +135,12 @@ def _hosts_and_advice(compared: Compared, overview: Overview | None, standby: St
         hosts=production.hosts or dict.fromkeys(hosts, ""),
         works=production.works or (compared["works"] and not former),
     )
-    overview = overview._replace(production=production, others=_others(compared, overview))
+    overview = overview._replace(production=production, others=_list_other_clusters(compared, overview))
     advice = _Adviser(overview, standby, outdated=bool(former or compared["outdated"])).advice()
     if overview.restarted:
         # Their API would pass for that of production.
         wiped = f"Production does not run: it was wiped on {', '.join(overview.restarted)} for a new recovery."
-        return [], Advice([wiped, advice.urgent], advice.urgent, alone=True)
+        return [], SiteAdvice([wiped, advice.urgent], advice.urgent, alone=True)
     # The inventory is not to follow a production before it is clear that this one stays, or while it moves.
     clients_are_elsewhere = advice.alone and any(other.led for other in overview.others)
     is_disputed = clients_are_elsewhere or (_SEE_ABOVE in advice.urgent and not production.led)
@@ -133,7 +149,7 @@ def _hosts_and_advice(compared: Compared, overview: Overview | None, standby: St
     return hosts, advice._replace(told=[*advice.told, *about_the_inventory])
 
 
-def _knows_better(compared: Compared, overview: Overview) -> bool:
+def _shows_later_production(compared: ProductionComparison, overview: SiteOverview) -> bool:
     """Return whether living nodes tell of a later production than the event log, which is silent or an old copy.
 
     The first production may only be the last one that responds, unless clients use it.
@@ -147,13 +163,15 @@ def _knows_better(compared: Compared, overview: Overview) -> bool:
     return is_elsewhere or production.works
 
 
-def _others(compared: Compared, overview: Overview) -> list[Seen]:
+def _list_other_clusters(compared: ProductionComparison, overview: SiteOverview) -> list[ClusterOverview]:
     """Return the clusters beside production, also with hosts that only the event log knows and whose API responds."""
     found = {cluster.name: cluster for cluster in overview.others}
     for host in compared["beside"]:
         if host["cluster"] == overview.production.name:
             continue
-        cluster = found.get(host["cluster"], Seen(host["cluster"], REPLACED if host["replaced"] else RECOVERY))
+        cluster = found.get(
+            host["cluster"], ClusterOverview(host["cluster"], REPLACED if host["replaced"] else RECOVERY)
+        )
         # The event log has the name of a host that was asked by its address.
         named = {name: address for name, address in cluster.hosts.items() if name != host["address"]}
         new = {} if host["address"] in named.values() else {host["name"]: host["address"]}
@@ -166,7 +184,7 @@ def _others(compared: Compared, overview: Overview) -> list[Seen]:
 
 
 class _Adviser:
-    def __init__(self, overview: Overview, standby: Standby, outdated: bool) -> None:
+    def __init__(self, overview: SiteOverview, standby: StandbyHosts, outdated: bool) -> None:
         self._overview = overview
         self._production = overview.production
         self._standby = standby
@@ -177,12 +195,12 @@ class _Adviser:
         self._recoveries = [other for other in self._others if other.kind in (RECOVERY, BEGUN)]
         self._is_unclear = overview.assumed and not any(other.led for other in others)
 
-    def _is_wiped_by_the_move(self, other: Seen) -> bool:
+    def _is_wiped_by_the_move(self, other: ClusterOverview) -> bool:
         """Return whether a move goes on with the hosts of a former production, and needs them to run for that."""
         is_in_the_way = not other.hosts.keys().isdisjoint(self._overview.moving_to)
         return bool(self._overview.move) and other.kind == REPLACED and is_in_the_way and not other.led
 
-    def advice(self) -> Advice:
+    def advice(self) -> SiteAdvice:
         """Return the most urgent step as the next one. Those that can wait stand before the report."""
         found = self._most_urgent_first()
         urgent, *later = list(dict.fromkeys(part.urgent for part in found if part.urgent)) or [""]
@@ -190,9 +208,9 @@ class _Adviser:
             urgent = f"{urgent} {_MAY_BE_REPLACED}".strip()
         told = [line for part in found for line in part.told]
         told += [step for step in later if step != _SEE_ABOVE]
-        return Advice(told, urgent, alone=any(part.alone for part in found))
+        return SiteAdvice(told, urgent, alone=any(part.alone for part in found))
 
-    def _most_urgent_first(self) -> list[Advice]:
+    def _most_urgent_first(self) -> list[SiteAdvice]:
         """Return all advice. Unfinished work waits until it is clear which cluster stays, and growth comes last."""
         found = [self._about(other) for other in self._others]
         disputes = [part for part in found if part.told]
@@ -206,10 +224,12 @@ class _Adviser:
         return [*found, self._growth() or self._deliveries() or self._isolation()]
 
     # -- clusters beside production -----------------------------------------------------------------------------------
-    def _about(self, other: Seen) -> Advice:
+    def _about(self, other: ClusterOverview) -> SiteAdvice:
         if other in self._recoveries[1:] and not self._production.works:
             first = self._recoveries[0]
-            return Advice(urgent=f"{other.names} has a second recovery. Leave it until {first.names} serves clients.")
+            return SiteAdvice(
+                urgent=f"{other.names} has a second recovery. Leave it until {first.names} serves clients."
+            )
         by_kind = {
             REPLACED: self._replaced,
             BEGUN: self._begun,
@@ -219,12 +239,12 @@ class _Adviser:
         }
         return by_kind[other.kind](other)
 
-    def _replaced(self, other: Seen) -> Advice:
+    def _replaced(self, other: ClusterOverview) -> SiteAdvice:
         production = self._production
         if other.led and production.led:
             lines = [
                 f"The service name points to both. Let it point to {production.names} only, then look again: "
-                + command("cluster_status")
+                + format_command("cluster_status")
             ]
         elif other.led:
             lines = [
@@ -239,10 +259,12 @@ class _Adviser:
                 f"If they use {production.names}, switch off {other.named}, and do not wipe them yet.",
             ]
         else:
-            lines = [*self._before_switching_off(other), *_switch_off(other)]
-        return Advice((alarm(other.works, production.works), *lines), _SEE_ABOVE, alone=other.led)
+            lines = [*self._before_switching_off(other), *_format_switch_off(other)]
+        return SiteAdvice(
+            (warn_of_replaced_production(other.works, production.works), *lines), _SEE_ABOVE, alone=other.led
+        )
 
-    def _before_switching_off(self, replaced: Seen) -> list[str]:
+    def _before_switching_off(self, replaced: ClusterOverview) -> list[str]:
         """Return what comes first if a replaced production works, and the service name does not lead there."""
         if not replaced.works:
             return []
@@ -251,14 +273,17 @@ class _Adviser:
                 f"If the failover was a false alarm, point the service name back to {replaced.names}, and run "
                 "cluster_status again. Otherwise:"
             )
-            save = f"Keep clients away from {replaced.names}, and save its keys: {command('save_former_production')}"
+            save = (
+                f"Keep clients away from {replaced.names}, and save its keys: "
+                f"{format_command('save_former_production')}"
+            )
             return [false_alarm, save] if self._outdated and self._production.kind == RECOVERED else [save]
         return [
             f"To go back to {replaced.names} for good, point the service name there and correct the record: {_DECLARE}",
             "Otherwise repair production.",
         ]
 
-    def _both_ways(self, other: Seen) -> list[str]:
+    def _both_ways(self, other: ClusterOverview) -> list[str]:
         """Return how the records and the service name come to agree, while clients use a replaced production."""
         production = self._production
         back = f"To stay with {other.names}, put these hosts into dsm_nodes, and correct the record: {_DECLARE}"
@@ -277,44 +302,44 @@ class _Adviser:
         )
         return [back, finish]
 
-    def _begun(self, other: Seen) -> Advice:
+    def _begun(self, other: ClusterOverview) -> SiteAdvice:
         """A recovery that has no data yet."""
         begun = f"A failover to {other.names} has begun, and has restored nothing yet."
         if not self._production.works:
             go_on = f"If production stays down, and nobody else is on it, go on: {self._open(other)}"
-            return Advice(urgent=f"{begun} {go_on}", alone=True)
+            return SiteAdvice(urgent=f"{begun} {go_on}", alone=True)
         call_off = f"Production works. Unless a run is still on it, call it off: {self._abort(other)}"
         if not other.requested:
-            return Advice(urgent=f"{begun} {call_off}")
+            return SiteAdvice(urgent=f"{begun} {call_off}")
         # People who ask for an earlier backup may know that the data of production is damaged.
-        return Advice(urgent=f"{begun} To go back to {other.requested}, go on: {self._restore(other)}. {call_off}")
+        return SiteAdvice(urgent=f"{begun} To go back to {other.requested}, go on: {self._restore(other)}. {call_off}")
 
-    def _recovery(self, other: Seen) -> Advice:
+    def _recovery(self, other: ClusterOverview) -> SiteAdvice:
         """A restored recovery that nobody has accepted."""
         production = self._production
         go_on = self._open(other)
         accept = f"The service name points to the recovery on {other.names}. Accept it, and let clients in: {go_on}"
         if other.led and not production.works:
-            return Advice(urgent=f"Do not start these nodes. {accept}", alone=True)
+            return SiteAdvice(urgent=f"Do not start these nodes. {accept}", alone=True)
         if not production.works:
             careful = " If clients use it, start no other node." if self._is_unclear else ""
             waits = f"{other.names} has a recovery.{careful} If production stays down, redirect clients there: {go_on}"
-            return Advice(urgent=waits, alone=True)
+            return SiteAdvice(urgent=waits, alone=True)
         wipe = f"If no client has used the recovery, wipe it: {self._abort(other)}"
         if not other.works:
-            return Advice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
+            return SiteAdvice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
         if other.is_isolated and not other.led:
-            return Advice(urgent=self._beside_production(other, wipe))
+            return SiteAdvice(urgent=self._beside_production(other, wipe))
         two = f"TWO CLUSTERS RUN: production is back, and {other.named} has a recovery that was not accepted."
         if other.led and not production.led:
             back = f"To stay with {production.names}, point the service name back there. {wipe}"
             stay = f"To stay with the recovery instead, {production.names} must not run."
-            return Advice((two, back, stay, *_switch_off(production), accept), _SEE_ABOVE, alone=True)
-        used = "The service name points to both." if other.led else _leads_to(production)
+            return SiteAdvice((two, back, stay, *_format_switch_off(production), accept), _SEE_ABOVE, alone=True)
+        used = "The service name points to both." if other.led else _describe_service_target(production)
         instead = f"Or go on with the recovery, which lacks what clients wrote to production since its backup: {go_on}"
-        return Advice((two, _CANNOT_TELL if self._is_unclear else used, wipe, instead), _SEE_ABOVE)
+        return SiteAdvice((two, _CANNOT_TELL if self._is_unclear else used, wipe, instead), _SEE_ABOVE)
 
-    def _beside_production(self, recovery: Seen, wipe: str) -> str:
+    def _beside_production(self, recovery: ClusterOverview, wipe: str) -> str:
         """Return both ways for a recovery that no client can reach. People who chose its backup are going to use it."""
         waits = f"Production works, and {recovery.names} has a recovery that is isolated."
         go_on = f"switch the old production off, then redirect clients: {self._open(recovery)}"
@@ -322,76 +347,81 @@ class _Adviser:
             return f"{waits} To go back to its backup, {go_on}. {wipe}"
         return f"{waits} {wipe}. Only if clients cannot use production, or its data is corrupt, {go_on}"
 
-    def _abandoned(self, other: Seen) -> Advice:
+    def _abandoned(self, other: ClusterOverview) -> SiteAdvice:
         production = self._production
         needless = f"The recovery on {other.names} is not needed: {production.names} has become production since."
         first = ""
         if other.led:
             first = f" The service name points there. Point it to {production.names}, and save what clients wrote."
-        return Advice(urgent=f"{needless}{first} To wipe it: {self._abort(other)}")
+        return SiteAdvice(urgent=f"{needless}{first} To wipe it: {self._abort(other)}")
 
-    def _called_off(self, other: Seen) -> Advice:
-        return Advice(
+    def _called_off(self, other: ClusterOverview) -> SiteAdvice:
+        return SiteAdvice(
             urgent=f"A recovery was called off, and {other.names} still has it. Wipe it: {self._abort(other)}"
         )
 
     # -- production, and hosts without a cluster ----------------------------------------------------------------------
-    def _unfinished(self) -> Advice:
+    def _unfinished(self) -> SiteAdvice:
         if emptied := self._overview.emptied:
-            return Advice(urgent=Remedy(Action.REJOIN, emptied[0]).text, alone=True)
+            return SiteAdvice(urgent=Remedy(RemedyAction.REJOIN, emptied[0]).text, alone=True)
         if self._overview.move:
-            return Advice(urgent=self._overview.move)
+            return SiteAdvice(urgent=self._overview.move)
         if undone := self._overview.undone:
             # The inventory that has the new production may have no DR node, which fail_over needs.
             only_connects = not self._outdated and set(undone.values()) == {"lift_isolation"}
             finish = _DECLARE if only_connects else self._open(self._production)
-            return Advice(urgent=f"Finish the failover ({'; '.join(undone)}): {finish}")
+            return SiteAdvice(urgent=f"Finish the failover ({'; '.join(undone)}): {finish}")
         if correction := self._overview.correction:
-            return Advice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
+            return SiteAdvice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
         if guests := self._overview.guests:
             guest = guests[0]
-            return Advice(urgent=f"Unless a run is still on it, finish the preparation of {guest}: {prepare(guest)}")
-        return Advice()
+            return SiteAdvice(
+                urgent=f"Unless a run is still on it, finish the preparation of {guest}: "
+                f"{format_prepare_command(guest)}"
+            )
+        return SiteAdvice()
 
-    def _growth(self) -> Advice | None:
+    def _growth(self) -> SiteAdvice | None:
         standby = {*self._standby.dr_nodes, *self._standby.spare_nodes}
         too_small = "Production has fewer than three nodes, so losing one stops it."
         if not standby.isdisjoint(self._overview.can_join):
-            return Advice(urgent=f"{too_small} Add nodes: {command('expand_cluster')}")
+            return SiteAdvice(urgent=f"{too_small} Add nodes: {format_command('expand_cluster')}")
         if silent := ", ".join(sorted(standby.intersection(self._overview.may_join))):
-            return Advice(urgent=f"{too_small} Start {silent}, then add it: {command('expand_cluster')}")
+            return SiteAdvice(urgent=f"{too_small} Start {silent}, then add it: {format_command('expand_cluster')}")
         return None
 
-    def _deliveries(self) -> Advice | None:
+    def _deliveries(self) -> SiteAdvice | None:
         if not self._overview.last_delivery:
             return None
-        return Advice(urgent=f"DSM has delivered no backup since {self._overview.last_delivery}.\n{CHECK_BACKUP_JOB}")
+        return SiteAdvice(
+            urgent=f"DSM has delivered no backup since {self._overview.last_delivery}.\n{CHECK_BACKUP_JOB}"
+        )
 
-    def _isolation(self) -> Advice:
+    def _isolation(self) -> SiteAdvice:
         """An isolated, empty host is all that the first step of a failover leaves, or the last wipe of its end."""
         isolated = self._overview.isolated
         dr_nodes = [host for host in isolated if host.names in self._standby.dr_nodes]
         if dr_nodes and (dr_nodes[0].requested or not self._production.works):
             return self._begun(dr_nodes[0])
         if not isolated or not self._production.works:
-            return Advice()
+            return SiteAdvice()
         host = (dr_nodes or isolated)[0]
         left = f"A run has left {host.names} empty and isolated."
-        return Advice(urgent=f"{left} Unless it is still on it, clean up: {self._abort(host)}")
+        return SiteAdvice(urgent=f"{left} Unless it is still on it, clean up: {self._abort(host)}")
 
     # -- commands -----------------------------------------------------------------------------------------------------
-    def _restore(self, cluster: Seen, **more: str) -> str:
+    def _restore(self, cluster: ClusterOverview, **more: str) -> str:
         # After the restore, repeating the choice of somebody else would give up all that was written since.
         chosen = {"dsm_backup_id": cluster.requested} if cluster.requested and cluster.kind == BEGUN else {}
-        return command("fail_over", **self._confirmed(cluster), **chosen, **more)
+        return format_command("fail_over", **self._confirmed(cluster), **chosen, **more)
 
-    def _open(self, cluster: Seen) -> str:
+    def _open(self, cluster: ClusterOverview) -> str:
         return self._restore(cluster, dsm_open_service="true", dsm_accepted_by=YOUR_NAME)
 
-    def _abort(self, cluster: Seen) -> str:
-        return command("abort_recovery", **self._confirmed(cluster), dsm_attested_by=YOUR_NAME)
+    def _abort(self, cluster: ClusterOverview) -> str:
+        return format_command("abort_recovery", **self._confirmed(cluster), dsm_attested_by=YOUR_NAME)
 
-    def _confirmed(self, cluster: Seen) -> dict[str, str]:
+    def _confirmed(self, cluster: ClusterOverview) -> dict[str, str]:
         """Return the variables that name a host of a cluster. Playbooks only find a DR node by themselves."""
         if dr_node := next((name for name in self._standby.dr_nodes if name in cluster.hosts), ""):
             return {"dsm_confirm": dr_node}
@@ -399,11 +429,11 @@ class _Adviser:
         return {"dsm_dr_host": host, "dsm_confirm": host}
 
 
-def _leads_to(production: Seen) -> str:
+def _describe_service_target(production: ClusterOverview) -> str:
     return f"The service name points to {'production' if production.led else 'neither'}."
 
 
-def _switch_off(cluster: Seen) -> list[str]:
+def _format_switch_off(cluster: ClusterOverview) -> list[str]:
     first = f"Switch off {cluster.named}. Do not wipe them yet: they may hold data that exists nowhere else."
     reached_as = {name: shlex.quote(address or name) for name, address in cluster.hosts.items()}
     return [first, *(f"ssh {address} sudo poweroff  # {name}" for name, address in reached_as.items())]

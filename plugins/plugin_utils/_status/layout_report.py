@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes what a layout survives, on one screen of a terminal. Pure."""
+"""Formats which failures a layout of nodes in data centres survives, on one screen of a terminal. Pure."""
 
 from __future__ import annotations
 
@@ -24,46 +24,57 @@ _WORKS = {quorum.FULL: "reads and writes", quorum.READ_ONLY: "reads only", quoru
 _DONE = {layouts.ADD: "added in", layouts.MOVE: "moved from", layouts.REMOVE: "removed from"}
 
 
-def simulate(layout: t.Any, labelled: t.Any = True) -> dict[str, t.Any]:
+def simulate_layout(layout: t.Any, labelled: t.Any = True) -> dict[str, t.Any]:
     """Return everything about a layout from user input, or the ``reasons`` why the input is invalid."""
-    sizes, has_labels, reasons = layouts.read(layout, labelled)
+    sizes, has_labels, reasons = layouts.parse_layout(layout, labelled)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons]}
     return {
         "reasons": [],
-        "fewest": layouts.strength(sizes, has_labels).as_dict(),
-        "losses": [{"lost": list(lost), "state": state} for lost, state in layouts.losses(sizes, has_labels)],
+        "fewest": layouts.compute_layout_strength(sizes, has_labels).as_dict(),
+        "losses": [
+            {"lost": list(lost), "state": state} for lost, state in layouts.list_datacenter_losses(sizes, has_labels)
+        ],
         "changes": [
             {"change": kind, "from": source or None, "to": target or None, "fewest": then.as_dict()}
-            for kind, source, target, then in layouts.changes(sizes, has_labels)
+            for kind, source, target, then in layouts.list_layout_changes(sizes, has_labels)
         ],
-        "next": layouts.best_places(sizes, has_labels, 1, new=True).places[0],
-        "report": report(sizes, has_labels),
+        "next": layouts.choose_best_datacenters(sizes, has_labels, 1, new=True).places[0],
+        "report": format_layout_report(sizes, has_labels),
     }
 
 
-def report(layout: layouts.Layout, labelled: bool) -> list[str]:
+def format_layout_report(layout: layouts.Layout, labelled: bool) -> list[str]:
     """Return the whole report as lines of text."""
-    now = layouts.strength(layout, labelled)
+    now = layouts.compute_layout_strength(layout, labelled)
     sites = ", ".join(f"{name} {count}" for name, count in layout.items())
     paragraphs = [
-        wrap(f"{_nodes(sum(layout.values()))} {'with' if labelled else 'without'} data centre labels: {sites}"),
-        table(("WORKS", "AFTER THE LOSS OF"), _losses(layout, labelled, now)),
-        _summary(layout, labelled, now),
-        table(("STOPS WRITES", "STOPS ALL", "CRITICAL", "IF ONE NODE IS"), _changes(layout, labelled, now)),
-        [*_advice(layout, labelled, 1), *_advice(layout, labelled, 2)],
-        wrap(_RELIES),
+        wrap_text(
+            f"{_format_node_count(sum(layout.values()))} {'with' if labelled else 'without'} data centre labels: "
+            f"{sites}"
+        ),
+        format_wrapped_table(("WORKS", "AFTER THE LOSS OF"), _format_loss_rows(layout, labelled, now)),
+        _format_fewest_failures(layout, labelled, now),
+        format_wrapped_table(
+            ("STOPS WRITES", "STOPS ALL", "CRITICAL", "IF ONE NODE IS"), _format_change_rows(layout, labelled, now)
+        ),
+        [*_format_placement_advice(layout, labelled, 1), *_format_placement_advice(layout, labelled, 2)],
+        wrap_text(_RELIES),
     ]
     return [line for paragraph in paragraphs for line in ("", *paragraph)][1:]
 
 
-def _losses(layout: layouts.Layout, labelled: bool, now: layouts.Strength) -> t.Iterator[tuple[str, ...]]:
+def _format_loss_rows(
+    layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength
+) -> t.Iterator[tuple[str, ...]]:
     """Return what works after each loss. Losses of the same size share a line if they have the same effect."""
     if now.nodes > 1:
-        yield _WORKS[quorum.FULL], f"any {_nodes(now.nodes - 1)}"
+        yield _WORKS[quorum.FULL], f"any {_format_node_count(now.nodes - 1)}"
     # With many data centres, show the largest loss that writes survive, the next larger one, and the total loss.
     telling = {max(1, now.datacenters - 1), now.datacenters, len(layout)}
-    for number, group in itertools.groupby(layouts.losses(layout, labelled), key=lambda loss: len(loss.lost)):
+    for number, group in itertools.groupby(
+        layouts.list_datacenter_losses(layout, labelled), key=lambda loss: len(loss.lost)
+    ):
         lost: dict[str, list[str]] = {}
         for loss in sorted(group, key=lambda loss: list(_WORKS).index(loss.state)):  # the best state first
             lost.setdefault(loss.state, []).append(" + ".join(loss.lost))
@@ -72,77 +83,84 @@ def _losses(layout: layouts.Layout, labelled: bool, now: layouts.Strength) -> t.
         elif len(layout) <= layouts.FEW or number in telling:
             uniform = len(lost) == 1 and (quorum.FULL in lost or len(lost[min(lost)]) > 1)
             for state, names in lost.items():
-                yield _WORKS[state], f"any {_datacenters(number)}" if uniform else some(names, "or")
+                yield (
+                    _WORKS[state],
+                    f"any {_format_datacenter_count(number)}" if uniform else format_name_list(names, "or"),
+                )
 
 
-def _summary(layout: layouts.Layout, labelled: bool, now: layouts.Strength) -> list[str]:
-    where = some(now.critical, "or") if now.critical else _datacenters(now.datacenters)
-    lines = wrap(f"The fewest failures that stop writes: {_nodes(now.nodes)}, or all of {where}.")
+def _format_fewest_failures(layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength) -> list[str]:
+    where = format_name_list(now.critical, "or") if now.critical else _format_datacenter_count(now.datacenters)
+    lines = wrap_text(f"The fewest failures that stop writes: {_format_node_count(now.nodes)}, or all of {where}.")
     if not labelled:
-        return lines + wrap("The same stops everything: without labels there is no read-only mode.")
-    worst = some([f"{quorum.tolerated(count) + 1} in {name}" for name, count in layout.items()], "and")
-    lines += wrap(f"The fewest that stop everything: {_nodes(now.everything)} ({worst}).")
-    return lines + wrap("Without writes, reads go on where more than half of a data centre's nodes are up.")
+        return lines + wrap_text("The same stops everything: without labels there is no read-only mode.")
+    worst = format_name_list(
+        [f"{quorum.count_tolerated_failures(count) + 1} in {name}" for name, count in layout.items()], "and"
+    )
+    lines += wrap_text(f"The fewest that stop everything: {_format_node_count(now.everything)} ({worst}).")
+    return lines + wrap_text("Without writes, reads go on where more than half of a data centre's nodes are up.")
 
 
-def _changes(layout: layouts.Layout, labelled: bool, now: layouts.Strength) -> t.Iterator[tuple[str, ...]]:
+def _format_change_rows(
+    layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength
+) -> t.Iterator[tuple[str, ...]]:
     """Return the effect of each change. Changes of one kind share a line if they have the same effect."""
-    yield (*_strength(now), "(no change)")
+    yield (*_format_strength_cells(now), "(no change)")
     alike: dict[tuple[str, ...], list[str]] = {}
-    for kind, source, target, then in layouts.changes(layout, labelled):
+    for kind, source, target, then in layouts.list_layout_changes(layout, labelled):
         place = f"{source} to {target}" if kind == layouts.MOVE else source or target
-        alike.setdefault((kind, *_strength(then)), []).append(place)
+        alike.setdefault((kind, *_format_strength_cells(then)), []).append(place)
     for (kind, *cells), places in alike.items():
-        yield (*cells, f"{_DONE[kind]} {some(places, 'or')}")
+        yield (*cells, f"{_DONE[kind]} {format_name_list(places, 'or')}")
 
 
-def _strength(found: layouts.Strength) -> tuple[str, ...]:
+def _format_strength_cells(found: layouts.LayoutStrength) -> tuple[str, ...]:
     return (
-        f"{_nodes(found.nodes)}, {found.datacenters} DC",
-        _nodes(found.everything),
+        f"{_format_node_count(found.nodes)}, {found.datacenters} DC",
+        _format_node_count(found.everything),
         f"{len(found.critical)} DC" if found.critical else "none",
     )
 
 
-def _advice(layout: layouts.Layout, labelled: bool, number: int) -> list[str]:
+def _format_placement_advice(layout: layouts.Layout, labelled: bool, number: int) -> list[str]:
     """Return the lines that recommend data centres for the next nodes, with and without a new data centre."""
-    best, existing = (layouts.best_places(layout, labelled, number, new) for new in (True, False))
-    text = f"The best place for {'one more node' if number == 1 else f'{number} more'}: {_places(best)}"
-    return wrap(f"{text}." if best == existing else f"{text}; without a new one: {_places(existing)}.")
+    best, existing = (layouts.choose_best_datacenters(layout, labelled, number, new) for new in (True, False))
+    text = f"The best place for {'one more node' if number == 1 else f'{number} more'}: {_describe_placement(best)}"
+    return wrap_text(f"{text}." if best == existing else f"{text}; without a new one: {_describe_placement(existing)}.")
 
 
-def _places(found: layouts.Places) -> str:
+def _describe_placement(found: layouts.NodePlacement) -> str:
     first, *others = found.places
     places = f"both in {first}" if [first] == others else " and ".join(found.places)
     return f"{places} (weaker than now)" if found.weaker else places
 
 
-def table(heading: tuple[str, ...], rows: t.Iterable[tuple[str, ...]]) -> list[str]:
+def format_wrapped_table(heading: tuple[str, ...], rows: t.Iterable[tuple[str, ...]]) -> list[str]:
     """Format a table. Only the last column is wrapped."""
     rows = list(rows)
     taken = sum(max(map(len, column)) + 2 for column in list(zip(heading, *rows))[:-1])
     wrapped = [
         (*(cells if number == 0 else [""] * len(cells)), line)
         for *cells, last in rows
-        for number, line in enumerate(wrap(last, WIDTH - taken))
+        for number, line in enumerate(wrap_text(last, WIDTH - taken))
     ]
-    return tables.lines(heading, wrapped)
+    return tables.format_table(heading, wrapped)
 
 
-def wrap(text: str, width: int = WIDTH) -> list[str]:
+def wrap_text(text: str, width: int = WIDTH) -> list[str]:
     return textwrap.wrap(text, width, break_on_hyphens=False)
 
 
-def some(names: t.Sequence[str], word: str) -> str:
+def format_name_list(names: t.Sequence[str], word: str) -> str:
     """Return the names as one text. A long list ends after the first names with the number of the others."""
     if len(names) > _NAMES + 1:
         return f"{', '.join(names[:_NAMES])} {word} {len(names) - _NAMES} more"
     return f" {word} ".join(filter(None, (", ".join(names[:-1]), names[-1])))
 
 
-def _nodes(number: int) -> str:
+def _format_node_count(number: int) -> str:
     return f"{number} node{'' if number == 1 else 's'}"
 
 
-def _datacenters(number: int) -> str:
+def _format_datacenter_count(number: int) -> str:
     return "data centre" if number == 1 else f"{number} data centres"

@@ -12,13 +12,13 @@ from __future__ import annotations
 import typing as t
 from collections import Counter
 
-from ...module_utils._base.names import spelling, spellings
-from ...module_utils._base.output.playbook_commands import YOUR_NAME, command
+from ...module_utils._base.names import normalise_name, normalise_names
+from ...module_utils._base.output.playbook_commands import YOUR_NAME, format_command
 from ...module_utils._base.reasons import Reason
-from ...module_utils._cluster.event_log import EventLog, names_of
+from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import GenerationRecord
-from ...module_utils._plan.observe.host_reports import Result, first_address
-from ...module_utils._plan.observe.observed_site import remembered
+from ...module_utils._plan.observe.host_reports import Result, read_first_address
+from ...module_utils._plan.observe.observed_site import build_site_from_store
 
 Answer = t.Dict[str, t.Any]
 #: The other names and addresses of each host
@@ -30,11 +30,11 @@ _GOING_ON = {
     "follow": "This playbook follows the event log.",
     "report": "This report is about the current production.",
 }
-_DISCOVER = f"To change an inventory that discover wrote: {command('discover')}"
-_SAVE = f"Once they run where no client reaches them, keep their last keys: {command('save_former_production')}"
+_DISCOVER = f"To change an inventory that discover wrote: {format_command('discover')}"
+_SAVE = f"Once they run where no client reaches them, keep their last keys: {format_command('save_former_production')}"
 
 
-def who(ledger: Result, groups: Groups, names: Names, then: str) -> Answer:
+def find_production_hosts(ledger: Result, groups: Groups, names: Names, then: str) -> Answer:
     """Find the hosts of production. Lists of nodes that only differ do not make an inventory outdated.
 
     :param ledger: result of module ``ledger``, empty if there is no store
@@ -44,13 +44,13 @@ def who(ledger: Result, groups: Groups, names: Names, then: str) -> Answer:
         what to change (``regrouping``; ``inventory`` has commands, too); the ``groups`` as they should be, if they
         differ; ``reasons`` to refuse; sentences for people (``told``)
     """
-    comparison = _Comparison(EventLog(ledger.get("folded")), groups, names)
+    comparison = _InventoryComparison(EventLog(ledger.get("folded")), groups, names)
     if comparison.is_outdated():
         return comparison.if_outdated(then)
-    return {**comparison.if_current(), "told": _why_unread(ledger)}
+    return {**comparison.if_current(), "told": _explain_unread_log(ledger)}
 
 
-class _Comparison:
+class _InventoryComparison:
     """The group of production in the inventory, and production in the event log."""
 
     def __init__(self, log: EventLog, groups: Groups, names: Names) -> None:
@@ -58,9 +58,9 @@ class _Comparison:
         self._groups = groups
         self._names = names
         self._group, self._listed = groups[0]
-        production = remembered(log.folded, ()).production()
+        production = build_site_from_store(log.folded, ()).production()
         members = [member for member in log.members() if member["name"] in production.members]
-        self._endpoints = endpoints_of(members, names)
+        self._endpoints = list_member_endpoints(members, names)
         self._in_inventory = [endpoint["name"] for endpoint in self._endpoints if endpoint["name"] in names]
         self._record = log.generation(production.cluster)
         #: A recovery or a declaration has made it production.
@@ -79,7 +79,7 @@ class _Comparison:
         found = {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "regrouping": [], "reasons": []}
         if self._listed and set(hosts) != set(self._listed):
             standing_by = [host for host in self._wiped() if host in gone]
-            return {**found, "groups": _regrouped(self._groups, hosts, standing_by, partly=True)}
+            return {**found, "groups": _build_wanted_groups(self._groups, hosts, standing_by, partly=True)}
         return found
 
     def _gone(self) -> set[str]:
@@ -88,7 +88,7 @@ class _Comparison:
         removed = [{**entry, "name": name} for name, entry in self._removals.items() if not entry.get("seen_since")]
         gone = self._hosts(removed) - set(self._in_inventory)
         if self._is_successor:
-            for _cluster, members in self._log.others():
+            for _cluster, members in self._log.list_other_clusters():
                 gone |= self._hosts(members)
         return gone
 
@@ -99,13 +99,13 @@ class _Comparison:
         return [host for host in self._listed if host in wiped]
 
     def _hosts(self, nodes: t.Sequence[Result]) -> set[str]:
-        return {endpoint["name"] for endpoint in endpoints_of(nodes, self._names)}
+        return {endpoint["name"] for endpoint in list_member_endpoints(nodes, self._names)}
 
     def if_outdated(self, then: str) -> Answer:
         """Return production as the event log has it, and what people have to change."""
-        wanted = _regrouped(self._groups, [endpoint["name"] for endpoint in self._endpoints], self._wiped())
+        wanted = _build_wanted_groups(self._groups, [endpoint["name"] for endpoint in self._endpoints], self._wiped())
         lines = [f"{name}: {', '.join(hosts) or 'no host'}" for name, hosts in wanted.items()]
-        production = ", ".join(wanted[self._group]) + (_since(self._record) if self._holds_former() else "")
+        production = ", ".join(wanted[self._group]) + (_describe_approval(self._record) if self._holds_former() else "")
         regrouping = [
             f"Production is {production}.",
             "Change the groups of the inventory once it has three nodes. Until then, most changes to it are refused.",
@@ -115,7 +115,7 @@ class _Comparison:
             regrouping.append(f"Do not start: {', '.join(self._listed)}. Their cluster would run beside production.")
         # Some inventories have no production hosts, such as that of a timer on the store, or one written in a disaster.
         refuses = then == "refuse" and bool(self._listed)
-        watcher = f"Then let the watcher follow, if you use it: {command('quorum_watch')}"
+        watcher = f"Then let the watcher follow, if you use it: {format_command('quorum_watch')}"
         return {
             "hosts": self._in_inventory,
             "outdated": True,
@@ -137,7 +137,7 @@ class _Comparison:
             "INVENTORY_OUTDATED",
             f"production is {production}, and {self._group} in the inventory has the former production ({former})",
             f"change the groups of the inventory to {'; '.join(groups)}. {_DISCOVER}. "
-            f"Only if the event log is wrong: {command('declare_production', dsm_attested_by=YOUR_NAME)}",
+            f"Only if the event log is wrong: {format_command('declare_production', dsm_attested_by=YOUR_NAME)}",
         )
 
     def _sentences(self, production: str, then: str) -> list[str]:
@@ -153,7 +153,9 @@ class _Comparison:
         return sentences
 
 
-def _regrouped(groups: Groups, members: list[str], left: t.Sequence[str], partly: bool = False) -> dict[str, list[str]]:
+def _build_wanted_groups(
+    groups: Groups, members: list[str], left: t.Sequence[str], partly: bool = False
+) -> dict[str, list[str]]:
     """Return the groups as they should be. Home is where production came from, until it is back there.
 
     :param left: hosts that have become DR nodes
@@ -175,31 +177,31 @@ def _regrouped(groups: Groups, members: list[str], left: t.Sequence[str], partly
     return wanted
 
 
-def endpoints_of(members: t.Sequence[Result], names: Names) -> list[Answer]:
+def list_member_endpoints(members: t.Sequence[Result], names: Names) -> list[Answer]:
     """Return the endpoints of recorded nodes, with their names in the inventory if it has them.
 
     Addresses that several nodes have, such as that of ``docker0``, identify none.
     """
     held: Counter[str] = Counter()
     for member in members:
-        held.update(names_of(member))
-    aliases = {host: spellings(filter(None, (host, *others))) for host, others in names.items()}
+        held.update(list_node_aliases(member))
+    aliases = {host: normalise_names(filter(None, (host, *others))) for host, others in names.items()}
     found = []
     for member in members:
         name = str(member["name"])
-        own = {alias for alias in names_of(member) if held[alias] == 1}
-        hosts = [host for host, known in aliases.items() if spelling(name) in known]
+        own = {alias for alias in list_node_aliases(member) if held[alias] == 1}
+        hosts = [host for host, known in aliases.items() if normalise_name(name) in known]
         hosts += [host for host, known in aliases.items() if not own.isdisjoint(known)]
-        found.append({"name": hosts[0] if hosts else name, "address": first_address(member), "port": 443})
+        found.append({"name": hosts[0] if hosts else name, "address": read_first_address(member), "port": 443})
     return found
 
 
-def _since(record: GenerationRecord) -> str:
+def _describe_approval(record: GenerationRecord) -> str:
     when = f" since {record['accepted_at']}" if record.get("accepted_at") else ""
     return when + (f" (approved by {record['accepted_by']})" if record.get("accepted_by") else "")
 
 
-def _why_unread(ledger: Result) -> list[str]:
+def _explain_unread_log(ledger: Result) -> list[str]:
     """Return a sentence that says why the inventory is used, if the event log could not be read."""
     if ledger.get("no_response"):
         return ["The store does not respond, so the inventory says which hosts are production."]

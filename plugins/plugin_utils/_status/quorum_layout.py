@@ -34,7 +34,7 @@ _WORDS = {"true": True, "yes": True, "false": False, "no": False}
 
 
 @dataclass(frozen=True)
-class Strength:
+class LayoutStrength:
     """The smallest number of failures that stops a layout in the worst case.
 
     Writes stop after the loss of ``nodes`` nodes or ``datacenters`` data centres. Reads stop as well after the loss of
@@ -51,30 +51,30 @@ class Strength:
         return dict(asdict(self), critical=list(self.critical))
 
 
-class Loss(t.NamedTuple):
+class DatacenterLoss(t.NamedTuple):
     """The state of a cluster after the loss of whole data centres."""
 
     lost: tuple[str, ...]
     state: str
 
 
-class Change(t.NamedTuple):
+class LayoutChange(t.NamedTuple):
     """The strength of a layout after one node is added, removed or moved."""
 
     kind: str
     source: str
     target: str
-    strength: Strength
+    strength: LayoutStrength
 
 
-class Places(t.NamedTuple):
+class NodePlacement(t.NamedTuple):
     """Data centres for new nodes. ``weaker``: whether these nodes would make the layout weaker."""
 
     places: tuple[str, ...]
     weaker: bool
 
 
-def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Reason]]:
+def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Reason]]:
     """Parse the user input: the layout, and whether it has labels. Also return the reasons why it is invalid."""
     has_labels = _WORDS.get(str(labelled).lower())
     reasons = Reasons()
@@ -84,14 +84,14 @@ def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Rea
     if not isinstance(layout, t.Mapping) or not layout:
         message = "the layout is empty" if not layout else f"the layout is not a dictionary: {layout!r}"
         reasons.add("LAYOUT_INVALID", message, "specify the number of nodes of each data centre")
-        return {}, bool(has_labels), _with_example(reasons)
+        return {}, bool(has_labels), _add_example(reasons)
     unnamed = [repr(name) for name in layout if not isinstance(name, str)]
     if unnamed:
         reasons.add("NAME_INVALID", f"YAML read a name as {', '.join(unnamed)}", 'put names in quotes, such as "ON"')
     names = [name for name in layout if isinstance(name, str)]
-    reasons += topology.unusable(names) + topology.spelling(names)
-    counts = {str(name): _count(value) for name, value in layout.items()}
-    wrong = [f"{name}: {value!r}" for name, value in layout.items() if _count(value) < 1]
+    reasons += topology.check_label_syntax(names) + topology.check_label_case(names)
+    counts = {str(name): _parse_node_count(value) for name, value in layout.items()}
+    wrong = [f"{name}: {value!r}" for name, value in layout.items() if _parse_node_count(value) < 1]
     if wrong:
         reasons.add(
             "COUNT_INVALID",
@@ -104,10 +104,10 @@ def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Rea
             f"the layout has {sum(counts.values())} nodes, the simulation takes {MOST_NODES}",
             "count the nodes of one cluster",
         )
-    return counts, bool(has_labels), _with_example(reasons)
+    return counts, bool(has_labels), _add_example(reasons)
 
 
-def _with_example(reasons: list[Reason]) -> list[Reason]:
+def _add_example(reasons: list[Reason]) -> list[Reason]:
     """Return the reasons with an example in the remedy of the last one."""
     if not reasons:
         return []
@@ -115,29 +115,29 @@ def _with_example(reasons: list[Reason]) -> list[Reason]:
     return [*others, replace(last, remedy=f"{last.remedy.rstrip('.')}, for example {_EXAMPLE}")]
 
 
-def _count(value: t.Any) -> int:
+def _parse_node_count(value: t.Any) -> int:
     """Parse a number of nodes, which Ansible may have converted to text. Return 0 for anything else."""
     if isinstance(value, str) and _DIGITS.match(value):
         return int(value)
     return int(value) if isinstance(value, int) and not isinstance(value, bool) else 0
 
 
-def state(layout: Layout, labelled: bool, failed: Layout) -> str:
+def predict_cluster_state(layout: Layout, labelled: bool, failed: Layout) -> str:
     """Return what works while these nodes of each data centre are down: ``full``, ``read_only`` or ``down``."""
-    return quorum.picture(
+    return quorum.build_cluster_quorum(
         (name if labelled else None, index >= failed.get(name, 0))
         for name, size in layout.items()
         for index in range(size)
     ).state()[0]
 
 
-def strength(layout: Layout, labelled: bool) -> Strength:
+def compute_layout_strength(layout: Layout, labelled: bool) -> LayoutStrength:
     """Return the smallest number of failures that stops writes, and the one that stops everything."""
-    nodes = quorum.tolerated(sum(layout.values())) + 1
+    nodes = quorum.count_tolerated_failures(sum(layout.values())) + 1
     lost = itertools.accumulate(sorted(layout.values(), reverse=True))
     # Reads need a data centre with a local quorum. If no data centre has one, the global quorum is lost as well.
-    everything = sum(quorum.tolerated(size) + 1 for size in layout.values()) if labelled else nodes
-    return Strength(
+    everything = sum(quorum.count_tolerated_failures(size) + 1 for size in layout.values()) if labelled else nodes
+    return LayoutStrength(
         nodes=nodes,
         datacenters=next(number for number, together in enumerate(lost, 1) if together >= nodes),
         everything=everything,
@@ -145,7 +145,7 @@ def strength(layout: Layout, labelled: bool) -> Strength:
     )
 
 
-def losses(layout: Layout, labelled: bool) -> list[Loss]:
+def list_datacenter_losses(layout: Layout, labelled: bool) -> list[DatacenterLoss]:
     """Return what works after each loss of data centres, the smallest losses first."""
     names = sorted(layout, key=lambda name: -layout[name])
     combinations: list[tuple[str, ...]] = []
@@ -155,11 +155,11 @@ def losses(layout: Layout, labelled: bool) -> list[Loss]:
     found = []
     for lost in combinations:
         failed = {name: layout[name] for name in lost}
-        found.append(Loss(lost, state(layout, labelled, failed)))
+        found.append(DatacenterLoss(lost, predict_cluster_state(layout, labelled, failed)))
     return found
 
 
-def changes(layout: Layout, labelled: bool) -> list[Change]:
+def list_layout_changes(layout: Layout, labelled: bool) -> list[LayoutChange]:
     """Return each addition, move and removal of one node, with the strength that the layout has after it."""
     steps = [(ADD, "", target) for target in (*layout, NEW)]
     steps += [
@@ -171,12 +171,12 @@ def changes(layout: Layout, labelled: bool) -> list[Change]:
     if sum(layout.values()) > 1:
         steps += [(REMOVE, source, "") for source in layout]
     return [
-        Change(kind, source, target, strength(_changed(layout, source, target), labelled))
+        LayoutChange(kind, source, target, compute_layout_strength(_apply_change(layout, source, target), labelled))
         for kind, source, target in steps
     ]
 
 
-def _changed(layout: Layout, source: str = "", *targets: str) -> dict[str, int]:
+def _apply_change(layout: Layout, source: str = "", *targets: str) -> dict[str, int]:
     """Return the layout without one node of ``source``, and with one more node in each of ``targets``."""
     after = dict(layout)
     if source:
@@ -186,14 +186,14 @@ def _changed(layout: Layout, source: str = "", *targets: str) -> dict[str, int]:
     return {name: size for name, size in after.items() if size}
 
 
-def worth(layout: Layout, labelled: bool) -> tuple[int, ...]:
+def score_layout(layout: Layout, labelled: bool) -> tuple[int, ...]:
     """Return a sort key for layouts: higher is better, and the first number matters most.
 
     In this order: data centres whose loss stops writes, whether reads survive the loss of any one, critical data
     centres (fewer are better), nodes whose loss stops writes, how even the layout is, nodes whose loss stops
     everything.
     """
-    found = strength(layout, labelled)
+    found = compute_layout_strength(layout, labelled)
     reads_go_on = labelled and len(layout) > 1
     return (
         found.datacenters,
@@ -205,15 +205,15 @@ def worth(layout: Layout, labelled: bool) -> tuple[int, ...]:
     )
 
 
-def best_places(layout: Layout, labelled: bool, number: int, new: bool) -> Places:
+def choose_best_datacenters(layout: Layout, labelled: bool, number: int, new: bool) -> NodePlacement:
     """Return the best data centres for ``number`` more nodes. ``new`` allows a new data centre."""
     places = (*layout, NEW) if new else tuple(layout)
     value, best = max(
         (
-            (worth(_changed(layout, "", *chosen), labelled), chosen)
+            (score_layout(_apply_change(layout, "", *chosen), labelled), chosen)
             for chosen in itertools.combinations_with_replacement(places, number)
         ),
         key=lambda rated: rated[0],
     )
     # Only the first four numbers count: a layout that is just less even is not weaker.
-    return Places(best, value[:4] < worth(layout, labelled)[:4])
+    return NodePlacement(best, value[:4] < score_layout(layout, labelled)[:4])

@@ -14,7 +14,7 @@ from .status import FULL
 Result = t.Mapping[str, t.Any]
 
 
-def missing(nodes: t.Iterable[Result], waits: t.Mapping[str, Result]) -> list[dict[str, str]]:
+def list_nodes_not_rejoined(nodes: t.Iterable[Result], waits: t.Mapping[str, Result]) -> list[dict[str, str]]:
     """Return ``name`` and ``why`` of each node that did not rejoin.
 
     Nodes that respond without the global quorum have rejoined, and wait for the others. They are only returned if no
@@ -28,7 +28,7 @@ def missing(nodes: t.Iterable[Result], waits: t.Mapping[str, Result]) -> list[di
     for node in nodes:
         wait = waits.get(node["name"], {})
         reasons = [] if node["works"] == FULL else [str(node["why"])]
-        reasons += [] if wait.get("met") or not wait else _lacking(wait)
+        reasons += [] if wait.get("met") or not wait else _list_unmet_conditions(wait)
         entry = {"name": str(node["name"]), "why": "; ".join(reasons)}
         if node["works"] != FULL and node.get("responds"):
             waiting.append(entry)
@@ -37,7 +37,7 @@ def missing(nodes: t.Iterable[Result], waits: t.Mapping[str, Result]) -> list[di
     return found or waiting
 
 
-def _lacking(wait: Result) -> list[str]:
+def _list_unmet_conditions(wait: Result) -> list[str]:
     """Return what a node still lacked when the wait for it ended."""
     last = (wait.get("details") or {}).get("last_state") or {}
     if "node" not in last:

@@ -36,7 +36,7 @@ CONTROLLER = "the controller"
 Result = t.Mapping[str, t.Any]
 
 
-class Finding(enum.Enum):
+class NodeFinding(enum.Enum):
     """What is wrong with a node itself. Each has its own advice. The loss of the global quorum is none of them."""
 
     NONE = enum.auto()
@@ -56,12 +56,12 @@ class Finding(enum.Enum):
     @property
     def is_unchecked(self) -> bool:
         """Whether a node with this finding may well work."""
-        return self.is_unlisted or self in (Finding.NOT_TRUSTED, Finding.NO_ADDRESS, Finding.UNCLEAR)
+        return self.is_unlisted or self in (NodeFinding.NOT_TRUSTED, NodeFinding.NO_ADDRESS, NodeFinding.UNCLEAR)
 
     @property
     def is_unlisted(self) -> bool:
         """Whether the inventory does not have the node among the members."""
-        return self in (Finding.NOT_LISTED, Finding.GUEST)
+        return self in (NodeFinding.NOT_LISTED, NodeFinding.GUEST)
 
 
 class DatabasePod(t.NamedTuple):
@@ -73,7 +73,7 @@ class DatabasePod(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class Declared:
+class DeclaredNode:
     """A node of the inventory. ``datacenter`` and ``service`` (address of the service name) are empty if unknown."""
 
     name: str
@@ -83,7 +83,7 @@ class Declared:
 
 
 @dataclass(frozen=True)
-class Node:
+class NodeStatus:
     """The state of one node. ``works`` is one of the states above except ``degraded``.
 
     ``all_copies_respond``: it reported that about the data. ``label``: its data centre in Kubernetes, None if unknown.
@@ -108,7 +108,7 @@ class Node:
     code: str = ""
     kube: str = ""
     responds: bool = False
-    finding: Finding = Finding.NONE
+    finding: NodeFinding = NodeFinding.NONE
     database_pod: DatabasePod | None = None
 
     @property
@@ -123,7 +123,7 @@ class Node:
 
 
 @dataclass(frozen=True)
-class Status:
+class ClusterStatus:
     """The state of a cluster. ``problems`` are messages about hosts that could not send health checks.
 
     ``cut_off``: the host that sends the requests of a run, if it alone reaches no node.
@@ -131,57 +131,63 @@ class Status:
     """
 
     state: str
-    nodes: tuple[Node, ...]
+    nodes: tuple[NodeStatus, ...]
     problems: tuple[str, ...] = ()
     cut_off: str = ""
     nothing_responds: bool = False
 
-    def working(self, *works: str) -> list[Node]:
+    def working(self, *works: str) -> list[NodeStatus]:
         return [node for node in self.nodes if node.works in works]
 
     @property
     def needed(self) -> int:
         """How many nodes must be up for writes."""
-        return quorum.needed(len(self.nodes))
+        return quorum.count_quorum_size(len(self.nodes))
 
 
-def status(declared: t.Sequence[Declared], results: t.Mapping[str, Result]) -> Status:
+def derive_cluster_status(declared: t.Sequence[DeclaredNode], results: t.Mapping[str, Result]) -> ClusterStatus:
     """Return the state of a cluster from the results of ``health_info`` by host."""
-    kubernetes = _kubernetes(results)
-    ring = _ring(results)
-    holders = Counter(names.spelling(node.address) for node in declared)
+    kubernetes = _read_kubernetes_nodes(results)
+    ring = _read_ring(results)
+    holders = Counter(names.normalise_name(node.address) for node in declared)
     nodes = []
     for node in declared:
-        address = names.spelling(node.address)
-        has_own_address = holders[address] == 1 and address != names.spelling(node.service)
+        address = names.normalise_name(node.address)
+        has_own_address = holders[address] == 1 and address != names.normalise_name(node.service)
         if has_own_address:
-            nodes.append(_node(node, results, kubernetes, ring))
+            nodes.append(_build_node_status(node, results, kubernetes, ring))
         else:
             why = "its dsm_address is missing, or points to other nodes as well"
-            nodes.append(Node(node.name, node.datacenter, UNKNOWN, why, finding=Finding.NO_ADDRESS))
+            nodes.append(NodeStatus(node.name, node.datacenter, UNKNOWN, why, finding=NodeFinding.NO_ADDRESS))
     for name, seen in kubernetes.items():
-        is_declared = any(not seen.known_as.isdisjoint(_known(node)) for node in declared)
+        is_declared = any(not seen.known_as.isdisjoint(_list_aliases(node)) for node in declared)
         if not is_declared:
-            nodes.append(_not_listed(name, seen, _database(seen.known_as, ring)))
-    nodes = [_local_quorum(node, nodes) for node in nodes]
+            nodes.append(_build_unlisted_status(name, seen, _find_ring_entry(seen.known_as, ring)))
+    nodes = [_apply_local_quorum(node, nodes) for node in nodes]
     problems = tuple(
-        f"{_place(place)} could not query the nodes: {result.get('msg') or 'no response'}"
+        f"{_format_host(place)} could not query the nodes: {result.get('msg') or 'no response'}"
         for place, result in results.items()
         if "endpoints" not in result and not result.get("unreachable") and not result.get("skipped")
     )
-    return Status(_state(nodes), tuple(nodes), problems, _cut_off(nodes, results), _nothing_responds(results))
+    return ClusterStatus(
+        _derive_cluster_state(nodes),
+        tuple(nodes),
+        problems,
+        _find_cut_off_host(nodes, results),
+        _nothing_responds(results),
+    )
 
 
-def _cut_off(nodes: t.Sequence[Node], results: t.Mapping[str, Result]) -> str:
+def _find_cut_off_host(nodes: t.Sequence[NodeStatus], results: t.Mapping[str, Result]) -> str:
     """Return the first host that sent health checks, if it is the only one to which the nodes do not respond."""
-    first = _place(next(iter(results), ""))
+    first = _format_host(next(iter(results), ""))
     unheard = {node.unheard for node in nodes if node.heard}
     return first if unheard == {(first,)} else ""
 
 
 def _nothing_responds(results: t.Mapping[str, Result]) -> bool:
     """Return whether the controller has tried other hosts, and has had no sign of life from any of them."""
-    if any(_is_up(place, results) for place in results if _place(place) != CONTROLLER):
+    if any(_is_up(place, results) for place in results if _format_host(place) != CONTROLLER):
         return False
     checks = [check for result in results.values() for check in result.get("endpoints") or ()]
     answers = [answer for check in checks for answer in check["answers"].values()]
@@ -198,23 +204,23 @@ def _is_up(host: str, results: t.Mapping[str, Result]) -> bool:
     return result is not None and not result.get("unreachable") and not result.get("skipped")
 
 
-def places(found: Status, inventory: t.Collection[str]) -> list[str]:
+def choose_checking_nodes(found: ClusterStatus, inventory: t.Collection[str]) -> list[str]:
     """Return the nodes that repeat the health checks: one in each data centre, responding nodes first."""
     ranked = sorted((node for node in found.nodes if node.name in inventory), key=lambda node: node.silent)
-    if not unproved(found):
+    if not list_uncertain_nodes(found):
         return [node.name for node in ranked[:1]]
     responding = [node for node in ranked if not node.silent] or ranked
     first = {node.datacenter: node.name for node in reversed(responding)}
     return [node.name for node in responding if first[node.datacenter] == node.name][:MOST_PLACES]
 
 
-def unproved(found: Status) -> list[str]:
+def list_uncertain_nodes(found: ClusterStatus) -> list[str]:
     """Return the nodes that another host must check as well before their state is certain."""
     return [node.name for node in found.nodes if node.silent or node.works == UNKNOWN]
 
 
-def _known(node: Declared) -> frozenset[str]:
-    return names.spellings(filter(None, (node.name, node.address)))
+def _list_aliases(node: DeclaredNode) -> frozenset[str]:
+    return names.normalise_names(filter(None, (node.name, node.address)))
 
 
 class _KubeNode(t.NamedTuple):
@@ -227,14 +233,14 @@ class _KubeNode(t.NamedTuple):
     is_guest: bool = False
 
 
-def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
+def _read_kubernetes_nodes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
     """Return every node that Kubernetes knows, by its name there."""
     for result in results.values():
         nodes = (result.get("cluster_seen") or {}).get("nodes")
         if nodes:
             return {
                 str(node["name"]): _KubeNode(
-                    names.spellings([node["name"], *node["addresses"]]),
+                    names.normalise_names([node["name"], *node["addresses"]]),
                     str(node["datacenter"] or ""),
                     node.get("backend"),
                     DatabasePod(**node["database"]) if node.get("database") else None,
@@ -245,7 +251,7 @@ def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
     return {}
 
 
-class _Database(t.NamedTuple):
+class _RingEntry(t.NamedTuple):
     """A database in the ring: its state, the host that reported it, and its data centre."""
 
     code: str
@@ -253,24 +259,24 @@ class _Database(t.NamedTuple):
     datacenter: str
 
 
-def _ring(results: t.Mapping[str, Result]) -> dict[str, _Database]:
+def _read_ring(results: t.Mapping[str, Result]) -> dict[str, _RingEntry]:
     """Return every database, by its address."""
-    found: dict[str, _Database] = {}
+    found: dict[str, _RingEntry] = {}
     for place, result in results.items():
         for entry in (result.get("cluster_seen") or {}).get("ring") or ():
-            database = _Database(str(entry["code"]), place, str(entry.get("datacenter") or ""))
-            found.setdefault(names.spelling(entry["address"]), database)
+            database = _RingEntry(str(entry["code"]), place, str(entry.get("datacenter") or ""))
+            found.setdefault(names.normalise_name(entry["address"]), database)
     return found
 
 
-def _database(known: t.Iterable[str], ring: t.Mapping[str, _Database]) -> _Database:
+def _find_ring_entry(known: t.Iterable[str], ring: t.Mapping[str, _RingEntry]) -> _RingEntry:
     """Return the database of a node with these names and addresses."""
-    return next((ring[name] for name in known if name in ring), _Database("", "", ""))
+    return next((ring[name] for name in known if name in ring), _RingEntry("", "", ""))
 
 
-def _not_listed(name: str, seen: _KubeNode, database: _Database) -> Node:
+def _build_unlisted_status(name: str, seen: _KubeNode, database: _RingEntry) -> NodeStatus:
     """Return a member that Kubernetes knows, and the inventory lacks."""
-    return Node(
+    return NodeStatus(
         name,
         datacenter=seen.label,
         works=UNKNOWN,
@@ -279,23 +285,23 @@ def _not_listed(name: str, seen: _KubeNode, database: _Database) -> Node:
         ring=database.datacenter,
         code=database.code,
         kube=name,
-        finding=Finding.GUEST if seen.is_guest else Finding.NOT_LISTED,
+        finding=NodeFinding.GUEST if seen.is_guest else NodeFinding.NOT_LISTED,
     )
 
 
-def _node(
-    declared: Declared,
+def _build_node_status(
+    declared: DeclaredNode,
     results: t.Mapping[str, Result],
     kubernetes: t.Mapping[str, _KubeNode],
-    ring: t.Mapping[str, _Database],
-) -> Node:
+    ring: t.Mapping[str, _RingEntry],
+) -> NodeStatus:
     """Return the state of a node of the inventory, from what all hosts found out about it."""
-    kube_name = _kubernetes_name(declared, kubernetes)
+    kube_name = _find_kubernetes_name(declared, kubernetes)
     kube_node = kubernetes.get(kube_name)
     label = kube_node.label if kube_node else None
     other_names = sorted(kube_node.known_as) if kube_node else []
-    database = _database([names.spelling(declared.address), *other_names], ring)
-    node = Node(
+    database = _find_ring_entry([names.normalise_name(declared.address), *other_names], ring)
+    node = NodeStatus(
         declared.name,
         datacenter=label or declared.datacenter,
         works=UNKNOWN,
@@ -306,35 +312,35 @@ def _node(
         kube=kube_name,
         database_pod=kube_node.database_pod if kube_node else None,
     )
-    checks = _checks_of(declared.name, results)
+    checks = _select_node_checks(declared.name, results)
     if all(check["state"] == "unreachable" for check in checks.values()):
-        works, why = _silence(checks, database)
+        works, why = _judge_silence(checks, database)
         node = replace(node, works=works, why=why, silent=True)
-        return replace(node, finding=_finding_of_silence(node, _is_up(node.name, results)))
-    node = _responding(node, checks)
+        return replace(node, finding=_classify_silent_node(node, _is_up(node.name, results)))
+    node = _apply_health_checks(node, checks)
     # The cluster's load balancer may forward requests for this node to the back ends of other nodes.
     own_backend_is_down = kube_node is not None and kube_node.backend is False
     another_backend_is_up = any(other.backend for other in kubernetes.values())
     if node.works == FULL and own_backend_is_down and another_backend_is_up:
         why = "its DSM pod is not ready, so other nodes respond in its place"
         node = replace(
-            node, works=UNKNOWN, why=why, all_copies_respond=False, responds=False, finding=Finding.SERVICE_FAILS
+            node, works=UNKNOWN, why=why, all_copies_respond=False, responds=False, finding=NodeFinding.SERVICE_FAILS
         )
     if node.finding.is_unchecked or not _database_is_down(node):
         return node
     why = node.why if node.responds else f"its database is down, and {node.why}"
-    return replace(node, why=why, finding=Finding.DATABASE_DOWN)
+    return replace(node, why=why, finding=NodeFinding.DATABASE_DOWN)
 
 
-def _finding_of_silence(node: Node, has_run_a_module: bool) -> Finding:
+def _classify_silent_node(node: NodeStatus, has_run_a_module: bool) -> NodeFinding:
     """Return the finding about a node whose API responded to no host."""
     if has_run_a_module and _database_is_down(node):
-        return Finding.DATABASE_DOWN
+        return NodeFinding.DATABASE_DOWN
     is_up = has_run_a_module or node.code.startswith("U")
-    return Finding.API_SILENT if is_up else Finding.SILENT
+    return NodeFinding.API_SILENT if is_up else NodeFinding.SILENT
 
 
-def _database_is_down(node: Node) -> bool:
+def _database_is_down(node: NodeStatus) -> bool:
     """Return whether the database of a host that is up does not run.
 
     The ring alone does not show that for a node that handles requests: it may come from across a broken network.
@@ -345,12 +351,14 @@ def _database_is_down(node: Node) -> bool:
     return pod_is_down or (node.code.startswith("D") and not node.responds)
 
 
-def _kubernetes_name(declared: Declared, kubernetes: t.Mapping[str, _KubeNode]) -> str:
+def _find_kubernetes_name(declared: DeclaredNode, kubernetes: t.Mapping[str, _KubeNode]) -> str:
     """Return the name that a node of the inventory has in Kubernetes, or "" if it is not there."""
-    return next((name for name, node in kubernetes.items() if not node.known_as.isdisjoint(_known(declared))), "")
+    return next(
+        (name for name, node in kubernetes.items() if not node.known_as.isdisjoint(_list_aliases(declared))), ""
+    )
 
 
-def _checks_of(name: str, results: t.Mapping[str, Result]) -> dict[str, Result]:
+def _select_node_checks(name: str, results: t.Mapping[str, Result]) -> dict[str, Result]:
     """Return the health check of this node by each host that sent one."""
     checks = {}
     for place, result in results.items():
@@ -360,59 +368,59 @@ def _checks_of(name: str, results: t.Mapping[str, Result]) -> dict[str, Result]:
     return checks
 
 
-def _responding(node: Node, checks: t.Mapping[str, Result]) -> Node:
+def _apply_health_checks(node: NodeStatus, checks: t.Mapping[str, Result]) -> NodeStatus:
     """Return the node with the state that follows from its health checks, of which at least one got a response."""
     heard = {place: check for place, check in checks.items() if check["state"] != "unreachable"}
     unheard = [place for place in checks if place not in heard]
-    worst = _worst(list(heard.values()))
-    works, why = _meaning(worst)
+    worst = _choose_worst_check(list(heard.values()))
+    works, why = _judge_response(worst)
     responds = works in (FULL, READ_ONLY, LIKELY) or bool(worst.get("reading"))
     if works == UNKNOWN and unheard:
-        why = f"responds to {_listed(list(heard))}, not to {_listed(unheard)}"
+        why = f"responds to {_format_hosts(list(heard))}, not to {_format_hosts(unheard)}"
     if works == FULL and node.code not in ("", "UN"):
         why = f"responds, but its database is {node.code} in the ring"
-    finding = Finding.NONE
+    finding = NodeFinding.NONE
     if not responds:
-        finding = Finding.SERVICE_FAILS if works == DOWN else Finding.UNCLEAR
+        finding = NodeFinding.SERVICE_FAILS if works == DOWN else NodeFinding.UNCLEAR
     node = replace(
         node,
         works=works,
         why=why,
         all_copies_respond=worst["state"] == "full",
-        heard=tuple(map(_place, heard)),
-        unheard=tuple(map(_place, unheard)),
+        heard=tuple(map(_format_host, heard)),
+        unheard=tuple(map(_format_host, unheard)),
         responds=responds,
         finding=finding,
     )
     # Even if another host trusts the node, other playbooks depend on the first one.
     first = next(iter(checks.values()))
-    return _with_certificate_problem(node, worst if finding is Finding.UNCLEAR else first)
+    return _add_certificate_problem(node, worst if finding is NodeFinding.UNCLEAR else first)
 
 
-def _worst(checks: t.Sequence[Result]) -> Result:
+def _choose_worst_check(checks: t.Sequence[Result]) -> Result:
     """Return the check with the worst verified state, or the first one if none is verified."""
     verified = [check for check in checks if check["state"] in _VERIFIED or check.get("reading")]
-    return min(verified, key=_rank, default=checks[0])
+    return min(verified, key=_rank_check, default=checks[0])
 
 
-def _with_certificate_problem(node: Node, check: Result) -> Node:
+def _add_certificate_problem(node: NodeStatus, check: Result) -> NodeStatus:
     """Return the node with what is wrong with its certificate, or unchanged if the check did not fail for that."""
     for answer in check["answers"].values():
         if answer["failure"] == "tls":
             problem = str(answer["why"] or check["reason"])
             node = replace(node, problem=problem, remedy=str(answer["remedy"] or ""))
-            if node.finding is Finding.UNCLEAR:
-                return replace(node, why="its certificate is not trusted", finding=Finding.NOT_TRUSTED)
+            if node.finding is NodeFinding.UNCLEAR:
+                return replace(node, why="its certificate is not trusted", finding=NodeFinding.NOT_TRUSTED)
             return node
     return node
 
 
-def _rank(endpoint: Result) -> int:
+def _rank_check(endpoint: Result) -> int:
     """Return the position in the verified states. Any other endpoint has no global quorum: at best ``read_only``."""
     return _VERIFIED.index(endpoint["state"] if endpoint["state"] in _VERIFIED else "read_only")
 
 
-def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, str]:
+def _judge_silence(asked: t.Mapping[str, Result], database: _RingEntry) -> tuple[str, str]:
     """Return state and reason of a node that responded to no host."""
     answers = [answer for check in asked.values() for answer in check["answers"].values()]
     what = "no response to"
@@ -420,7 +428,7 @@ def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, s
         what = "refused the connection from"
     elif any(answer.get("connected") for answer in answers):
         what = "connected, but no response to"
-    why = f"{what} {_listed(list(asked))}" if asked else "was not queried"
+    why = f"{what} {_format_hosts(list(asked))}" if asked else "was not queried"
     if database.code.startswith("D"):
         return DOWN, f"{why}, and down for the database of {database.reported_by}"
     if database.code:
@@ -428,7 +436,7 @@ def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, s
     return (DOWN, why) if len(asked) > 1 else (UNKNOWN, why)
 
 
-def _meaning(endpoint: Result) -> tuple[str, str]:
+def _judge_response(endpoint: Result) -> tuple[str, str]:
     """Return state and reason of a node that responded."""
     state = endpoint["state"]
     reading = endpoint.get("reading")
@@ -448,7 +456,7 @@ def _meaning(endpoint: Result) -> tuple[str, str]:
     return (DOWN if state == "down" else UNKNOWN), str(endpoint["reason"])
 
 
-def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
+def _apply_local_quorum(node: NodeStatus, nodes: t.Sequence[NodeStatus]) -> NodeStatus:
     """Return the node, ``unknown`` instead of ``read_only_likely`` if it has no label or no local quorum.
 
     If a database started before its node was labelled, its data centre is not the one in the label.
@@ -468,18 +476,18 @@ def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
     return node
 
 
-def _state(nodes: t.Sequence[Node]) -> str:
+def _derive_cluster_state(nodes: t.Sequence[NodeStatus]) -> str:
     works = {node.works for node in nodes}
     if FULL in works:
         return FULL if works == {FULL} and all(node.all_copies_respond for node in nodes) else DEGRADED
     return next((state for state in (READ_ONLY, LIKELY) if state in works), DOWN if works == {DOWN} else UNKNOWN)
 
 
-def _place(name: str) -> str:
+def _format_host(name: str) -> str:
     """Return the name of a host for messages."""
     return CONTROLLER if name == "localhost" else name
 
 
-def _listed(found: t.Sequence[str]) -> str:
-    places = [_place(name) for name in found]
+def _format_hosts(found: t.Sequence[str]) -> str:
+    places = [_format_host(name) for name in found]
     return " and ".join(filter(None, (", ".join(places[:-1]), places[-1])))

@@ -9,11 +9,18 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ...module_utils._base.output.playbook_commands import HOST, command
+from ...module_utils._base.output.playbook_commands import HOST, format_command
 from ...module_utils._cluster import quorum
-from .layout_report import some, table
-from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, Finding, Node, Status
-from .status_findings import WAIT, Advice, explained, joined, named, subject
+from .layout_report import format_name_list, format_wrapped_table
+from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus
+from .status_findings import (
+    WAIT,
+    StatusAdvice,
+    explain_node_findings,
+    format_node_names,
+    format_nodes_with_verb,
+    merge_advice,
+)
 
 WORKS = {
     FULL: "reads and writes",
@@ -24,17 +31,17 @@ WORKS = {
 }
 _KEEP_READING = "leave the read-only data centre serving, and "
 _NOTHING = "nothing to do."
-_LAST_RESORT = f"call the vendor or plan a failover: {command('fail_over', '--check', dsm_confirm=HOST)}."
+_LAST_RESORT = f"call the vendor or plan a failover: {format_command('fail_over', '--check', dsm_confirm=HOST)}."
 _OWN_CONNECTION = "Check your own connection first, such as the VPN."
 
 
-def report(found: Status, urgent: str = "", alone: bool = False) -> list[str]:
+def format_status_report(found: ClusterStatus, urgent: str = "", alone: bool = False) -> list[str]:
     """Return the whole report as lines of text."""
-    cause, following = advice(found, urgent, alone)
-    return [headline(found), "", *_table(found.nodes), "", f"Cause: {cause}", f"Next: {following}"]
+    cause, following = build_cause_and_next_step(found, urgent, alone)
+    return [format_headline(found), "", *_format_node_table(found.nodes), "", f"Cause: {cause}", f"Next: {following}"]
 
 
-def headline(found: Status) -> str:
+def format_headline(found: ClusterStatus) -> str:
     """Return one or two sentences that say what works."""
     total = len(found.nodes)
     writing = found.working(FULL)
@@ -42,18 +49,24 @@ def headline(found: Status) -> str:
     if found.nothing_responds:
         return "The state of the cluster is unknown: no host responds to this controller."
     if found.cut_off and writing:
-        return _works_for_others(found)
+        return _format_cut_off_headline(found)
     if found.state == FULL:
         return f"Reads and writes work. All {total} nodes are healthy."
     if found.state == DEGRADED:
         if reading:
-            return f"Reads and writes work in {_where(writing)}, reads only in {_where(reading)}."
+            return (
+                f"Reads and writes work in {_format_datacenters(writing)}, "
+                f"reads only in {_format_datacenters(reading)}."
+            )
         at_least = "at least " if any(node.finding.is_unchecked for node in found.nodes) else ""
         return f"Reads and writes work, on {at_least}{len(writing)} of {total} nodes."
     if found.state == READ_ONLY:
-        return f"Read-only mode: only reads work, in {_where(found.working(READ_ONLY))}. Nothing can be written."
+        return (
+            f"Read-only mode: only reads work, in {_format_datacenters(found.working(READ_ONLY))}. "
+            "Nothing can be written."
+        )
     if found.state == LIKELY:
-        return f"Read-only mode is likely in {_where(reading)}. Nothing can be written."
+        return f"Read-only mode is likely in {_format_datacenters(reading)}. Nothing can be written."
     if found.state == DOWN:
         return "The cluster is down: nothing works."
     unclear = [node for node in found.working(UNKNOWN) if not node.responds]
@@ -62,23 +75,23 @@ def headline(found: Status) -> str:
     return "The state of the cluster is unknown."
 
 
-def _works_for_others(found: Status) -> str:
+def _format_cut_off_headline(found: ClusterStatus) -> str:
     """Return the headline if nodes take writes, and the host that sends the requests of a run reaches none of them."""
     total = len(found.nodes)
     writing = found.working(FULL)
     share = f"all {total}" if len(writing) == total else f"{len(writing)} of {total}"
-    others = some(list(dict.fromkeys(place for node in writing for place in node.heard)), "and")
+    others = format_name_list(list(dict.fromkeys(place for node in writing for place in node.heard)), "and")
     who = "this controller" if found.cut_off == CONTROLLER else found.cut_off
     return f"Production works: {share} nodes respond to {others}. Only {who} cannot reach them."
 
 
-def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, str]:
+def build_cause_and_next_step(found: ClusterStatus, urgent: str = "", alone: bool = False) -> tuple[str, str]:
     """Return the cause and the next step. ``urgent``: what to do before it, or in its place if that comes ``alone``."""
-    cause, following = _advice(found)
+    cause, following = _explain_cluster_state(found)
     if urgent and alone:
         return cause, urgent
     # All other advice is worth little while this run may be the one that is cut off.
-    connection = _connection(found)
+    connection = _explain_own_connection(found)
     if connection.cause and following == _NOTHING:
         cause = ""
     steps = [connection.following, urgent, "" if following == _NOTHING else following]
@@ -88,7 +101,7 @@ def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, s
     stopped = [node for node in listed if node.mislabelled and node.code.startswith("D")]
     if not stopped:
         return cause, following
-    whose = f"The database of {named(stopped)} does not start"
+    whose = f"The database of {format_node_names(stopped)} does not start"
     before: dict[str, list[str]] = {}
     for node in stopped:
         before.setdefault(node.ring, []).append(node.kube)
@@ -102,102 +115,108 @@ def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, s
     )
 
 
-def _connection(found: Status) -> Advice:
+def _explain_own_connection(found: ClusterStatus) -> StatusAdvice:
     """Return the advice about the network of the host that sends the requests of a run. It is empty if that works."""
     if found.nothing_responds:
-        return Advice("This controller may be offline.", _OWN_CONNECTION)
+        return StatusAdvice("This controller may be offline.", _OWN_CONNECTION)
     if found.cut_off == CONTROLLER:
-        return Advice("This controller has no connection to the nodes.", _OWN_CONNECTION)
+        return StatusAdvice("This controller has no connection to the nodes.", _OWN_CONNECTION)
     if found.cut_off:
-        return Advice(
+        return StatusAdvice(
             f"{found.cut_off} has no connection to the nodes.", f"Check the network of {found.cut_off} first."
         )
-    return Advice("", "")
+    return StatusAdvice("", "")
 
 
-def _advice(found: Status) -> Advice:
+def _explain_cluster_state(found: ClusterStatus) -> StatusAdvice:
     """Return the cause and the next step that follow from the state of the cluster."""
     if found.state == FULL:
-        return _healthy(found)
+        return _explain_healthy_cluster(found)
     if found.state == DEGRADED:
-        return _degraded(found)
+        return _explain_degraded_cluster(found)
     if found.state == UNKNOWN and found.problems:
-        return Advice(f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again.")
+        return StatusAdvice(f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again.")
     if _may_have_quorum(found):
-        return joined([*explained(found.nodes), *_some_are_silent(found)])
-    without_quorum = _without_quorum(found)
-    if unlabelled := _without_read_only_mode(found):
-        label = f"When writes work again, label the nodes: {command('label_datacenters')}."
-        return joined([without_quorum, Advice(unlabelled, label)])
+        return merge_advice([*explain_node_findings(found.nodes), *_explain_silent_nodes(found)])
+    without_quorum = _explain_lost_quorum(found)
+    if unlabelled := _check_read_only_labels(found):
+        label = f"When writes work again, label the nodes: {format_command('label_datacenters')}."
+        return merge_advice([without_quorum, StatusAdvice(unlabelled, label)])
     return without_quorum
 
 
-def _healthy(found: Status) -> Advice:
+def _explain_healthy_cluster(found: ClusterStatus) -> StatusAdvice:
     """Return the cause and the next step if all nodes work."""
     parts = []
     unheard = {place for node in found.nodes for place in node.unheard}
     if unheard and not found.cut_off:
         parts.append(
-            Advice(f"{some(sorted(unheard), 'and')} does not reach all nodes.", "Check the network from there.")
+            StatusAdvice(
+                f"{format_name_list(sorted(unheard), 'and')} does not reach all nodes.", "Check the network from there."
+            )
         )
     if distrusted := [node for node in found.nodes if node.problem]:
-        cause = f"Not all hosts trust {named(distrusted)}: {distrusted[0].problem.rstrip('.')}."
-        parts.append(Advice(cause, distrusted[0].remedy))
-    return joined(parts) if parts else Advice("none, all copies of the data respond.", _NOTHING)
+        cause = f"Not all hosts trust {format_node_names(distrusted)}: {distrusted[0].problem.rstrip('.')}."
+        parts.append(StatusAdvice(cause, distrusted[0].remedy))
+    return merge_advice(parts) if parts else StatusAdvice("none, all copies of the data respond.", _NOTHING)
 
 
-def _may_have_quorum(found: Status) -> bool:
+def _may_have_quorum(found: ClusterStatus) -> bool:
     """Return whether the nodes that could not be checked are enough for writes, and no other one denies that."""
     unchecked = sum(node.finding.is_unchecked for node in found.nodes)
     denies_quorum = any(node.responds for node in found.nodes)
     return quorum.is_majority(unchecked, len(found.nodes)) and not denies_quorum
 
 
-def _silent(found: Status) -> list[Node]:
-    return [node for node in found.nodes if node.finding is Finding.SILENT]
+def _list_silent_nodes(found: ClusterStatus) -> list[NodeStatus]:
+    return [node for node in found.nodes if node.finding is NodeFinding.SILENT]
 
 
-def _some_are_silent(found: Status) -> list[Advice]:
+def _explain_silent_nodes(found: ClusterStatus) -> list[StatusAdvice]:
     """Return the advice about silent nodes while the others may be enough for writes."""
-    silent = _silent(found)
+    silent = _list_silent_nodes(found)
     if not silent:
         return []
-    replace = command("replace_node", dsm_broken_node=silent[0].name, dsm_new_node="NEW-HOST")
+    replace = format_command("replace_node", dsm_broken_node=silent[0].name, dsm_new_node="NEW-HOST")
     following = (
-        f"Start {named(silent)}, then wait until the cluster is complete: {WAIT}. Replace a node only if it is broken "
-        f"for good: {replace}."
+        f"Start {format_node_names(silent)}, then wait until the cluster is complete: {WAIT}. "
+        f"Replace a node only if it is broken for good: {replace}."
     )
-    return [Advice(f"{subject(silent, 'does not work', 'do not work')}.", following)]
+    return [StatusAdvice(f"{format_nodes_with_verb(silent, 'does not work', 'do not work')}.", following)]
 
 
-def _without_quorum(found: Status) -> Advice:
+def _explain_lost_quorum(found: ClusterStatus) -> StatusAdvice:
     """Return the cause and the next step if no node can write."""
     total = len(found.nodes)
-    findings = explained(found.nodes)
+    findings = explain_node_findings(found.nodes)
     responding = sum(node.responds for node in found.nodes)
     if quorum.is_majority(responding, total):
-        no_quorum = Advice(
+        no_quorum = StatusAdvice(
             f"{responding} of {total} nodes respond, but the database has no global quorum.",
             "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes.",
         )
-        return joined([no_quorum, *findings])
+        return merge_advice([no_quorum, *findings])
     needed = f"Writes need {found.needed}."
     last_resort = (_KEEP_READING if found.working(READ_ONLY, LIKELY) else "") + _LAST_RESORT
-    silent = _silent(found)
+    silent = _list_silent_nodes(found)
     if not silent:
-        too_few = Advice(f"{responding} of {total} nodes are known to handle requests. {needed}", "")
-        return joined([too_few, *findings, Advice("", f"Do not remove nodes. If none of this helps, {last_resort}")])
+        too_few = StatusAdvice(f"{responding} of {total} nodes are known to handle requests. {needed}", "")
+        return merge_advice(
+            [too_few, *findings, StatusAdvice("", f"Do not remove nodes. If none of this helps, {last_resort}")]
+        )
     state = "down" if all(node.works == DOWN for node in silent) else "down or cannot be reached"
-    which = named(silent) if findings else "these nodes"
+    which = format_node_names(silent) if findings else "these nodes"
     start = "If it works, start" if found.nothing_responds else "Start"
-    come_back = Advice(
+    come_back = StatusAdvice(
         f"{len(silent)} of {total} nodes are {state}. {needed}",
         f"{start} {which}, or repair the network to them, then wait until they have rejoined: {WAIT}.",
     )
-    return joined([come_back, *findings, Advice("", f"Do not remove nodes. If they are lost for good, {last_resort}")])
+    return merge_advice(
+        [come_back, *findings, StatusAdvice("", f"Do not remove nodes. If they are lost for good, {last_resort}")]
+    )
 
 
-def _without_read_only_mode(found: Status) -> str:
+def _check_read_only_labels(found: ClusterStatus) -> str:
     """Return why a node that responds cannot serve reads if labels are the cause, else ""."""
     if all(node.works in (READ_ONLY, LIKELY) for node in found.nodes if node.responds):
         return ""
@@ -206,56 +225,57 @@ def _without_read_only_mode(found: Status) -> str:
         return "There is no read-only mode, because no node has a data centre label."
     if bare:
         verb = "has" if len(bare) == 1 else "have"
-        return f"{some(bare, 'and')} {verb} no data centre label, which read-only mode needs."
+        return f"{format_name_list(bare, 'and')} {verb} no data centre label, which read-only mode needs."
     late = [node.name for node in found.nodes if node.mislabelled]
     if late:
         return (
             "The labels were set too late for read-only mode: databases already run in another data centre "
-            f"({some(late, 'and')})."
+            f"({format_name_list(late, 'and')})."
         )
     return ""
 
 
-def _degraded(found: Status) -> Advice:
+def _explain_degraded_cluster(found: ClusterStatus) -> StatusAdvice:
     """Return the cause and the next step if writes work, but not on all nodes or not with all copies."""
-    parts = [*_some_are_silent(found), *explained(found.nodes)]
+    parts = [*_explain_silent_nodes(found), *explain_node_findings(found.nodes)]
     without_quorum = [
-        node for node in found.nodes if node.responds and node.works != FULL and node.finding is Finding.NONE
+        node for node in found.nodes if node.responds and node.works != FULL and node.finding is NodeFinding.NONE
     ]
     if without_quorum:
-        split = Advice(
-            f"{_where(without_quorum)} has no global quorum, but the other nodes do: the network between them is down.",
+        split = StatusAdvice(
+            f"{_format_datacenters(without_quorum)} has no global quorum, but the other nodes do: "
+            "the network between them is down.",
             f"Repair the network between the data centres, then wait for the nodes: {WAIT}. Do not remove nodes.",
         )
-        return joined([split, *parts])
+        return merge_advice([split, *parts])
     if not parts:
-        return Advice(
+        return StatusAdvice(
             "all nodes respond, but not all copies of the data.",
             f"Check the database (nodetool status), or wait until it is complete: {WAIT}.",
         )
-    return joined([*parts, Advice(_margin(found), "")])
+    return merge_advice([*parts, StatusAdvice(_describe_failure_margin(found), "")])
 
 
-def _margin(found: Status) -> str:
+def _describe_failure_margin(found: ClusterStatus) -> str:
     """Return how many more nodes can fail, or "" if that depends on nodes that could not be checked."""
     if any(node.finding.is_unchecked for node in found.nodes):
         return ""
-    spare = sum(node.finding is Finding.NONE for node in found.working(FULL)) - found.needed
+    spare = sum(node.finding is NodeFinding.NONE for node in found.working(FULL)) - found.needed
     if spare <= 0:
         return "No other node can fail before writes stop."
     more = "One more node" if spare == 1 else f"{spare} more nodes"
     return f"{more} can fail before writes stop."
 
 
-def _where(nodes: t.Sequence[Node]) -> str:
+def _format_datacenters(nodes: t.Sequence[NodeStatus]) -> str:
     """Return the data centres of the nodes, and the names of nodes whose data centre is unknown."""
-    return some(list(dict.fromkeys(node.datacenter or node.name for node in nodes)), "and")
+    return format_name_list(list(dict.fromkeys(node.datacenter or node.name for node in nodes)), "and")
 
 
-def _table(nodes: t.Sequence[Node]) -> list[str]:
+def _format_node_table(nodes: t.Sequence[NodeStatus]) -> list[str]:
     """Return the lines of a table. Nodes of one data centre with the same state and reason share a row."""
     alike: dict[tuple[str, str, str], list[str]] = {}
     for node in sorted(nodes, key=lambda node: node.datacenter):
         alike.setdefault((node.datacenter or "(no label)", WORKS[node.works], node.why), []).append(node.name)
     rows = [(datacenter, works, f"{', '.join(named)}: {why}") for (datacenter, works, why), named in alike.items()]
-    return table(("DATA CENTRE", "WORKS", "NODES"), rows)
+    return format_wrapped_table(("DATA CENTRE", "WORKS", "NODES"), rows)

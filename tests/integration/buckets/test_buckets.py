@@ -78,18 +78,18 @@ def test_a_checksum_file_counts(place: Place) -> None:
 
 
 def test_a_killed_transfer_goes_on(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
-    data, count = place.deliver("large", 9 * MEBI), meter.Meter.count
+    data, count = place.deliver("large", 9 * MEBI), meter.TransferMeter.count
     monkeypatch.setattr(bucket, "STRETCH", 4 * MEBI)
     monkeypatch.setattr(transfer, "JOURNAL_EVERY", 0.0)
 
-    def die_half_way(self: meter.Meter, *figures: int) -> None:
+    def die_half_way(self: meter.TransferMeter, *figures: int) -> None:
         if self.bytes >= 5 * MEBI:
             os._exit(9)
         count(self, *figures)
 
     child = os.fork()
     if not child:
-        monkeypatch.setattr(meter.Meter, "count", die_half_way)
+        monkeypatch.setattr(meter.TransferMeter, "count", die_half_way)
         try:
             place.ship(workers=1)
         finally:

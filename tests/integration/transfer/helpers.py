@@ -32,7 +32,7 @@ from ansible.module_utils.testing import patch_module_args
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import ssh
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Sftp
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import SftpSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import (
@@ -373,7 +373,7 @@ def watched(at: Callable[[str], Any]) -> Iterator[None]:
         for name in ("mkdir", "rmdir", "rename", "replace", "pwrite", "fsync"):
             watch(os, name)
         for name in ("mkdir", "rmdir", "rename", "write"):
-            watch(Sftp, name)
+            watch(SftpSession, name)
         yield
 
 
@@ -389,14 +389,14 @@ def run_here(module: str, args: dict[str, Any], at: Callable[[str], Any] = str, 
 
 def before_listing(monkeypatch: pytest.MonkeyPatch, directory: Path, act: Callable[[int], Any]) -> None:
     """Call ``act`` with a count from 1 each time that a directory is about to be listed over SFTP."""
-    listdir, count = Sftp.listdir, itertools.count(1)
+    listdir, count = SftpSession.listdir, itertools.count(1)
 
-    def listing(session: Sftp, path: str) -> Any:
+    def listing(session: SftpSession, path: str) -> Any:
         if path == str(directory):
             act(next(count))
         return listdir(session, path)
 
-    monkeypatch.setattr(Sftp, "listdir", listing)
+    monkeypatch.setattr(SftpSession, "listdir", listing)
 
 
 def through(site: Site, link: Proxy) -> dict[str, Any]:

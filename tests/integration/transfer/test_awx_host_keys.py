@@ -20,7 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
 
 ROOT = Path(__file__).resolve().parents[3]
 KEYS = f"our inventory/{team_host_keys.FILE}"
-CHECKING = team_host_keys.job_variables(KEYS, "-o ControlMaster=no")
+CHECKING = team_host_keys.build_host_key_variables(KEYS, "-o ControlMaster=no")
 PLAYBOOK = """
 - ansible.builtin.import_playbook: kmsops.fortanix_dsm.check_inventory
 - hosts: store1

@@ -171,7 +171,7 @@ def test_a_full_disk_is_named(there: Destination, config: tuple[str, ...]) -> No
 def test_a_backup_has_to_fit(there: Destination) -> None:
     there.start()
     target = SshTarget("127.0.0.1", "dsmbackup", there.sshd.port, known_hosts=str(there.sshd.known_hosts))
-    with pytest.raises(password_delivery.Undeliverable, match="bytes free") as raised:
+    with pytest.raises(password_delivery.UndeliverableError, match="bytes free") as raised:
         password_delivery.deliver_trial_file(target, PASSWORD, "recovery", needed=1 << 62)
     assert raised.value.cause == "space"
 

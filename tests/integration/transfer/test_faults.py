@@ -244,7 +244,7 @@ def test_f09_killed_at_every_step_and_run_again(site: Site, step: str, small_ran
     assert not site.incoming
     assert not (site.cluster / "lock").exists()
     assert len(list((site.cluster / "backups").iterdir())) == 1
-    chain = ClusterStore.require(str(site.store), fingerprint=FINGERPRINT).ledger.trusted()
+    chain = ClusterStore.require(str(site.store), fingerprint=FINGERPRINT).ledger.require_intact()
     assert [event.kind for event in chain.events].count("shipped") == 1
     assert site.verdicts() == ["ok"]
 

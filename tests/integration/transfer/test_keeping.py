@@ -158,10 +158,10 @@ def test_f13_that_a_large_one_has_no_room_is_said_again_when_a_small_one_of_anot
     other = site.blob("../other/small", 1).parent.resolve()
     assert site.run(sources=[{"path": f"{other}/*"}]).changed
     events = ClusterStore.require(str(site.store)).ledger
-    assert ledger_state.wanted_room(events.chain().events) == (0, 0)
+    assert ledger_state.read_needed_space(events.chain().events) == (0, 0)
     for _again in range(2):
         assert site.refused()
-        assert ledger_state.wanted_room(events.chain().events) > (32_000, 1)
+        assert ledger_state.read_needed_space(events.chain().events) > (32_000, 1)
     assert sum(event.kind == "no_room" for event in events.chain().events) == 2
 
 

@@ -43,12 +43,12 @@ def test_an_expired_certificate_does_not_hide_its_key(
 
 def test_a_server_that_allows_one_open_file(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     """The client is made to ask for a file that cannot be opened whenever it has one open already."""
-    send, held, refused = sftp.Sftp._send, [], []
+    send, held, refused = sftp.SftpSession._send, [], []
 
-    def limited(session: sftp.Sftp, kind: int, payload: bytes) -> Any:
+    def limited(session: sftp.SftpSession, kind: int, payload: bytes) -> Any:
         if kind == sftp._OPEN and held:
             refused.append(payload)
-            payload = sftp.text("/" + "x" * 300) + payload[-8:]
+            payload = sftp.encode_string("/" + "x" * 300) + payload[-8:]
         elif kind == sftp._OPEN:
             held.append(payload)
         elif kind == sftp._CLOSE:
@@ -57,6 +57,6 @@ def test_a_server_that_allows_one_open_file(site: Site, monkeypatch: pytest.Monk
 
     for name in "abc":
         site.blob(f"backup/{name}", 600_000)
-    monkeypatch.setattr(sftp.Sftp, "_send", limited)
+    monkeypatch.setattr(sftp.SftpSession, "_send", limited)
     assert site.run(workers=1).bytes == 1_800_000
     assert refused

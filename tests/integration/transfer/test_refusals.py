@@ -20,8 +20,8 @@ from typing import Any, Callable
 import pytest
 from many_backups import failing
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Sftp
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import SftpSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     CANARY,
@@ -461,7 +461,7 @@ def test_f17_what_lay_there_before_a_backup_was_asked_for_is_not_that_backup(sit
     site.deliver("old.tar.gz", age=0)
     look = site.ship(check=True, quiet=0, patience=0)
     assert not look.failed and len(look.at_sources[0]["backups"]) == 1, look.output
-    started = utc_text(time.time() - 60)
+    started = format_utc_time(time.time() - 60)
     seen = {"there_before": look.at_sources}
     assert "NO_NEW_BACKUP" in site.refused(snapshot_started=started, patience=1, **seen)
     site.deliver("new.tar.gz", age=0)
@@ -493,7 +493,7 @@ def test_f17_a_name_of_two_sources_is_not_vouched_for_by_the_other_one(site: Sit
     path = path.rename(run / "old.tar.gz")
     before = look_before(site, sources=[keys, data], accept=["PARTS_MISSING"])
     path.write_bytes(whole)
-    started = utc_text(time.time() - 1)
+    started = format_utc_time(time.time() - 1)
     site.run(sources=[keys, data], snapshot_started=started, patience=1, there_before=before, accept=["PARTS_MISSING"])
     assert len(site.published()) == 2 and set(told(site).values()) == {(None, "unknown")}
 
@@ -507,11 +507,13 @@ def test_f17_what_is_in_a_directory_that_nobody_could_look_into_before_is_not_ne
     path, whole = half_written(site)
     path = path.rename(run / "old.tar.gz")
     with monkeypatch.context() as patch:
-        failing(patch, Sftp, "listdir", str(run), errno.EACCES)
+        failing(patch, SftpSession, "listdir", str(run), errno.EACCES)
         before = look_before(site, sources=sources)
     assert list(before[0]["backups"]) == [str(run)]
     path.write_bytes(whole)
-    result = site.run(sources=sources, snapshot_started=utc_text(time.time() - 1), patience=2, there_before=before)
+    result = site.run(
+        sources=sources, snapshot_started=format_utc_time(time.time() - 1), patience=2, there_before=before
+    )
     assert any("not transferred yet was there before" in note for note in result.notes), result.notes
     assert told(site) == {"old.tar.gz": (None, "unknown")}
 
@@ -521,7 +523,7 @@ def test_f17_what_a_timer_ships_meanwhile_is_not_what_is_waited_for(
 ) -> None:
     path, whole = half_written(site)
     before = look_before(site)
-    started = utc_text(time.time() - 1)
+    started = format_utc_time(time.time() - 1)
     path.write_bytes(whole)
     site.run()
     assert "NO_NEW_BACKUP" in site.refused(snapshot_started=started, patience=1, there_before=before)
@@ -532,7 +534,7 @@ def test_f17_what_a_timer_ships_meanwhile_is_not_what_is_waited_for(
 
 def test_f17_a_host_that_starts_again_is_waited_for(site: Site, own_server: Callable[..., Sshd]) -> None:
     sshd = site.sshd = own_server()
-    started = utc_text(time.time() - 5)
+    started = format_utc_time(time.time() - 5)
     site.deliver("old.tar.gz", age=100)
     seen = threading.Event()
 
@@ -563,7 +565,7 @@ def test_f17_a_name_that_is_used_again_is_a_new_backup_if_the_one_before_was_shi
     assert site.names() == ["backup.tar.gz", "other.tar.gz"][-keep:]
     before = look_before(site)
     site.deliver("backup.tar.gz", age=-2)
-    started = utc_text(time.time())
+    started = format_utc_time(time.time())
     site.run(snapshot_started=started, patience=PATIENCE, there_before=before)
     assert told(site)["backup.tar.gz"] == (started, "observed")
 
@@ -573,7 +575,7 @@ def test_wrong_use_what_lay_there_before_has_no_identity(site: Site, identity: A
     path = site.deliver(age=0)
     before = look_before(site)
     before[0]["backups"][str(path)] = identity
-    message = refused(site.ship(snapshot_started=utc_text(time.time() - 60), there_before=before), "BAD_OPTION")
+    message = refused(site.ship(snapshot_started=format_utc_time(time.time() - 60), there_before=before), "BAD_OPTION")
     assert str(path) in message and not site.published()
 
 
@@ -586,7 +588,7 @@ def test_a_look_tells_what_ansible_can_read_whatever_the_names(site: Site) -> No
 
 
 def test_f17_of_several_new_backups_the_youngest_is_not_older_than_what_was_announced(site: Site) -> None:
-    started = utc_text(time.time() - 60)
+    started = format_utc_time(time.time() - 60)
     site.deliver("first.tar.gz", age=40)
     site.deliver("second.tar.gz", age=20)
     site.run(snapshot_started=started)
@@ -600,7 +602,7 @@ def test_f17_where_nobody_could_look_before_nobody_has_observed_when_a_snapshot_
     before = look_before(site)
     assert before == []
     away.rename(site.source)
-    started = utc_text(time.time() - 60)
+    started = format_utc_time(time.time() - 60)
     result = site.run(snapshot_started=started, patience=2, there_before=before)
     assert told(site) == {"old.tar.gz": (None, "unknown")}
     assert any("could not be listed before" in note for note in result.notes), result.notes
@@ -614,7 +616,7 @@ def test_f17_a_source_that_could_not_be_looked_at_is_not_waited_for_by_the_one_t
     other.mkdir()
     sources = [site.sshd.login(path=f"{path}/*") for path in (other, site.source)]
     before = look_before(site, sources=sources[1:])
-    started = utc_text(time.time() - 60)
+    started = format_utc_time(time.time() - 60)
     site.deliver("unseen.tar.gz", age=0).rename(other / "unseen.tar.gz")
     before_listing(monkeypatch, site.source, lambda count: count == 2 and site.deliver("new.tar.gz", age=0))
     site.run(sources=sources, snapshot_started=started, patience=PATIENCE, there_before=before)
@@ -627,7 +629,7 @@ def test_f17_a_backup_of_which_a_part_is_still_missing_is_waited_for(
     source = [site.sshd.login(path=f"{site.source}/run-1/*", layout="per_node")]
     run = site.source / "run-1"
     run.mkdir()
-    started = utc_text(time.time() - 60)
+    started = format_utc_time(time.time() - 60)
     site.deliver("n1.tar.gz", age=0).rename(run / "n1.tar.gz")
 
     def rest() -> None:
@@ -649,7 +651,7 @@ def test_a_source_without_news_costs_the_next_one_nothing(site: Site, own_server
     silent = sshd.login(path=f"{other}/*", clock_skew=0)
     site.run(sources=[silent])
     site.deliver("new.tar.gz", age=300)
-    started = utc_text(time.time() - 600)
+    started = format_utc_time(time.time() - 600)
     sources = [silent, sshd.login(path=f"{site.source}/*", clock_skew=0)]
     site.run(sources=sources, snapshot_started=started, quiet=3, patience=6)
     assert told(site)["new.tar.gz"] == (started, "attested")
@@ -735,7 +737,7 @@ def test_f08_a_part_that_another_run_takes_away_at_this_moment(site: Site, monke
     def opened(*arguments: Any, **facts: Any) -> ClusterStore:
         found = look(*arguments, **facts)
         with found.locked():
-            assert found.unmake()
+            assert found.delete_if_empty()
         os.rmdir(found.path)
         return found
 

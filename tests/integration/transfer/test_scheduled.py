@@ -9,7 +9,7 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Site, Sshd
 
 #: The snapshot started three hours ago, and its file was written 20 minutes later.
@@ -24,7 +24,7 @@ def shipped(site: Site, joined: float = FIRED - 3 * 86400, **options: Any) -> di
         "node": "dr1",
         "platform_id": "SN-1",
         "version": "5.4.2031",
-        "joined_at": utc_text(joined),
+        "joined_at": format_utc_time(joined),
         "member": True,
     }
     options = {"sources": [{"path": f"{site.source}/*"}], "sealed_for": [sealed], "cron_schedule": DAILY, **options}
@@ -40,7 +40,7 @@ def shipped(site: Site, joined: float = FIRED - 3 * 86400, **options: Any) -> di
 def test_the_start_of_a_scheduled_snapshot_is_recorded_and_makes_nothing_golden(site: Site) -> None:
     site.deliver(age=time.time() - WRITTEN)
     new = shipped(site)
-    assert (new["snapshot_started"], new["snapshot_source"]) == (utc_text(FIRED), "attested")
+    assert (new["snapshot_started"], new["snapshot_source"]) == (format_utc_time(FIRED), "attested")
     assert [pair["kind"] for pair in new["pairs"]] == ["presumed"]
 
 
@@ -64,7 +64,7 @@ def test_a_start_that_is_not_sure_is_not_recorded(site: Site, late: float, optio
 def test_what_is_delivered_again_has_no_new_start(site: Site) -> None:
     """The first copy is not verified yet, so the second one is published as well."""
     path = site.deliver(age=time.time() - WRITTEN + 86400)
-    assert shipped(site)["snapshot_started"] == utc_text(FIRED - 86400)
+    assert shipped(site)["snapshot_started"] == format_utc_time(FIRED - 86400)
     site.at(path, time.time() - WRITTEN)
     done = site.ship(sources=[{"path": f"{site.source}/*"}], cron_schedule=DAILY)
     assert [(one["already"], one["snapshot_started"]) for one in done.backups] == [(False, None)]
@@ -85,4 +85,4 @@ def test_the_clock_of_the_delivery_host_counts(
     site.deliver(age=time.time() - WRITTEN)
     sources = [sshd.login(path=f"{site.source}/*", **({} if skew is None else {"clock_skew": skew}))]
     new = shipped(site, sources=sources)
-    assert new["snapshot_started"] == utc_text(started)
+    assert new["snapshot_started"] == format_utc_time(started)

@@ -22,7 +22,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import replicate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import site_lag, store_identity
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import Bundle, adopt, bundles, put
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import (
+    Bundle,
+    list_bundles,
+    store_bundle_file,
+    write_bundle,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import events, ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
@@ -55,7 +60,9 @@ class Stores:
     def escrow(self, content: bytes = b"x") -> Bundle:
         """Put a bundle into the first store."""
         (self.first.parent / "bundle").write_bytes(b"-----BEGIN CMS-----\n" + content)
-        return put(self.store("first"), "config", str(self.first.parent / "bundle"), FINGERPRINT, "r", True)[1]
+        return store_bundle_file(
+            self.store("first"), "config", str(self.first.parent / "bundle"), FINGERPRINT, "r", True
+        )[1]
 
     def fill_anchored(self, count: int, **facts: Any) -> list[str]:
         """Like :meth:`fill`, but each manifest refers to the event before it, as in backups that were shipped."""
@@ -99,8 +106,8 @@ class Stores:
     def store(self, here: str = "second") -> ClusterStore:
         return ClusterStore.require(str(self.second if here == "second" else self.first))
 
-    def folded(self, here: str = "second") -> ledger_state.Folded:
-        return ledger_state.fold(self.store(here).ledger.trusted().events)
+    def folded(self, here: str = "second") -> ledger_state.EventLogState:
+        return ledger_state.fold_events(self.store(here).ledger.require_intact().events)
 
     def verdicts(self, here: str = "second") -> dict[str, str]:
         backups = self.do("backup_info", here).backups
@@ -145,8 +152,8 @@ def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stor
     assert stores.verdicts() == dict.fromkeys(ids, "ok") and stores.verdicts("first")[ids[1]] == "unverified"
     assert stores.folded().joins["dr1"]["joined_at"] == joined["joined_at"]
     assert [one["id"] for one in stores.folded().golden] == [one["id"] for one in stores.folded("first").golden]
-    (event,) = (event for event in here.ledger.trusted().events if event.kind == "joined")
-    origin = there.ledger.trusted().events[-1].as_dict()
+    (event,) = (event for event in here.ledger.require_intact().events if event.kind == "joined")
+    origin = there.ledger.require_intact().events[-1].as_dict()
     assert event.data[events.ORIGIN] == {name: origin[name] for name in ("sequence", "hash", "time", "run_id")}
     assert (stores.second / CLUSTER / "other.jsonl").read_bytes() == Path(there.ledger.path).read_bytes()
     assert {one["verdict"] for one in stores.do("backup_verify").verdicts} == {"ok"}
@@ -541,15 +548,15 @@ def test_bundles_come_and_are_repaired(stores: Stores, tmp_path: Path) -> None:
     stores.escrow()
     planned = stores.run(check=True)
     done = stores.run()
-    (bundle,) = bundles(stores.store(), "config")
+    (bundle,) = list_bundles(stores.store(), "config")
     assert done.parts == planned.parts == [f"config/{bundle.id}"]
-    assert bundles(stores.store("first"), "config") == [bundle]
+    assert list_bundles(stores.store("first"), "config") == [bundle]
     path = stores.second / CLUSTER / "config" / bundle.id / "bundle.cms"
     path.write_bytes(b"-----BEGIN CMS-----\ny")
     assert stores.run(state="repaired").parts == done.parts
     assert path.read_bytes() == (tmp_path / "bundle").read_bytes()
     with pytest.raises(DsmError, match="differs from what was stored"):
-        adopt(stores.store(), bundle, b"-----BEGIN CMS-----\nz")
+        write_bundle(stores.store(), bundle, b"-----BEGIN CMS-----\nz")
     assert path.read_bytes() == (tmp_path / "bundle").read_bytes()
 
 
@@ -557,16 +564,16 @@ def test_records_of_drills_come_and_none_is_replaced_by_an_older_state(stores: S
     stores.fill("ok")
     first = stores.store("first")
     running = {"format": 1, "kind": "drill", "id": "drill-1", "began": "", "ended": None, "steps": [{"name": "copy"}]}
-    drill_files.write(first, running)
+    drill_files.write_drill(first, running)
     (stores.first / CLUSTER / "drills" / "drill-2.json").write_bytes(b"{}")
     stores.run()
-    assert drill_files.read_all(stores.store()) == [running]
+    assert drill_files.read_drills(stores.store()) == [running]
     passed = {**running, "ended": "2026-12-15T10:00:00Z"}
-    drill_files.write(first, passed)
+    drill_files.write_drill(first, passed)
     assert not stores.run().changed
-    drill_files.write(first, running)
+    drill_files.write_drill(first, running)
     stores.run()
-    assert drill_files.read_all(stores.store()) == [passed]
+    assert drill_files.read_drills(stores.store()) == [passed]
 
 
 def test_what_does_not_fit_waits_and_the_newest_comes_first(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -585,7 +592,9 @@ def test_f18_freshness_of_both_sites_is_told_and_one_behind_is_no_success(stores
     assert (other["newest_verified"], other["verified"], other["copies"], other["missing"]) == (ids[0], 1, 2, 0)
     assert not stores.do("backup_verify", max_lag=60.0).failed
     then = "2026-01-01T00:00:00Z"
-    site_lag.remember(stores.store(), site_lag.site("elsewhere", then, [], [site_lag.Copy("x", then, "ok")]))
+    site_lag.record_other_site(
+        stores.store(), site_lag.build_site_status("elsewhere", then, [], [site_lag.SiteBackup("x", then, "ok")])
+    )
     with pytest.raises(DsmError, match=r"UNSEEN.*BEHIND"):
         stores.do("backup_verify", max_lag=60)
     path = stores.second / CLUSTER / "other.json"
@@ -621,7 +630,7 @@ def test_it_may_die_at_every_step(stores: Stores) -> None:
         assert set(stores.verdicts().values()) <= {"ok", "unverified"} and list(stores.verdicts()) == ids
         assert set(stores.folded().backups) == {*ids}
         assert {name: tree(Path(stores.store().data_path(name))) for name in ids} == original
-        assert sum(event.kind == "joined" for event in stores.store().ledger.trusted().events) == 1
+        assert sum(event.kind == "joined" for event in stores.store().ledger.require_intact().events) == 1
         assert not list(stores.second.rglob("bad")) and stores.store().incoming() == []
         assert not stores.run().changed
 
@@ -680,8 +689,10 @@ def test_bytes_that_are_damaged_before_or_after_they_are_hashed_never_count(
         if at == step:
             spoil(next(stores.second.rglob("backup.bin")))
 
-    read_back = replicate.read_back
-    monkeypatch.setattr(replicate, "read_back", lambda *given: spoil_at("hashed") or read_back(*given))
+    read_back = replicate.check_files_against_manifest
+    monkeypatch.setattr(
+        replicate, "check_files_against_manifest", lambda *given: spoil_at("hashed") or read_back(*given)
+    )
     stores.fill("ok")
     error = stores.refused(checkpoint=spoil_at)
     assert codes(error) == [code] and stores.verdicts() == {} and stores.store().incoming() == []
@@ -732,9 +743,11 @@ def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores
         ("observed_members", CLUSTER, {"members": [{"name": ["a"]}], "fingerprint": "f"}),
         ("restored", "dr1", {"fingerprint": FINGERPRINT, "backup": ids[0], "drill": "no"}),
     ):
-        head = events.read(path.read_bytes()).head
+        head = events.parse_event_log(path.read_bytes()).head
         with path.open("ab") as file:
-            file.write(events.linked(head, time=head.time, run_id="old", kind=kind, subject=subject, data=data).line())
+            file.write(
+                events.link_event(head, time=head.time, run_id="old", kind=kind, subject=subject, data=data).line()
+            )
     assert stores.verdicts("first") == {ids[0]: "failed", ids[1]: "ok"}
     assert stores.do("backup_prune", "first", keep=1).removed == []
     stores.do("backup_verify", "first", run_id="v", report_only=True)
@@ -783,7 +796,7 @@ def test_f13_a_second_store_makes_room_for_a_larger_backup(stores: Stores, monke
     disk(monkeypatch, 6200)
     for _again in range(2):
         assert stores.refused().code == "STORE_FULL"
-        told = [event for event in stores.store().ledger.trusted().events if event.kind == "no_room"]
+        told = [event for event in stores.store().ledger.require_intact().events if event.kind == "no_room"]
         assert [(event.subject, event.data["bytes"]) for event in told] == [(large, 2200)]
     stores.do("backup_prune", keep=2)
     stores.run()

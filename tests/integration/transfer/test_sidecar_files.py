@@ -184,7 +184,7 @@ def older(site: Site, monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     def ship() -> None:
         with monkeypatch.context() as patch:
             patch.setattr(sidecar_files, "is_sidecar", lambda _name, _size: False)
-            patch.setattr(sidecar_files, "beside", lambda _lying, _names: {})
+            patch.setattr(sidecar_files, "match_sidecars_to_deliveries", lambda _lying, _names: {})
             site.run(exclude=[], accept=["SUSPECT", "TOO_SMALL"])
         for backup_id, manifest in site.published().items():
             data = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     FINGERPRINT,
     MEMBERS,
@@ -38,7 +38,9 @@ def ship(site: Site, cluster: dict[str, Any], *names: str, now: bool = False, **
     options = {"cluster": cluster, "sources": sources, "quiet": 0, **more}
     if now:
         look = site.ship(check=True, **options).value
-        options.update(there_before=look.get("details", look)["at_sources"], snapshot_started=utc_text(time.time()))
+        options.update(
+            there_before=look.get("details", look)["at_sources"], snapshot_started=format_utc_time(time.time())
+        )
     for name in names:
         site.deliver(name, 1000, age=0)
     return site.ship(**options)
@@ -88,7 +90,7 @@ def test_a_refused_backup_does_not_become_the_newest_after_production_has_taken_
     ship(site, NEW, "home-2")
     ship(site, OLD, "home-3", "home-4", now=True)
     site.deliver("home-5", 1000, age=-60)
-    assert ship(site, NEW, snapshot_started=utc_text(time.time() + 5)).codes == ["SHARED_DIRECTORY"]
+    assert ship(site, NEW, snapshot_started=format_utc_time(time.time() + 5)).codes == ["SHARED_DIRECTORY"]
     assert "home-3 is left" in ship(site, NEW).notes[0] and of(site, NEW) == ["home-2", "home-5"]
 
 
@@ -160,7 +162,7 @@ def test_a_requested_backup_with_the_content_of_another_cluster_is_in_doubt(site
     ship(site, NEW, "home-2")
     look = ship(site, OLD, check=True).value
     shutil.copy(site.source / "home-2", site.source / "home-3")
-    request = {"there_before": look["at_sources"], "snapshot_started": utc_text(time.time())}
+    request = {"there_before": look["at_sources"], "snapshot_started": format_utc_time(time.time())}
     ship(site, OLD, running_clusters=[FINGERPRINT], **request)
     assert in_doubt(site) == ["home-3"]
 
@@ -170,6 +172,6 @@ def test_a_requested_backup_shows_a_clock_that_no_role_can_measure(site: Site, o
     site.deliver("away-1", 1000, age=7200)
     look = ship(site, OLD, sources=sources, check=True).value
     site.deliver("away-2", 1000, age=7000)
-    ship(site, OLD, sources=sources, there_before=look["at_sources"], snapshot_started=utc_text(time.time()))
+    ship(site, OLD, sources=sources, there_before=look["at_sources"], snapshot_started=format_utc_time(time.time()))
     *_earlier, requested = site.published().values()
     assert round(requested.source["clock_skew"], -2) == -7000

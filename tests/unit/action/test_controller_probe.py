@@ -53,4 +53,4 @@ def test_errors_and_a_task_with_an_environment_are_left_to_the_module(api: Site,
     without_ca = {"endpoints": [dict(api.endpoint(), name="n1")], "ca_path": str(tmp_path / "missing.pem")}
     for arguments in (without_ca, {"timeout": "soon"}):
         assert controller_probe.start_probe(arguments).result() == {}
-    assert not controller_probe.is_possible([{"SSL_CERT_FILE": "ca.pem"}])
+    assert not controller_probe.can_probe_in_thread([{"SSL_CERT_FILE": "ca.pem"}])

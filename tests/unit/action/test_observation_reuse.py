@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_reuse import speaks_for
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_reuse import share_healthy_cluster
 
 
 def member(fingerprint: str = "ab", status: int = 204) -> dict[str, Any]:
@@ -29,21 +29,21 @@ def cache(tmp_path: Path) -> ObservationCache:
 
 def test_a_member_that_is_still_healthy_answers_for_the_other(cache: ObservationCache) -> None:
     cache.put("cluster_info", "first", member())
-    assert speaks_for(cache, "first", "second")
+    assert share_healthy_cluster(cache, "first", "second")
 
 
 @pytest.mark.parametrize("report", [member(status=503), member("another"), {"membership": "none"}])
 @pytest.mark.parametrize("host", ["first", "second"])
 def test_not_without_a_quorum_or_across_clusters(cache: ObservationCache, host: str, report: dict[str, Any]) -> None:
     cache.put("cluster_info", host, report)
-    assert not speaks_for(cache, "first", "second")
+    assert not share_healthy_cluster(cache, "first", "second")
 
 
 def test_not_once_it_is_silent(cache: ObservationCache) -> None:
     cache.note_silence("first", "SSH timed out")
-    assert not speaks_for(cache, "first", "second")
+    assert not share_healthy_cluster(cache, "first", "second")
 
 
 def test_not_once_its_module_fails(cache: ObservationCache) -> None:
     cache.put("failed", "first", {"msg": "no Python"})
-    assert not speaks_for(cache, "first", "second")
+    assert not share_healthy_cluster(cache, "first", "second")

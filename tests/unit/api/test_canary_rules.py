@@ -10,31 +10,31 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary_rules import (
     CanaryError,
-    Marker,
-    failed_proofs,
-    marker_of,
-    recovery_point_seconds,
+    CanaryMarker,
+    compute_recovery_point,
+    list_failed_proofs,
+    read_canary_marker,
 )
 
-MARKER = Marker(7, "2026-11-22T00:00:00Z", "Yw==", "aXY=", "dA==", "bQ==", "cw==")
+MARKER = CanaryMarker(7, "2026-11-22T00:00:00Z", "Yw==", "aXY=", "dA==", "bQ==", "cw==")
 
 
 def test_a_marker_survives_the_way_through_metadata() -> None:
     metadata = MARKER.as_metadata()
     assert all(isinstance(value, str) for value in metadata.values())
-    assert marker_of({**metadata, "owner": "somebody else's"}) == MARKER
+    assert read_canary_marker({**metadata, "owner": "somebody else's"}) == MARKER
 
 
 @pytest.mark.parametrize("metadata", [None, {}, {"owner": "x"}])
 def test_no_marker_is_no_error(metadata: dict[str, str] | None) -> None:
-    assert marker_of(metadata) is None
+    assert read_canary_marker(metadata) is None
 
 
 @pytest.mark.parametrize("field", [key for key in MARKER.as_metadata() if not key.endswith("schema")])
 def test_half_a_marker_is_an_error(field: str) -> None:
     metadata = {key: value for key, value in MARKER.as_metadata().items() if key != field}
     with pytest.raises(CanaryError, match="lacks"):
-        marker_of(metadata)
+        read_canary_marker(metadata)
 
 
 @pytest.mark.parametrize(
@@ -43,7 +43,7 @@ def test_half_a_marker_is_an_error(field: str) -> None:
 )
 def test_a_marker_of_somebody_else_is_an_error(field: str, value: Any, word: str) -> None:
     with pytest.raises(CanaryError, match=word):
-        marker_of({**MARKER.as_metadata(), "kmsops-canary-" + field: value})
+        read_canary_marker({**MARKER.as_metadata(), "kmsops-canary-" + field: value})
 
 
 @pytest.mark.parametrize(
@@ -56,8 +56,8 @@ def test_a_marker_of_somebody_else_is_an_error(field: str, value: Any, word: str
     ],
 )
 def test_the_age_is_by_content(written: str, reference: str, seconds: float) -> None:
-    assert recovery_point_seconds(written, reference) == seconds
+    assert compute_recovery_point(written, reference) == seconds
 
 
 def test_a_proof_that_did_not_hold_is_named() -> None:
-    assert failed_proofs({"decrypt": True, "mac": False, "signature": False}) == ["mac", "signature"]
+    assert list_failed_proofs({"decrypt": True, "mac": False, "signature": False}) == ["mac", "signature"]

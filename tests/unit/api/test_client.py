@@ -20,8 +20,12 @@ import pytest
 from dsm_api import HOST, make_certificates
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, ApiError, Endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.health import Answer, classify, through_balancer
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiClient, ApiEndpoint, ApiError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.health import (
+    HealthAnswer,
+    classify_endpoint,
+    drop_proxy_marks,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 
 SECRET = "c2VjcmV0LWFwaS1rZXk="
@@ -58,8 +62,8 @@ class Scripted:
             except OSError:
                 continue
 
-    def api(self, host: str | None = HOST, timeout: float = 60.0) -> Api:
-        return Api(Endpoint("127.0.0.1", self.port, host), self.ca_path, timeout)
+    def api(self, host: str | None = HOST, timeout: float = 60.0) -> ApiClient:
+        return ApiClient(ApiEndpoint("127.0.0.1", self.port, host), self.ca_path, timeout)
 
     def close(self) -> None:
         self._listener.shutdown(socket.SHUT_RDWR)
@@ -152,8 +156,8 @@ def test_the_error_page_of_a_balancer_still_means_that_the_service_is_down(serve
 def test_a_blocked_login_is_neither_a_refused_key_nor_a_failed_service(
     server: Scripted, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    without_quorum = {"plain": Answer(204), "quorum": Answer(500), "all": Answer(500)}
-    monkeypatch.setattr(Api, "health_answers", lambda _api: without_quorum)
+    without_quorum = {"plain": HealthAnswer(204), "quorum": HealthAnswer(500), "all": HealthAnswer(500)}
+    monkeypatch.setattr(ApiClient, "run_health_checks", lambda _api: without_quorum)
     server.answer = http(403, PAGE)
     verdict, _answers, reading = server.api().state(SECRET)
     assert (verdict.state, reading) == ("unknown", "blocked")
@@ -175,7 +179,7 @@ def test_another_name_in_the_certificate_is_not_trusted(server: Scripted) -> Non
 def test_an_unknown_authority_is_not_trusted(server: Scripted, tmp_path: Path) -> None:
     (tmp_path / "other").mkdir()
     make_certificates(tmp_path / "other")
-    api = Api(Endpoint("127.0.0.1", server.port, HOST), str(tmp_path / "other" / "ca.crt"))
+    api = ApiClient(ApiEndpoint("127.0.0.1", server.port, HOST), str(tmp_path / "other" / "ca.crt"))
     answer = api.ask_health("plain")
     assert answer.failure == "tls" and "signed by Test CA, which is not trusted here" in str(answer.why)
     assert "ca_path" in str(answer.remedy)
@@ -302,7 +306,9 @@ def test_what_does_not_speak_tls_is_not_called_a_certificate_problem(tmp_path: P
 
     thread = threading.Thread(target=answer, daemon=True)
     thread.start()
-    asked = Api(Endpoint("127.0.0.1", listener.getsockname()[1], HOST), str(tmp_path / "ca.crt")).ask_health("plain")
+    asked = ApiClient(ApiEndpoint("127.0.0.1", listener.getsockname()[1], HOST), str(tmp_path / "ca.crt")).ask_health(
+        "plain"
+    )
     thread.join(5)
     listener.close()
     assert asked.failure == "tls" and "certificate" not in f"{asked.why} {asked.remedy}"
@@ -321,10 +327,10 @@ def test_what_does_not_speak_tls_is_not_called_a_certificate_problem(tmp_path: P
 )
 def test_what_a_cache_or_a_proxy_answers_proves_nothing(server: Scripted, head: bytes, who: str | None) -> None:
     server.answer = http(204, head=head)
-    answers = server.api().health_answers()
+    answers = server.api().run_health_checks()
     assert {answer.between for answer in answers.values()} == {who}
-    assert classify(answers).state == ("full" if who is None else "unknown")
-    behind = classify(through_balancer(answers)).state
+    assert classify_endpoint(answers).state == ("full" if who is None else "unknown")
+    behind = classify_endpoint(drop_proxy_marks(answers)).state
     assert behind == ("unknown" if who and "cache" in who else "full"), "a load balancer is a proxy, and no cache"
 
 
@@ -357,11 +363,11 @@ def test_answers_that_are_none_have_a_kind(server: Scripted, answer: bytes, kind
 def test_what_cannot_be_reached_has_a_kind(server: Scripted) -> None:
     unused = socket.create_server(("127.0.0.1", 0))
     port = unused.getsockname()[1]
-    silent = Api(Endpoint("127.0.0.1", port), server.ca_path, timeout=0.2)
+    silent = ApiClient(ApiEndpoint("127.0.0.1", port), server.ca_path, timeout=0.2)
     assert silent.ask_health("plain").failure == "timeout"
     unused.close()
     assert silent.ask_health("plain").failure == "refused"
-    assert Api(Endpoint("no-such-name.invalid"), server.ca_path).ask_health("plain").failure == "unresolved"
+    assert ApiClient(ApiEndpoint("no-such-name.invalid"), server.ca_path).ask_health("plain").failure == "unresolved"
 
 
 def test_a_session_is_opened_used_and_ended(server: Scripted) -> None:

@@ -10,18 +10,18 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.health import (
     STATES,
-    Answer,
-    classify,
-    summarise,
-    wants_second_reading,
+    HealthAnswer,
+    classify_endpoint,
+    suggests_read_only_mode,
+    summarise_endpoints,
 )
 
-YES, NO = Answer(204), Answer(503)
-REFUSED, TIMEOUT, TLS = Answer(None, "refused"), Answer(None, "timeout"), Answer(None, "tls")
-ODD = [Answer(200), Answer(302), Answer(404), Answer(None, "body"), Answer(205)]
+YES, NO = HealthAnswer(204), HealthAnswer(503)
+REFUSED, TIMEOUT, TLS = HealthAnswer(None, "refused"), HealthAnswer(None, "timeout"), HealthAnswer(None, "tls")
+ODD = [HealthAnswer(200), HealthAnswer(302), HealthAnswer(404), HealthAnswer(None, "body"), HealthAnswer(205)]
 
 
-def answers(plain: Answer, quorum: Answer, everyone: Answer) -> dict[str, Answer]:
+def answers(plain: HealthAnswer, quorum: HealthAnswer, everyone: HealthAnswer) -> dict[str, HealthAnswer]:
     return {"plain": plain, "quorum": quorum, "all": everyone}
 
 
@@ -47,30 +47,32 @@ def answers(plain: Answer, quorum: Answer, everyone: Answer) -> dict[str, Answer
         (YES, TLS, YES, None, "unknown"),
     ],
 )
-def test_the_table(plain: Answer, quorum: Answer, everyone: Answer, second: bool | None, state: str) -> None:
-    assert classify(answers(plain, quorum, everyone), second).state == state
+def test_the_table(
+    plain: HealthAnswer, quorum: HealthAnswer, everyone: HealthAnswer, second: bool | None, state: str
+) -> None:
+    assert classify_endpoint(answers(plain, quorum, everyone), second).state == state
 
 
 @pytest.mark.parametrize("odd", ODD)
 @pytest.mark.parametrize("place", [0, 1, 2])
-def test_nothing_is_concluded_from_anything_but_204_and_5xx(odd: Answer, place: int) -> None:
+def test_nothing_is_concluded_from_anything_but_204_and_5xx(odd: HealthAnswer, place: int) -> None:
     three = [YES, YES, YES]
     three[place] = odd
-    assert classify(answers(*three), True).state == "unknown"
+    assert classify_endpoint(answers(*three), True).state == "unknown"
 
 
 def test_over_all_combinations() -> None:
     for three in itertools.product([YES, NO, REFUSED, TIMEOUT, TLS, *ODD], repeat=3):
         for second in (True, False, None):
             given = answers(*three)
-            verdict = classify(given, second)
+            verdict = classify_endpoint(given, second)
             assert verdict.state in STATES and verdict.reason
             if verdict.state in ("full", "degraded"):
                 assert given["plain"].status == given["quorum"].status == 204
             if verdict.state == "full":
                 assert given["all"].status == 204
             if verdict.state == "read_only":
-                assert second is True and wants_second_reading(given) and given["plain"].status == 204
+                assert second is True and suggests_read_only_mode(given) and given["plain"].status == 204
             if verdict.state == "unreachable":
                 assert all(one.status is None for one in three)
 
@@ -89,13 +91,13 @@ def test_over_all_combinations() -> None:
     ],
 )
 def test_one_state_for_many_endpoints(states: list[str], state: str, writable: bool) -> None:
-    summary = summarise([{"state": one} for one in states])
+    summary = summarise_endpoints([{"state": one} for one in states])
     assert (summary["state"], summary["writable"], summary["endpoints"]) == (state, writable, len(states))
 
 
 def test_a_split_brain_needs_two_clusters_that_both_serve() -> None:
     def of(one: str, other: str) -> str:
-        return str(summarise([{"state": one, "cluster": "a"}, {"state": other, "cluster": "b"}])["state"])
+        return str(summarise_endpoints([{"state": one, "cluster": "a"}, {"state": other, "cluster": "b"}])["state"])
 
     assert of("full", "read_only") == of("degraded", "full") == "split_brain"
     assert of("full", "down") == "degraded"

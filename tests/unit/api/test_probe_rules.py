@@ -13,20 +13,20 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import KINDS, OBJECTS, ROWS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rules import (
-    Attempt,
-    Missing,
-    break_glass,
-    configurations,
-    fill,
-    is_ours,
-    judge,
-    quorum,
-    report,
+    MissingFactError,
+    ProbeAttempt,
+    build_settings_cleanup,
+    classify_global_quorum,
+    fill_in_facts,
+    format_probe_report,
+    is_probe_object,
+    judge_probe_attempt,
+    list_password_only_users,
 )
 
 ROOT = Path(__file__).resolve().parents[3]
 LOST = ("lost", "lost")
-GOOD = Attempt(200, proved=True)
+GOOD = ProbeAttempt(200, proved=True)
 
 
 @pytest.mark.parametrize(
@@ -36,32 +36,32 @@ GOOD = Attempt(200, proved=True)
         (GOOD, True, ("lost", "there"), True, "not_probed", "not_probed"),
         (GOOD, True, ("there", "lost"), True, "not_probed", "not_probed"),
         (GOOD, True, ("lost", "unknown"), True, "not_probed", "not_probed"),
-        (Attempt(200), True, LOST, True, "stricter", "not_probed"),
-        (Attempt(200, readable=False), True, LOST, True, "not_probed", "not_probed"),
-        (Attempt(503), True, LOST, True, "stricter", "as_documented"),
-        (Attempt(503), False, LOST, True, "stricter", "as_documented"),
-        (Attempt(503), True, LOST, False, "not_probed", "not_probed"),
-        (Attempt(403), True, LOST, True, "stricter", "as_documented"),
-        (Attempt(403), False, LOST, True, "not_probed", "not_probed"),
-        (Attempt(403, guarded=True), True, LOST, True, "not_probed", "not_probed"),
-        (Attempt(401), True, LOST, True, "not_probed", "not_probed"),
-        (Attempt(302), True, LOST, True, "not_probed", "not_probed"),
-        (Attempt(failure="timeout"), True, LOST, True, "stricter", "as_documented"),
-        (Attempt(failure="timeout"), True, LOST, False, "not_probed", "not_probed"),
-        (Attempt(failure="reset"), True, LOST, True, "not_probed", "not_probed"),
-        (Attempt(failure="tls"), True, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(200), True, LOST, True, "stricter", "not_probed"),
+        (ProbeAttempt(200, readable=False), True, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(503), True, LOST, True, "stricter", "as_documented"),
+        (ProbeAttempt(503), False, LOST, True, "stricter", "as_documented"),
+        (ProbeAttempt(503), True, LOST, False, "not_probed", "not_probed"),
+        (ProbeAttempt(403), True, LOST, True, "stricter", "as_documented"),
+        (ProbeAttempt(403), False, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(403, guarded=True), True, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(401), True, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(302), True, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(failure="timeout"), True, LOST, True, "stricter", "as_documented"),
+        (ProbeAttempt(failure="timeout"), True, LOST, False, "not_probed", "not_probed"),
+        (ProbeAttempt(failure="reset"), True, LOST, True, "not_probed", "not_probed"),
+        (ProbeAttempt(failure="tls"), True, LOST, True, "not_probed", "not_probed"),
     ],
 )
 def test_verdicts(
-    attempt: Attempt, calibrated: bool, quorums: tuple[str, str], reads: bool, allowed: str, forbidden: str
+    attempt: ProbeAttempt, calibrated: bool, quorums: tuple[str, str], reads: bool, allowed: str, forbidden: str
 ) -> None:
-    found = [judge(works, attempt, calibrated, quorums, reads) for works in (True, False)]
+    found = [judge_probe_attempt(works, attempt, calibrated, quorums, reads) for works in (True, False)]
     assert [one.result for one in found] == [allowed, forbidden]
     assert all(one.reason for one in found if one.result != "as_documented")
 
 
 def test_only_the_refusal_of_a_request_that_changes_nothing_shows_something() -> None:
-    found = [judge(False, attempt, True, LOST, True, idle=True) for attempt in (GOOD, Attempt(503))]
+    found = [judge_probe_attempt(False, attempt, True, LOST, True, idle=True) for attempt in (GOOD, ProbeAttempt(503))]
     assert [one.result for one in found] == ["not_probed", "as_documented"]
     assert "changes nothing" in found[0].reason
 
@@ -69,16 +69,16 @@ def test_only_the_refusal_of_a_request_that_changes_nothing_shows_something() ->
 @pytest.mark.parametrize(
     ("answer", "state"),
     [
-        (health.Answer(204), "there"),
-        (health.Answer(500), "lost"),
-        (health.Answer(None, "timeout"), "lost"),
-        (health.Answer(None, "refused"), "unknown"),
-        (health.Answer(200), "unknown"),
-        (health.Answer(404), "unknown"),
+        (health.HealthAnswer(204), "there"),
+        (health.HealthAnswer(500), "lost"),
+        (health.HealthAnswer(None, "timeout"), "lost"),
+        (health.HealthAnswer(None, "refused"), "unknown"),
+        (health.HealthAnswer(200), "unknown"),
+        (health.HealthAnswer(404), "unknown"),
     ],
 )
-def test_quorum(answer: health.Answer, state: str) -> None:
-    assert quorum(answer) == state
+def test_quorum(answer: health.HealthAnswer, state: str) -> None:
+    assert classify_global_quorum(answer) == state
 
 
 @pytest.mark.parametrize(
@@ -97,7 +97,7 @@ def test_quorum(answer: health.Answer, state: str) -> None:
     ],
 )
 def test_what_a_probe_may_delete(item: dict[str, Any], run: str | None, ours: bool) -> None:
-    assert is_ours(item, run) is ours
+    assert is_probe_object(item, run) is ours
 
 
 def test_only_settings_of_a_probe_are_removed() -> None:
@@ -110,8 +110,8 @@ def test_only_settings_of_a_probe_are_removed() -> None:
         },
         "auth_config": {"ldap": {"theirs": {"ldap_url": "ldap://a.example.com"}}},
     }
-    assert configurations(account) == {"del_logging_configs": ["ours"]}
-    assert configurations({}) == {}
+    assert build_settings_cleanup(account) == {"del_logging_configs": ["ours"]}
+    assert build_settings_cleanup({}) == {}
 
 
 USER = {"user_email": "a", "has_password": True, "mfa_devices": [], "account_role": ["STATEENABLED", "ACCOUNTMEMBER"]}
@@ -136,13 +136,15 @@ OTHERS = [
     ],
 )
 def test_who_can_log_in_without_saml(settings: Any, found: list[str]) -> None:
-    assert break_glass([USER, ADMIN, *OTHERS], {"auth_config": settings}) == found
+    assert list_password_only_users([USER, ADMIN, *OTHERS], {"auth_config": settings}) == found
 
 
 def test_a_request_with_an_unknown_fact_is_never_made() -> None:
-    assert fill({"{a}": ["{b}", 1, "{ not a fact }"]}, {"a": "x", "b": "y"}) == {"x": ["y", 1, "{ not a fact }"]}
-    with pytest.raises(Missing, match="kid"):
-        fill("/crypto/v1/keys/{kid}", {"kid": ""})
+    assert fill_in_facts({"{a}": ["{b}", 1, "{ not a fact }"]}, {"a": "x", "b": "y"}) == {
+        "x": ["y", 1, "{ not a fact }"]
+    }
+    with pytest.raises(MissingFactError, match="kid"):
+        fill_in_facts("/crypto/v1/keys/{kid}", {"kid": ""})
 
 
 def test_the_table_is_sound() -> None:
@@ -172,6 +174,6 @@ def test_what_differs_comes_first_in_the_report() -> None:
         {"id": str(number), "operation": "x " * 60, "who": "user", "result": result, "reason": "because " * 20}
         for number, result in enumerate(["not_probed", "as_documented", "stricter", "laxer"])
     ]
-    lines = report(rows, {"known": True, "users": []})
+    lines = format_probe_report(rows, {"known": True, "users": []})
     assert [line.split()[0] for line in lines if line[:1].strip()][:5] == ["RESULT", "LAXER", "STRICTER", "as", "not"]
     assert (max(map(len, lines)) <= 88 and lines[-1].startswith("NO USER")) or "NO USER" in lines[-2]

@@ -18,7 +18,7 @@ from dsm_api import Site
 from watcher import Watcher
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health, watch, watch_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.watch_rules import Memory, Observation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.watch_rules import WatchMemory, WatchObservation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import quorum
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -26,9 +26,9 @@ ROOT = Path(__file__).resolve().parents[3]
 
 def follow(states: str, heartbeat: float = 0) -> list[tuple[str, str, str]]:
     """The reports of a watcher that observes these states, one per minute."""
-    memory, reported = Memory(), []
+    memory, reported = WatchMemory(), []
     for minute, state in enumerate(states.split()):
-        memory, events = watch_rules.decide(memory, Observation(state, "seen", {}), 60.0 * minute, heartbeat)
+        memory, events = watch_rules.plan_reports(memory, WatchObservation(state, "seen", {}), 60.0 * minute, heartbeat)
         reported += [(event.kind, event.previous, event.state) for event in events]
     return reported
 
@@ -65,9 +65,9 @@ def test_an_hour_without_reliable_writes_is_reported_once_and_soon(lost: str, st
     hour = (lost.split() * 60)[:60]
     assert follow(" ".join(["full", "full", *hour])) == [("changed", "", "full"), ("changed", "full", state)]
     assert len(follow(" ".join(["full", "full", *hour[: minutes - 1]]))) == 1
-    memory = Memory("full")
+    memory = WatchMemory("full")
     for one in hour[:minutes]:
-        memory, events = watch_rules.decide(memory, Observation(one, "seen", {}), 0, 0)
+        memory, events = watch_rules.plan_reports(memory, WatchObservation(one, "seen", {}), 0, 0)
     assert "Writes fail" in events[0].next_step and "cluster_status" in events[0].next_step
 
 
@@ -87,9 +87,9 @@ def test_writes_that_are_back_are_reported_although_a_node_comes_and_goes() -> N
     ],
 )
 def test_each_loss_of_the_quorum_is_one_loss(states: str, changes: list[str]) -> None:
-    memory, told = Memory(), []
+    memory, told = WatchMemory(), []
     for state in states.split():
-        memory, events = watch_rules.decide(memory, Observation(state, "seen", {}), 0, 0)
+        memory, events = watch_rules.plan_reports(memory, WatchObservation(state, "seen", {}), 0, 0)
         told += [event.change for event in events]
     assert told == changes
 
@@ -106,10 +106,10 @@ def test_each_loss_of_the_quorum_is_one_loss(states: str, changes: list[str]) ->
     ],
 )
 def test_a_command_gets_the_kinds_of_reports_that_it_is_for(kinds: list[str], told: list[str]) -> None:
-    memory, got = Memory(), []
+    memory, got = WatchMemory(), []
     for state in ("full", "full", "full", "down", "down", "down", "full", "full"):
-        memory, events = watch_rules.decide(memory, Observation(state, "seen", {}), memory.reported + 1, 1)
-        got += [event for event in events if watch_rules.wanted(event.as_dict(), kinds)]
+        memory, events = watch_rules.plan_reports(memory, WatchObservation(state, "seen", {}), memory.reported + 1, 1)
+        got += [event for event in events if watch_rules.is_event_wanted(event.as_dict(), kinds)]
     assert ["still" if event.kind == "heartbeat" else event.state for event in got] == told
 
 
@@ -130,8 +130,8 @@ def test_a_heartbeat_tells_that_the_watcher_lives() -> None:
 def test_a_watcher_that_may_be_cut_off_does_not_call_a_cluster_down(
     states: list[str], elsewhere: list[bool], state: str
 ) -> None:
-    summary = health.summarise([{"state": one} for one in states])
-    assert watch_rules.observe(summary, {}, elsewhere).state == state
+    summary = health.summarise_endpoints([{"state": one} for one in states])
+    assert watch_rules.build_observation(summary, {}, elsewhere).state == state
 
 
 @pytest.mark.parametrize(
@@ -148,8 +148,8 @@ def test_a_watcher_that_may_be_cut_off_does_not_call_a_cluster_down(
 )
 def test_a_replaced_production_that_runs_again_is_a_second_cluster(production: str, old: str, state: str) -> None:
     replaced = [{"name": f"n{number}", "address": f"192.0.2.{number}", "cluster": "old"} for number in range(3)]
-    again = watch_rules.running_again(replaced, old.split())
-    seen = watch_rules.observe(health.summarise([{"state": production}]), {}, [], again)
+    again = watch_rules.find_revived_hosts(replaced, old.split())
+    seen = watch_rules.build_observation(health.summarise_endpoints([{"state": production}]), {}, [], again)
     assert seen.state == state and ("n0 (192.0.2.0), n1 (192.0.2.1)" in seen.why) is (state == "split_brain")
 
 
@@ -158,21 +158,21 @@ def test_the_watcher_counts_a_majority_as_everything_else_does(size: int) -> Non
     replaced = [{"name": f"n{number}", "address": f"192.0.2.{number}", "cluster": "old"} for number in range(size)]
     for writing in range(size + 1):
         states = ["full"] * writing + ["down"] * (size - writing)
-        assert bool(watch_rules.running_again(replaced, states)) is quorum.is_majority(writing, size)
+        assert bool(watch_rules.find_revived_hosts(replaced, states)) is quorum.is_majority(writing, size)
 
 
 def test_a_second_cluster_is_no_loss_of_the_quorum() -> None:
-    memory, told = Memory(), []
+    memory, told = WatchMemory(), []
     for state in ("full", "split_brain", "down", "split_brain", "full"):
         for _minute in range(2):
-            memory, events = watch_rules.decide(memory, Observation(state, "seen", {}), 0, 0)
+            memory, events = watch_rules.plan_reports(memory, WatchObservation(state, "seen", {}), 0, 0)
             told += [(event.state, event.change) for event in events]
     assert told == [("full", ""), ("split_brain", ""), ("down", "lost"), ("split_brain", "regained"), ("full", "")]
 
 
 def test_text_of_an_event_stays_text_in_the_command() -> None:
     event = {"state": "down", "previous": "full", "message": "{state}; $(id) 'x'", "next_step": "wait"}
-    assert watch_rules.fill(["mail", "-s", "DSM: {message}", "{other}"], event) == [
+    assert watch_rules.fill_notify_command(["mail", "-s", "DSM: {message}", "{other}"], event) == [
         "mail",
         "-s",
         "DSM: {state}; $(id) 'x'",
@@ -191,8 +191,8 @@ def test_text_of_an_event_stays_text_in_the_command() -> None:
     ],
 )
 def test_references(text: str, place: tuple[str, int] | None) -> None:
-    assert watch_rules.reference(text) == place
-    assert bool(watch_rules.reference_reasons([text])) is (place is None)
+    assert watch_rules.parse_reference_host(text) == place
+    assert bool(watch_rules.check_reference_hosts([text])) is (place is None)
 
 
 @pytest.mark.parametrize(
@@ -208,8 +208,8 @@ def test_references(text: str, place: tuple[str, int] | None) -> None:
     ],
 )
 def test_a_reference_that_cannot_be_used_is_written_right_in_the_remedy(text: Any, better: str) -> None:
-    (reason,) = watch_rules.reference_reasons([text])
-    assert f"write {better}," in reason.remedy and watch_rules.reference(better)
+    (reason,) = watch_rules.check_reference_hosts([text])
+    assert f"write {better}," in reason.remedy and watch_rules.parse_reference_host(better)
 
 
 @pytest.mark.parametrize(
@@ -224,13 +224,13 @@ def test_a_reference_that_cannot_be_used_is_written_right_in_the_remedy(text: An
     ],
 )
 def test_metrics_are_where_the_node_exporter_reads_them(path: str, example: str | None) -> None:
-    reasons = watch_rules.metrics_reasons("dsm_watch_metrics", path)
+    reasons = watch_rules.check_metrics_path("dsm_watch_metrics", path)
     assert [reason.remedy.endswith(f" {example}") for reason in reasons] == ([True] if example else [])
 
 
 def test_what_a_command_says_is_in_the_log_without_its_secrets() -> None:
     arguments = ["Authorization: Bearer t0ken-t0ken", "ops:passw0rd", "https://x.example/hook/S3", "/etc/token"]
-    said = watch.report({}, ["sh", "-c", 'echo "$@"; exit 22', "sh", *arguments])
+    said = watch.run_notify_command({}, ["sh", "-c", 'echo "$@"; exit 22', "sh", *arguments])
     assert said == (
         "ended with exit code 22: Authorization: Bearer ******** ops:******** https://x.example/******** /etc/token"
     )
@@ -238,13 +238,13 @@ def test_what_a_command_says_is_in_the_log_without_its_secrets() -> None:
 
 @pytest.mark.parametrize("script", ['echo "{message}"; false', "echo '{message}'; false"])
 def test_text_of_an_event_stays_text_in_the_script_of_a_shell(script: str) -> None:
-    said = watch.report({"message": """$(id) `id` '; id; ' "; id; " \\"""}, ["sh", "-c", script])
+    said = watch.run_notify_command({"message": """$(id) `id` '; id; ' "; id; " \\"""}, ["sh", "-c", script])
     assert said == "ended with exit code 1: (id) id ; id; ; id;"
 
 
 def test_what_a_failing_command_prints_is_one_line_of_the_log() -> None:
     for stream in (1, 2):
-        said = watch.report({}, ["sh", "-c", f"printf 'no queue\\nno mail\\n' >&{stream}; exit 75"])
+        said = watch.run_notify_command({}, ["sh", "-c", f"printf 'no queue\\nno mail\\n' >&{stream}; exit 75"])
         assert said == "ended with exit code 75: no queue no mail"
 
 
@@ -269,9 +269,9 @@ def test_the_documented_command_delivers_json_with_an_old_curl() -> None:
     (argv,) = (yaml.safe_load(text) for text in re.findall(r"`(\[curl, .+\])` \|", manual))
     argv[-1] = re.sub(r"^https://[^/]+", f"http://127.0.0.1:{server.server_port}", argv[-1])
     event = {"state": "down", "previous": "full", "message": "DSM is down", "next_step": "wait"}
-    assert watch.report(event, argv) == "" and got == [("application/json", event)]
+    assert watch.run_notify_command(event, argv) == "" and got == [("application/json", event)]
     assert "--json" not in manual
-    assert "exit code 22: curl: (22) The requested URL returned error: 401" in watch.report(event, argv)
+    assert "exit code 22: curl: (22) The requested URL returned error: 401" in watch.run_notify_command(event, argv)
     server.shutdown()
     server.server_close()
 

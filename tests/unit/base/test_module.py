@@ -14,9 +14,9 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Reason, Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import HostIdentity, Outcome
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import LocalHostIdentity, ModuleOutcome
 
-HOST = HostIdentity("dr1", ["10.0.9.1", "fd00::1"], "S-1", "3.8.10", ("10.0.100.1",))
+HOST = LocalHostIdentity("dr1", ["10.0.9.1", "fd00::1"], "S-1", "3.8.10", ("10.0.100.1",))
 IP = (
     "1: lo    inet 127.0.0.1/8 scope host lo\\       valid_lft forever preferred_lft forever\n"
     "1: lo    inet 10.0.100.1/32 scope global lo\\       valid_lft forever\n"
@@ -50,13 +50,13 @@ def codes(reasons):
     ],
 )
 def test_who_this_is_not(confirm, addresses, serial, expected):
-    assert codes(module.identity_reasons(HOST, confirm, addresses, serial)) == expected
+    assert codes(module.check_host_identity(HOST, confirm, addresses, serial)) == expected
 
 
 def test_a_serial_that_cannot_be_read_is_not_the_expected_one():
-    nameless = HostIdentity("dr1", [], None, "3.8.10")
-    assert codes(module.identity_reasons(nameless, "dr1", [], "S-1")) == ["SERIAL_UNREADABLE"]
-    assert module.identity_reasons(nameless, "dr1", [], None) == []
+    nameless = LocalHostIdentity("dr1", [], None, "3.8.10")
+    assert codes(module.check_host_identity(nameless, "dr1", [], "S-1")) == ["SERIAL_UNREADABLE"]
+    assert module.check_host_identity(nameless, "dr1", [], None) == []
 
 
 class Runner:
@@ -87,7 +87,7 @@ class Runner:
     ],
 )
 def test_host_identity(printed, serial):
-    host = module.Shell({}, runner=Runner(printed)).host_identity()
+    host = module.ModuleContext({}, runner=Runner(printed)).read_host_identity()
     assert (host.addresses, host.on_loopback, host.serial) == (["10.0.9.1", "fd00::1"], ("10.0.100.1",), serial)
     assert host.every_address == ["10.0.9.1", "fd00::1", "10.0.100.1"]
 
@@ -97,16 +97,16 @@ def test_hardware_without_a_serial_number_is_known_by_its_uuid():
     runner = Runner("Not Specified\n")
     answers = {"system-serial-number": "Not Specified\n", "system-uuid": "4c4c4544-0042-3510-8054-b4c04f4d5332\n"}
     runner.run = lambda argv, **_options: mock.Mock(rc=0, stdout=IP if argv[0] == "ip" else answers[argv[-1]])
-    host = module.Shell({}, runner=runner).host_identity()
+    host = module.ModuleContext({}, runner=runner).read_host_identity()
     assert host.serial == "4c4c4544-0042-3510-8054-b4c04f4d5332"
-    assert module.identity_reasons(host, host.name, [], "Not Specified") == []
-    assert codes(module.identity_reasons(host, host.name, [], "S-1")) == ["SERIAL_MISMATCH"]
+    assert module.check_host_identity(host, host.name, [], "Not Specified") == []
+    assert codes(module.check_host_identity(host, host.name, [], "S-1")) == ["SERIAL_MISMATCH"]
 
 
 def test_the_wrong_host_is_told_everything_at_once(monkeypatch):
     monkeypatch.setattr(module.socket, "gethostname", lambda: "dr1")
     wanted = {"confirm": "dr1", "expected_addresses": ["10.0.9.1"], "expected_serial": "S-1"}
-    shell = module.Shell(wanted, runner=Runner("S-1"))
+    shell = module.ModuleContext(wanted, runner=Runner("S-1"))
     assert shell.require_confirmed_host().name == "dr1"
     wanted.update(confirm="dr2", expected_addresses=["10.0.9.9"], expected_serial="S-2")
     with pytest.raises(Refused) as caught:
@@ -156,7 +156,7 @@ def test_a_refusal_carries_code_reasons_and_remedy():
 
 
 def test_difference_and_states_are_the_same_objects():
-    result, _text = played(lambda shell: Outcome(True, {"a": 1}, {"a": 2}, extra="x"))
+    result, _text = played(lambda shell: ModuleOutcome(True, {"a": 1}, {"a": 2}, extra="x"))
     assert (
         result["diff"]
         == {"before": result["before"], "after": result["after"]}
@@ -166,7 +166,7 @@ def test_difference_and_states_are_the_same_objects():
 
 
 def test_what_only_reads_has_no_difference():
-    result, _text = played(lambda shell: Outcome(False))
+    result, _text = played(lambda shell: ModuleOutcome(False))
     assert "diff" not in result and result["before"] is None
 
 

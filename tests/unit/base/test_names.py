@@ -22,7 +22,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import n
     ],
 )  # fmt: skip
 def test_one_spelling_of_ipv6(text: str) -> None:
-    assert names.address(text) == "2001:db8::11"
+    assert names.parse_address(text) == "2001:db8::11"
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def test_one_spelling_of_ipv6(text: str) -> None:
     ],
 )  # fmt: skip
 def test_one_spelling_of_ipv4(text: str) -> None:
-    assert names.address(text) == "192.0.2.60"
+    assert names.parse_address(text) == "192.0.2.60"
 
 
 @pytest.mark.parametrize(
@@ -44,12 +44,12 @@ def test_one_spelling_of_ipv4(text: str) -> None:
     ],
 )  # fmt: skip
 def test_what_is_no_address(text: str) -> None:
-    assert names.address(text) is None
+    assert names.parse_address(text) is None
 
 
 @given(st.ip_addresses(v=6))
 def test_every_way_to_write_ipv6_is_one(address: ipaddress.IPv6Address) -> None:
-    assert names.address(address.exploded.upper()) == names.address(str(address))
+    assert names.parse_address(address.exploded.upper()) == names.parse_address(str(address))
 
 
 @pytest.mark.parametrize(
@@ -70,11 +70,11 @@ def test_every_way_to_write_ipv6_is_one(address: ipaddress.IPv6Address) -> None:
     ],
 )  # fmt: skip
 def test_a_name_means_a_node_only_where_it_can_mean_no_other(name: str, known: list[str], meant: list[str]) -> None:
-    assert names.matching(name, known) == meant
+    assert names.find_matching_names(name, known) == meant
 
 
 def test_sets_of_spellings_can_be_compared() -> None:
-    assert names.spellings(["OOR-DSM1", "192.0.2.60/26", "1F0E6A52-0D0C"]) == {
+    assert names.normalise_names(["OOR-DSM1", "192.0.2.60/26", "1F0E6A52-0D0C"]) == {
         "oor-dsm1",
         "192.0.2.60",
         "1f0e6a52-0d0c",
@@ -93,7 +93,7 @@ def test_sets_of_spellings_can_be_compared() -> None:
     ],
 )  # fmt: skip
 def test_what_firmware_says_that_has_no_serial_number(text: str) -> None:
-    assert names.serial(text) is None
+    assert names.parse_serial(text) is None
 
 
 @pytest.mark.parametrize(
@@ -105,4 +105,4 @@ def test_what_firmware_says_that_has_no_serial_number(text: str) -> None:
     ],
 )  # fmt: skip
 def test_serial_numbers_are_left_as_they_are(text: str) -> None:
-    assert names.serial(f" {text}\n") == text
+    assert names.parse_serial(f" {text}\n") == text

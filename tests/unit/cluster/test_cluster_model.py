@@ -36,7 +36,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parse
     ],
 )
 def test_versions(text, parsed):
-    assert versions.parse(text) == parsed
+    assert versions.parse_version(text) == parsed
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_versions(text, parsed):
     [("3.14.9999", True), ("2.99.1", True), ("3.15.0", False), ("3.16.1", False), ("10.0.1", False), ("?", False)],
 )
 def test_too_old(text, old):
-    assert versions.too_old(text) is old
+    assert versions.is_unsupported_release(text) is old
 
 
 @pytest.mark.parametrize(
@@ -52,7 +52,7 @@ def test_too_old(text, old):
     [("4.30.9", True), ("4.9", True), ("4.6.1 (patched)", True), ("4.31.0", False), ("10.0", False), (None, False)],
 )
 def test_releases_are_compared_by_their_numbers(text, older):
-    assert versions.older_than(text, (4, 31)) is older
+    assert versions.is_before_release(text, (4, 31)) is older
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_releases_are_compared_by_their_numbers(text, older):
     ],
 )
 def test_same_release(one, other, same):
-    assert versions.same(one, other) is same
+    assert versions.is_same_release(one, other) is same
 
 
 def certificate(key, algorithm, version_one=False):
@@ -101,21 +101,21 @@ def test_fingerprint_is_that_of_the_public_key(make, algorithm):
         key.public_key().public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     ).hexdigest()
     pem = cert.public_bytes(serialization.Encoding.PEM).decode()
-    assert ca_fingerprint.fingerprint(pem) == expected
-    assert ca_fingerprint.fingerprint("text before\n" + pem.replace("\n", "\r\n") + pem) == expected
+    assert ca_fingerprint.compute_ca_fingerprint(pem) == expected
+    assert ca_fingerprint.compute_ca_fingerprint("text before\n" + pem.replace("\n", "\r\n") + pem) == expected
 
 
 def test_a_certificate_cut_anywhere_is_no_certificate():
     der = certificate(ec.generate_private_key(ec.SECP256R1()), hashes.SHA256()).public_bytes(serialization.Encoding.DER)
     for length in range(len(der)):
         with pytest.raises(ValueError):
-            ca_fingerprint.fingerprint(ssl.DER_cert_to_PEM_cert(der[:length]))
+            ca_fingerprint.compute_ca_fingerprint(ssl.DER_cert_to_PEM_cert(der[:length]))
 
 
 @given(st.binary(max_size=300))
 def test_any_bytes_are_an_error_and_no_crash(data):
     with pytest.raises(ValueError):
-        ca_fingerprint.fingerprint(
+        ca_fingerprint.compute_ca_fingerprint(
             "-----BEGIN CERTIFICATE-----\n" + base64.b64encode(data).decode() + "\n-----END CERTIFICATE-----"
         )
 
@@ -123,7 +123,7 @@ def test_any_bytes_are_an_error_and_no_crash(data):
 @pytest.mark.parametrize("text", ["", "x", "-----BEGIN CERTIFICATE-----\n!!!\n-----END CERTIFICATE-----"])
 def test_what_is_no_pem_is_an_error(text):
     with pytest.raises(ValueError):
-        ca_fingerprint.fingerprint(text)
+        ca_fingerprint.compute_ca_fingerprint(text)
 
 
 def ring(address, code="UN", datacenter="dc1"):
@@ -136,13 +136,15 @@ def node(name, address, ready=True, datacenter="dc1"):
 
 def test_ring_addresses_may_be_those_of_pods():
     pods = [cluster_model.Pod("cassandra-0", "cassandra", "n1", "Running", True, "192.168.0.5")]
-    (member,) = cluster_model.compose([node("n1", "10.0.0.1")], pods, [ring("192.168.0.5")])
+    (member,) = cluster_model.build_members([node("n1", "10.0.0.1")], pods, [ring("192.168.0.5")])
     assert member.ring is not None and member.up(True)
     assert member.answers_to(["192.168.0.5"])
 
 
 def test_a_node_that_only_the_ring_knows_is_a_member_still():
-    members = cluster_model.compose([node("n1", "10.0.0.1")], [], [ring("10.0.0.1"), ring("10.0.0.9", "DN", "oor")])
+    members = cluster_model.build_members(
+        [node("n1", "10.0.0.1")], [], [ring("10.0.0.1"), ring("10.0.0.9", "DN", "oor")]
+    )
     assert [(member.name, member.in_kubernetes, member.up(True)) for member in members] == [
         ("n1", True, True),
         ("10.0.0.9", False, False),
@@ -153,18 +155,18 @@ def test_a_node_is_one_however_its_address_is_written():
     """A node counts once, although Cassandra writes IPv6 addresses without ``::`` and Kubernetes with it."""
     numbers = range(1, 4)
     nodes = [node(f"n{number}", f"2001:db8::1{number}") for number in numbers]
-    members = cluster_model.compose(nodes, [], [ring(f"2001:db8:0:0:0:0:0:1{number}") for number in numbers])
+    members = cluster_model.build_members(nodes, [], [ring(f"2001:db8:0:0:0:0:0:1{number}") for number in numbers])
     assert [(member.name, member.up(True)) for member in members] == [("n1", True), ("n2", True), ("n3", True)]
 
 
 def test_a_person_names_a_node_in_many_ways():
     nodes = [node("dsm1", "2001:db8::11"), node("dsm2.paris.example", "192.0.2.12"), node("dsm2.lyon.example", "x")]
-    seen = cluster_model.Cluster(cluster_model.compose(nodes, [], None), False)
+    seen = cluster_model.ClusterReading(cluster_model.build_members(nodes, [], None), False)
     for name in ("dsm1", "DSM1", "dsm1.example.com", "[2001:DB8:0::11]", "2001:db8::11/64"):
         assert seen.member(name) is seen.members[0], name
     assert seen.member("DSM2.paris.example") is seen.members[1]
-    assert seen.member("dsm2") is None and seen.meant_by("dsm2") == list(seen.members[1:])
-    assert seen.meant_by("dsm3") == []
+    assert seen.member("dsm2") is None and seen.find_matching_members("dsm2") == list(seen.members[1:])
+    assert seen.find_matching_members("dsm3") == []
 
 
 @pytest.mark.parametrize(
@@ -181,5 +183,7 @@ def test_a_person_names_a_node_in_many_ways():
     ],
 )
 def test_up_needs_everyone_to_say_so(ready, code, ring_known, up):
-    (member,) = cluster_model.compose([node("n1", "10.0.0.1", ready)], [], [ring("10.0.0.1", code)] if code else None)
+    (member,) = cluster_model.build_members(
+        [node("n1", "10.0.0.1", ready)], [], [ring("10.0.0.1", code)] if code else None
+    )
     assert member.up(ring_known) is up

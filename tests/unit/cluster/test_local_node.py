@@ -35,17 +35,17 @@ def test_empty_directories_are_no_state(tmp_path):
     (tmp_path / "file").write_text("")
     (tmp_path / "link").symlink_to("/nonexistent")
     paths = [str(tmp_path / name) for name in ("a", "file", "link", "missing")]
-    assert local_node.present_state(paths) == [str(tmp_path / "file"), str(tmp_path / "link")]
+    assert local_node.select_paths_with_files(paths) == [str(tmp_path / "file"), str(tmp_path / "link")]
     (tmp_path / "a" / "b" / "c" / "deep").write_text("x")
-    assert str(tmp_path / "a") in local_node.present_state(paths)
+    assert str(tmp_path / "a") in local_node.select_paths_with_files(paths)
 
 
 def test_a_directory_behind_a_link_is_looked_into(tmp_path):
     (tmp_path / "data").mkdir()
     (tmp_path / "cassandra").symlink_to(tmp_path / "data")
-    assert local_node.present_state([str(tmp_path / "cassandra")]) == []
+    assert local_node.select_paths_with_files([str(tmp_path / "cassandra")]) == []
     (tmp_path / "data" / "x").write_text("x")
-    assert local_node.present_state([str(tmp_path / "cassandra")]) == [str(tmp_path / "cassandra")]
+    assert local_node.select_paths_with_files([str(tmp_path / "cassandra")]) == [str(tmp_path / "cassandra")]
 
 
 def test_what_may_not_be_looked_at_never_passes_for_clean(monkeypatch, tmp_path):
@@ -57,22 +57,28 @@ def test_what_may_not_be_looked_at_never_passes_for_clean(monkeypatch, tmp_path)
 
     monkeypatch.setattr(local_node.os, "walk", denied)
     with pytest.raises(PermissionError):
-        local_node.present_state([str(tmp_path / "etcd")])
+        local_node.select_paths_with_files([str(tmp_path / "etcd")])
 
 
 @pytest.mark.parametrize("quote", ["", '"'])
 def test_the_fingerprint_is_that_of_the_kubeconfig_s_authority(tmp_path, pem, quote):
     data = base64.b64encode(pem.encode()).decode()
     (tmp_path / "conf").write_text(f"    {quote}certificate-authority-data{quote}: {quote}{data}{quote}\n")
-    assert local_node.local_fingerprint(str(tmp_path / "conf"), "/nonexistent") == ca_fingerprint.fingerprint(pem)
+    assert local_node.read_cluster_fingerprint(
+        str(tmp_path / "conf"), "/nonexistent"
+    ) == ca_fingerprint.compute_ca_fingerprint(pem)
 
 
 def test_the_authority_may_be_a_file_or_the_usual_one(tmp_path, pem):
     (tmp_path / "ca.crt").write_text(pem)
     (tmp_path / "conf").write_text(f"    certificate-authority: {tmp_path}/ca.crt\n")
-    assert local_node.local_fingerprint(str(tmp_path / "conf"), "/nonexistent") == ca_fingerprint.fingerprint(pem)
-    assert local_node.local_fingerprint("/nonexistent", str(tmp_path / "ca.crt")) == ca_fingerprint.fingerprint(pem)
-    assert local_node.local_fingerprint("/nonexistent", "/nonexistent") is None
+    assert local_node.read_cluster_fingerprint(
+        str(tmp_path / "conf"), "/nonexistent"
+    ) == ca_fingerprint.compute_ca_fingerprint(pem)
+    assert local_node.read_cluster_fingerprint(
+        "/nonexistent", str(tmp_path / "ca.crt")
+    ) == ca_fingerprint.compute_ca_fingerprint(pem)
+    assert local_node.read_cluster_fingerprint("/nonexistent", "/nonexistent") is None
 
 
 def test_the_fingerprint_is_that_of_the_cluster_that_kubectl_takes(tmp_path, pem):
@@ -85,41 +91,43 @@ def test_the_fingerprint_is_that_of_the_cluster_that_kubectl_takes(tmp_path, pem
         "current-context": "prod",
     }
     (tmp_path / "conf").write_text(json.dumps(config))
-    assert local_node.local_fingerprint(str(tmp_path / "conf"), "/nonexistent") == ca_fingerprint.fingerprint(pem)
+    assert local_node.read_cluster_fingerprint(
+        str(tmp_path / "conf"), "/nonexistent"
+    ) == ca_fingerprint.compute_ca_fingerprint(pem)
 
 
 def test_until_when_kubectl_can_log_in(tmp_path, pem):
     conf, data = tmp_path / "conf", base64.b64encode(pem.encode()).decode()
     conf.write_text(f"users:\n- name: admin\n  user:\n    client-certificate-data: {data}\n")
-    assert local_node.login_valid_until(str(conf)) == datetime.datetime(2026, 1, 2, tzinfo=datetime.timezone.utc)
+    assert local_node.read_kubeconfig_expiry(str(conf)) == datetime.datetime(2026, 1, 2, tzinfo=datetime.timezone.utc)
     for strange in ("AAAA", "=", base64.b64encode(b"no certificate").decode()):
         conf.write_text(f"client-certificate-data: {strange}\n")
-        assert local_node.login_valid_until(str(conf)) is None
-    assert local_node.login_valid_until("/nonexistent") is None
+        assert local_node.read_kubeconfig_expiry(str(conf)) is None
+    assert local_node.read_kubeconfig_expiry("/nonexistent") is None
 
 
 @pytest.mark.parametrize("data", ["AAAA=A", base64.b64encode(b"not a certificate").decode()])
 def test_an_authority_that_cannot_be_decoded_is_an_error_and_not_none(tmp_path, data):
     (tmp_path / "conf").write_text(f"certificate-authority-data: {data}\n")
     with pytest.raises(Unreadable):
-        local_node.local_fingerprint(str(tmp_path / "conf"), "/nonexistent")
+        local_node.read_cluster_fingerprint(str(tmp_path / "conf"), "/nonexistent")
 
 
 def test_a_marker_survives_and_is_private(tmp_path, monkeypatch):
     monkeypatch.setattr(local_node, "OPENED_MARKER", str(tmp_path / "opened.json"))
     path = tmp_path / "kmsops" / "trial.json"
-    local_node.write_marker({"run_id": "r1", "host": "dr1"}, str(path))
-    assert local_node.read_marker(str(path)) == {"run_id": "r1", "host": "dr1", "schema": 1, "opened": False}
+    local_node.write_creation_marker({"run_id": "r1", "host": "dr1"}, str(path))
+    assert local_node.read_creation_marker(str(path)) == {"run_id": "r1", "host": "dr1", "schema": 1, "opened": False}
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     assert stat.S_IMODE(path.parent.stat().st_mode) == 0o700
     assert [found.name for found in path.parent.iterdir()] == ["trial.json"]
     (tmp_path / "opened.json").touch()
-    assert local_node.read_marker(str(path))["opened"] is True
+    assert local_node.read_creation_marker(str(path))["opened"] is True
     monkeypatch.setattr(local_node, "CREATION_MARKER", str(path))
     monkeypatch.setattr(local_node, "RESTORE_NOTE", str(tmp_path / "restore-note.json"))
     local_node.remove_markers()
     local_node.remove_markers()
-    assert local_node.read_marker(str(path)) is None
+    assert local_node.read_creation_marker(str(path)) is None
 
 
 @pytest.mark.parametrize(
@@ -136,7 +144,7 @@ def test_a_marker_survives_and_is_private(tmp_path, monkeypatch):
 def test_a_marker_that_is_not_ours_is_an_error_and_not_none(tmp_path, text):
     (tmp_path / "trial.json").write_text(text)
     with pytest.raises(Unreadable):
-        local_node.read_marker(str(tmp_path / "trial.json"))
+        local_node.read_creation_marker(str(tmp_path / "trial.json"))
 
 
 def test_connections():
@@ -150,8 +158,8 @@ def test_connections():
 
 
 def test_names_that_do_not_resolve_lead_nowhere():
-    assert local_node.resolve("name.invalid") == []
-    assert "127.0.0.1" in local_node.resolve("localhost")
+    assert local_node.resolve_host_name("name.invalid") == []
+    assert "127.0.0.1" in local_node.resolve_host_name("localhost")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le"])
@@ -162,7 +170,9 @@ def test_a_kubeconfig_may_have_any_encoding(tmp_path, pem, encoding):
     )
     contexts = "contexts:\n- name: prod\n  context: {cluster: prod}\ncurrent-context: prod\n"
     (tmp_path / "conf").write_bytes((clusters + contexts).encode(encoding))
-    assert local_node.local_fingerprint(str(tmp_path / "conf"), "/nonexistent") == ca_fingerprint.fingerprint(pem)
+    assert local_node.read_cluster_fingerprint(
+        str(tmp_path / "conf"), "/nonexistent"
+    ) == ca_fingerprint.compute_ca_fingerprint(pem)
 
 
 @pytest.mark.parametrize(
@@ -185,4 +195,4 @@ def test_only_some_files_prove_a_cluster_and_they_are_named(tmp_path, file, prov
     (tmp_path / file).parent.mkdir(parents=True)
     (tmp_path / file).touch()
     top = str(tmp_path / file.partition("/")[0])
-    assert local_node.cluster_files([top]) == ({top: [str(tmp_path / file)]} if proves else {})
+    assert local_node.find_cluster_files([top]) == ({top: [str(tmp_path / file)]} if proves else {})

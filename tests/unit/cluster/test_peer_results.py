@@ -32,7 +32,7 @@ def cache(tmp_path, clock):
 
 
 def test_an_empty_cache_has_no_observations(cache):
-    taken = cache.for_guards()
+    taken = cache.build_testimony()
     assert (taken["witnesses"], taken["ledger"]) == ({}, None)
     assert not Path(cache.directory).exists(), "looking leaves no trace"
 
@@ -42,7 +42,7 @@ def test_the_newest_word_of_a_host_counts(cache, clock):
     clock[0] += 5
     cache.put("cluster_info", "n1", {"membership": "none"})
     cache.put("cluster_info", "n2", {"membership": "member"})
-    witnesses = cache.for_guards()["witnesses"]
+    witnesses = cache.build_testimony()["witnesses"]
     assert witnesses["n1"] == {"membership": "none", "outdated": False}
     assert sorted(witnesses) == ["n1", "n2"]
 
@@ -53,7 +53,7 @@ def test_what_a_host_said_before_the_last_change_is_marked(cache, clock):
     cache.note_change()
     clock[0] += 1
     cache.put("cluster_info", "n2", fake_node.witness("n2", "f", ["n1", "n2"]))
-    heard = peer_results.read(cache.for_guards())
+    heard = peer_results.read_peer_results(cache.build_testimony())
     assert {report.host: report.outdated for report in heard.reports} == {"n1": True, "n2": False}
 
 
@@ -61,22 +61,22 @@ def test_what_is_older_than_two_minutes_counts_no_more(cache, clock):
     cache.put("cluster_info", "n1", {})
     cache.put("ledger", "store", {"folded": {}})
     clock[0] += 120.0
-    assert list(cache.for_guards()["witnesses"]) == ["n1"]
+    assert list(cache.build_testimony()["witnesses"]) == ["n1"]
     clock[0] += 0.1
-    assert (cache.for_guards()["witnesses"], cache.for_guards()["ledger"]) == ({}, None)
+    assert (cache.build_testimony()["witnesses"], cache.build_testimony()["ledger"]) == ({}, None)
 
 
 def test_what_comes_from_the_future_counts_not(cache, clock):
     cache.put("cluster_info", "n1", {})
     clock[0] -= 1
-    assert cache.for_guards()["witnesses"] == {}
+    assert cache.build_testimony()["witnesses"] == {}
 
 
 def test_the_last_ledger_counts(cache, clock):
     cache.put("ledger", "store", {"head": 1})
     clock[0] += 1
     cache.put("ledger", "store2", {"head": 2})
-    assert cache.for_guards()["ledger"] == {"head": 2}
+    assert cache.build_testimony()["ledger"] == {"head": 2}
 
 
 def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(cache, clock):
@@ -90,7 +90,7 @@ def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(cache, clo
     cache.note_silence("n1", "timed out")
     cache.put("failed", "n2", {"msg": "no Python"})
     cache.put("cluster_info", "n3", {"membership": "none"})
-    observations = cache.for_plans(cache.window())
+    observations = cache.collect_reports(cache.window())
     assert observations["silent"] == {"n1": {}, "n2": {"msg": "no Python"}}
     assert (observations["cluster_info"], observations["backup_info"]) == ({"n3": {"membership": "none"}}, {})
 
@@ -104,7 +104,7 @@ def test_later_plans_keep_what_the_first_has_seen_and_get_nothing_from_an_earlie
     window = cache.window()
     clock[0] += 3600
     cache.note_change()
-    observations = cache.for_plans(window)
+    observations = cache.collect_reports(window)
     assert (list(observations["cluster_info"]), observations["canary"]) == (["n1"], {})
 
 
@@ -115,8 +115,12 @@ def test_a_slow_host_makes_nothing_of_its_observation_expire_but_for_guards(cach
         clock[0] += 300
         cache.note_observation("task")
         cache.put("cluster_info", host, {"membership": "none"})
-    assert list(cache.for_plans(cache.window(just_observed=True))["cluster_info"]) == ["quick", "slow"]
-    assert list(cache.for_plans(cache.window())["cluster_info"]) == list(cache.for_guards()["witnesses"]) == ["slow"]
+    assert list(cache.collect_reports(cache.window(just_observed=True))["cluster_info"]) == ["quick", "slow"]
+    assert (
+        list(cache.collect_reports(cache.window())["cluster_info"])
+        == list(cache.build_testimony()["witnesses"])
+        == ["slow"]
+    )
 
 
 def test_objects_of_ansible_in_a_result_do_not_stop_a_run(cache):
@@ -144,7 +148,7 @@ def test_workers_that_testify_at_once_are_all_heard(tmp_path):
         worker.start()
     for worker in workers:
         worker.join()
-    assert len(ObservationCache(directory).for_guards()["witnesses"]) == 8
+    assert len(ObservationCache(directory).build_testimony()["witnesses"]) == 8
 
 
 class Task:

@@ -15,7 +15,7 @@ layouts = st.dictionaries(st.sampled_from(["dc1", "dc2", "dc3", "dc4"]), st.inte
 
 def picture(sizes, down=(), labelled=True):
     """Data centres of these sizes, of which those in ``down`` are lost completely."""
-    return quorum.picture(
+    return quorum.build_cluster_quorum(
         (name if labelled else None, name not in down) for name, size in sizes.items() for _ in range(size)
     )
 
@@ -25,17 +25,17 @@ def picture(sizes, down=(), labelled=True):
     [(1, 1, 0), (2, 2, 0), (3, 2, 1), (4, 3, 1), (5, 3, 2), (6, 4, 2), (7, 4, 3), (9, 5, 4)],
 )
 def test_the_table(size, needed, tolerated):
-    assert (quorum.needed(size), quorum.tolerated(size)) == (needed, tolerated)
+    assert (quorum.count_quorum_size(size), quorum.count_tolerated_failures(size)) == (needed, tolerated)
 
 
 def test_a_negative_size_is_an_error():
     with pytest.raises(ValueError):
-        quorum.needed(-1)
+        quorum.count_quorum_size(-1)
 
 
 def test_nobody_is_no_quorum_of_nothing():
-    assert quorum.Count(0, 0).met is False
-    assert quorum.picture([]).state() == (quorum.DOWN, [])
+    assert quorum.QuorumCount(0, 0).met is False
+    assert quorum.build_cluster_quorum([]).state() == (quorum.DOWN, [])
 
 
 @pytest.mark.parametrize(
@@ -61,19 +61,19 @@ def test_without_labels_there_is_no_read_only_mode():
 
 def test_a_two_node_data_centre_serves_nothing_with_one_node():
     nodes = [("dc1", False)] * 3 + [("dc2", True), ("dc2", False)]
-    assert quorum.picture(nodes).state() == (quorum.DOWN, [])
+    assert quorum.build_cluster_quorum(nodes).state() == (quorum.DOWN, [])
 
 
 @given(st.integers(0, 10_000))
 def test_two_groups_never_both_have_a_quorum(size):
-    assert 2 * quorum.needed(size) > size
-    assert quorum.needed(size) <= max(size, 1)
+    assert 2 * quorum.count_quorum_size(size) > size
+    assert quorum.count_quorum_size(size) <= max(size, 1)
 
 
 @given(st.integers(1, 10_000))
 def test_tolerance_is_exact(size):
-    assert size - quorum.tolerated(size) >= quorum.needed(size)
-    assert size - quorum.tolerated(size) - 1 < quorum.needed(size)
+    assert size - quorum.count_tolerated_failures(size) >= quorum.count_quorum_size(size)
+    assert size - quorum.count_tolerated_failures(size) - 1 < quorum.count_quorum_size(size)
 
 
 @given(layouts, st.data())
@@ -83,8 +83,8 @@ def test_losing_more_never_makes_it_better(sizes, data):
     up = data.draw(st.lists(st.booleans(), min_size=len(nodes), max_size=len(nodes)))
     index = data.draw(st.integers(0, len(nodes) - 1))
     worse = [value and position != index for position, value in enumerate(up)]
-    before, serving = quorum.picture(zip(nodes, up)).state()
-    after, still = quorum.picture(zip(nodes, worse)).state()
+    before, serving = quorum.build_cluster_quorum(zip(nodes, up)).state()
+    after, still = quorum.build_cluster_quorum(zip(nodes, worse)).state()
     assert rank[after] <= rank[before]
     if before == after == quorum.READ_ONLY:
         assert set(still) <= set(serving)

@@ -27,11 +27,11 @@ def member(
 
 
 def cluster(*members, ring_known=True):
-    return cluster_model.Cluster(tuple(members), ring_known)
+    return cluster_model.ClusterReading(tuple(members), ring_known)
 
 
 def codes(*members, ring_known=True):
-    return sorted({spot["code"] for spot in topology.thin_spots(cluster(*members, ring_known=ring_known))})
+    return sorted({spot["code"] for spot in topology.list_weak_spots(cluster(*members, ring_known=ring_known))})
 
 
 def spread(*datacenters):
@@ -74,7 +74,7 @@ def test_layouts(datacenters, expected):
 def test_one_node_that_is_not_well(changes, expected):
     first, second, _third = spread("dc1", "dc2", "dc3")
     assert codes(first, second, member("n2", "dc3", **changes)) == expected
-    whole = topology.is_healthy(member("n2", "dc3", **changes))
+    whole = topology.is_member_healthy(member("n2", "dc3", **changes))
     assert whole is (expected in (["LABELLED_LATE"], ["MIXED_VERSIONS"]))
 
 

@@ -37,17 +37,20 @@ def variables_after(pipelined: dict[str, Any], **configured: Any) -> dict[str, A
     ],
 )
 def test_only_a_clear_answer_is_written(pipelined: dict[str, Any], expected: dict[str, bool]) -> None:
-    assert connection_variables.propose_variables("dr1", variables_after(pipelined)) == {
+    assert connection_variables.propose_connection_variables("dr1", variables_after(pipelined)) == {
         PYTHON: "/usr/bin/python3",
         **expected,
     }
-    assert connection_variables.propose_variables("dr2", variables_after(pipelined)) == {}
+    assert connection_variables.propose_connection_variables("dr2", variables_after(pipelined)) == {}
 
 
 @pytest.mark.parametrize("name", [PIPELINING, "ansible_ssh_pipelining"])
 def test_the_choice_of_the_user_stays(name: str) -> None:
     assert (
-        connection_variables.propose_variables("dr1", {**variables_after(AS_ROOT), name: False, PYTHON: "auto"}) == {}
+        connection_variables.propose_connection_variables(
+            "dr1", {**variables_after(AS_ROOT), name: False, PYTHON: "auto"}
+        )
+        == {}
     )
 
 
@@ -60,4 +63,4 @@ def test_an_existing_inventory_is_told_only_what_would_help() -> None:
 
 
 def test_requiretty_that_came_later_names_the_variable() -> None:
-    assert "ansible_pipelining: false" in setup_check.unreachable("dr1", REQUIRETTY).remedy
+    assert "ansible_pipelining: false" in setup_check.explain_unreachable_host("dr1", REQUIRETTY).remedy

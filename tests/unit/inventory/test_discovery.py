@@ -13,7 +13,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import Seen
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import DiscoveredHost
 
 GROUPS = {group: group for group in discovery.GROUPS}
 NODES = [
@@ -29,12 +29,14 @@ def result(name: str, *addresses: str, member: bool = False, **more: Any) -> dic
     return {"host": host, "membership": "member" if member else "none", "cluster": found, "marker": None, **more}
 
 
-MEMBER = Seen("dsm.paris.example.test", "dsm.paris.example.test", cluster=result("dc1-n1", "192.0.2.11", member=True))
+MEMBER = DiscoveredHost(
+    "dsm.paris.example.test", "dsm.paris.example.test", cluster=result("dc1-n1", "192.0.2.11", member=True)
+)
 
 
-def hosts(*seen: Seen) -> dict[str, Any]:
+def hosts(*seen: DiscoveredHost) -> dict[str, Any]:
     """The groups as Ansible reads them."""
-    text = discovery.hosts_text(discovery.inventory(seen, GROUPS))
+    text = discovery.format_hosts_file(discovery.build_inventory(seen, GROUPS))
     return {name: one["hosts"] for name, one in yaml.safe_load(text)["all"]["children"].items()}
 
 
@@ -49,19 +51,22 @@ def test_a_member_is_called_as_its_cluster_calls_it_and_reached_as_before() -> N
 def test_a_value_with_a_hidden_part_is_not_written_into_the_inventory() -> None:
     backup = {"scp": {"server_ip": "(hidden)@192.0.2.50", "username": "dsm", "path": "/b?(hidden)"}}
     member = MEMBER._replace(config={"config": "/c", "before": {"backup": backup}})
-    found = discovery.inventory([member], {group: group for group in GROUPS})
-    assert "(hidden)" not in discovery.hosts_text(found) + discovery.variables_text(found, (), {}, "/c")
+    found = discovery.build_inventory([member], {group: group for group in GROUPS})
+    assert "(hidden)" not in discovery.format_hosts_file(found) + discovery.format_variables_file(found, (), {}, "/c")
 
 
 def test_hosts_without_a_group_find_theirs() -> None:
     backup = {"scp": {"server_ip": "192.0.2.50", "password": "(hidden)"}}
     member = MEMBER._replace(config={"config": "/c", "before": {"backup": backup}})
     empty = [
-        Seen(name, name, cluster=result(name, address), dsm=True)
+        DiscoveredHost(name, name, cluster=result(name, address), dsm=True)
         for name, address in (("a", "1.1.1.1"), ("b", "1.1.1.2"))
     ]
-    others = [Seen("landing", cluster=result("landing", "192.0.2.50")), Seen("safe", cluster=result("safe", "1.1.1.9"))]
-    leftover = Seen("odd", cluster=result("odd", membership="leftover"), dsm=True)
+    others = [
+        DiscoveredHost("landing", cluster=result("landing", "192.0.2.50")),
+        DiscoveredHost("safe", cluster=result("safe", "1.1.1.9")),
+    ]
+    leftover = DiscoveredHost("odd", cluster=result("odd", membership="leftover"), dsm=True)
     found = hosts(member, *empty, *others, leftover)
     assert [list(found[group]) for group in list(GROUPS)[1:]] == [["a"], ["b"], ["landing"], ["safe"]]
     assert not any("odd" in group for group in found.values())
@@ -81,50 +86,54 @@ def test_hosts_without_a_group_find_theirs() -> None:
     ],
 )
 def test_texts_of_other_hosts_stay_texts(text: str, written: str) -> None:
-    assert discovery.scalar(text) == written
+    assert discovery.format_yaml_scalar(text) == written
     assert DataLoader().load(f"a: {written}")["a"] == text
 
 
 def test_the_certificate_tells_the_service_and_its_authority() -> None:
     handshake = recordings.text("openssl", recordings.names("openssl", "s_client")[0])
-    found = discovery.inventory([MEMBER._replace(tls=handshake)], GROUPS)
+    found = discovery.build_inventory([MEMBER._replace(tls=handshake)], GROUPS)
     assert found.service_name == "dsm.example.test" and found.signed_by == "of Example Issuing CA"
     assert found.ca.strip() == handshake[handshake.rindex("-----BEGIN") : handshake.rindex("\n---\nServer cert")]
     ca = found.ca
     alone = handshake.replace(ca.strip(), "")
-    assert discovery.inventory([MEMBER._replace(tls=alone)], GROUPS).ca == ""
-    assert discovery.inventory([MEMBER._replace(tls=alone + ca)], GROUPS).ca == ca
+    assert discovery.build_inventory([MEMBER._replace(tls=alone)], GROUPS).ca == ""
+    assert discovery.build_inventory([MEMBER._replace(tls=alone + ca)], GROUPS).ca == ca
     known = handshake.replace("Verify return code: 19 ", "Verify return code: 0 ")
-    assert discovery.inventory([MEMBER._replace(tls=known)], GROUPS).ca == ""
+    assert discovery.build_inventory([MEMBER._replace(tls=known)], GROUPS).ca == ""
 
 
 def test_every_host_says_why_nothing_was_read() -> None:
-    silent = Seen("a", cluster={"unreachable": True, "msg": "Connection refused"}, groups=["dsm_nodes"])
-    denied = Seen(
+    silent = DiscoveredHost("a", cluster={"unreachable": True, "msg": "Connection refused"}, groups=["dsm_nodes"])
+    denied = DiscoveredHost(
         "b", cluster={"msg": "No permission", "error_code": "NOT_PERMITTED", "remedy": "r"}, groups=["dsm_nodes"]
     )
-    alone = Seen("c", cluster=result("c"), groups=["dsm_nodes"])
-    found = discovery.problems([silent, denied, alone, MEMBER], "dsm_nodes")
+    alone = DiscoveredHost("c", cluster=result("c"), groups=["dsm_nodes"])
+    found = discovery.check_discovered_hosts([silent, denied, alone, MEMBER], "dsm_nodes")
     assert [reason.code for reason in found] == ["HOST_UNREACHABLE", "NOT_PERMITTED", "NO_MEMBER"]
     other = MEMBER._replace(name="x", cluster=result("x", member=True))
     other.cluster["cluster"]["fingerprint"] = "f2"
-    assert [reason.code for reason in discovery.problems([MEMBER, other], "dsm_nodes")] == ["SEVERAL_CLUSTERS"]
+    assert [reason.code for reason in discovery.check_discovered_hosts([MEMBER, other], "dsm_nodes")] == [
+        "SEVERAL_CLUSTERS"
+    ]
 
 
 def test_only_hosts_without_groups_are_read_whole() -> None:
-    assert discovery.hosts_to_read({"all": ["a"], "ungrouped": ["a"]}, "dsm_nodes", []) == ["all"]
+    assert discovery.select_groups_to_read({"all": ["a"], "ungrouped": ["a"]}, "dsm_nodes", []) == ["all"]
     groups = {"all": ["a", "b"], "ungrouped": ["a"], "dsm_node": ["b"]}
-    assert discovery.hosts_to_read(groups, "dsm_nodes", ["dsm_store"]) == ["dsm_nodes"]
+    assert discovery.select_groups_to_read(groups, "dsm_nodes", ["dsm_store"]) == ["dsm_nodes"]
 
 
-def written(*seen: Seen, set_already: tuple[str, ...] = ()) -> str:
-    return discovery.variables_text(discovery.inventory(seen, GROUPS), set_already, {}, "/etc/dsm/config.yaml")
+def written(*seen: DiscoveredHost, set_already: tuple[str, ...] = ()) -> str:
+    return discovery.format_variables_file(
+        discovery.build_inventory(seen, GROUPS), set_already, {}, "/etc/dsm/config.yaml"
+    )
 
 
 def test_a_restored_cluster_delivers_to_the_store_as_the_guide_says() -> None:
     backup = {"cron_schedule": "5 */2 * * *", "scp": {"server_ip": "192.0.2.50", "path": "/backup"}}
     member = MEMBER._replace(config={"config": "/c", "before": {"backup": backup}})
-    store = Seen("safe.example.test", "safe.example.test", cluster=result("safe", "203.0.113.50"))
+    store = DiscoveredHost("safe.example.test", "safe.example.test", cluster=result("safe", "203.0.113.50"))
     text = written(member, store)
     assert "password" not in yaml.safe_load(text)["dsm_recovery_backup"]["scp"]
 
@@ -142,24 +151,26 @@ def test_what_is_not_known_about_the_recovery_is_marked() -> None:
 
 def test_arguments_from_the_help_and_an_address_to_choose_are_pointed_out() -> None:
     appliance = ["dsm_appliance:", "  create_args: [--accept-eula]", "  # recovery_address: UNKNOWN, see docs"]
-    text = discovery.variables_text(discovery.inventory([MEMBER], GROUPS), (), {}, "/c", appliance)
+    text = discovery.format_variables_file(discovery.build_inventory([MEMBER], GROUPS), (), {}, "/c", appliance)
     assert "[--accept-eula]  # CHECK" in text and yaml.safe_load(text)["dsm_appliance"]["create_args"]
-    arguments, address = discovery.appliance_steps(appliance)
+    arguments, address = discovery.list_appliance_todos(appliance)
     assert "--accept-eula" in arguments and address.startswith("Set recovery_address")
 
 
 def test_a_destination_that_was_added_below_the_proposal_becomes_that_of_production() -> None:
     text = "dsm_recovery_backup:\n  scp: {path: /proposed}\ndsm_keep: 3\ndsm_recovery_backup: {scp: {path: /own}}\n"
     cluster = {"fingerprint": "ab", "nodes": []}
-    known = yaml.safe_load(discovery.succeeded(text, cluster, discovery.Successor(["dr1"], backup=True)) or "")
+    known = yaml.safe_load(
+        discovery.promote_recovery_variables(text, cluster, discovery.NewProduction(["dr1"], backup=True)) or ""
+    )
     assert known["dsm_backup"] == known["dsm_recovery_backup"] == {"scp": {"path": "/own"}}
     assert known["dsm_keep"] == 3
 
 
 def test_a_host_that_has_not_said_whether_it_has_dsm_gets_no_group() -> None:
-    busy = Seen("dr1", "dr1", cluster=result("dr1", "203.0.113.11"), dsm=None)
-    store = Seen("store1", "store1", cluster=result("store1", "203.0.113.50"))
-    assert "dr1" in discovery.inventory([MEMBER, busy, store], GROUPS).leftover
+    busy = DiscoveredHost("dr1", "dr1", cluster=result("dr1", "203.0.113.11"), dsm=None)
+    store = DiscoveredHost("store1", "store1", cluster=result("store1", "203.0.113.50"))
+    assert "dr1" in discovery.build_inventory([MEMBER, busy, store], GROUPS).leftover
     (line,) = discovery.describe_unanswered(
         "dr1", {"__discover_dsm": {"unreachable": True}, "__discover_tls": {"rc": 124}}
     )

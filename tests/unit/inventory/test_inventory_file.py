@@ -10,7 +10,10 @@ import pytest
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery, inventory_file
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import Seen, Successor
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import (
+    DiscoveredHost,
+    NewProduction,
+)
 
 GROUPS = {group: group for group in discovery.GROUPS}
 HOSTS, VARIABLES = "i/hosts.yml", "i/group_vars/all/dsm.yml"
@@ -61,21 +64,23 @@ dsm_recovery_backup:
 dsm_keep: 7
 """
 SOURCE = {"path": "/srv/drop/*"}
-SUCCESSOR = Successor(["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True, {discovery.HOME: ["dc1-n1"]}, [{"path": "/old"}])
+SUCCESSOR = NewProduction(
+    ["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True, {discovery.HOME: ["dc1-n1"]}, [{"path": "/old"}]
+)
 
 
-def host(name: str, address: str, group: str, *nodes: str, **more: Any) -> Seen:
+def host(name: str, address: str, group: str, *nodes: str, **more: Any) -> DiscoveredHost:
     """A host of the inventory, and the nodes of the cluster that it is a member of."""
     listed = [{"name": node, "addresses": [], "datacenter": None} for node in nodes]
     cluster = {"fingerprint": f"of {nodes}", "nodes": listed, "thin_spots": []} if nodes else None
     found = {"host": {"name": name}, "membership": "member" if nodes else "none", "cluster": cluster, "marker": None}
-    return Seen(name, address, [group], {**found, **more})
+    return DiscoveredHost(name, address, [group], {**found, **more})
 
 
 OLD = host("dc1-n1", "192.0.2.11", "dsm_nodes", "dc1-n1", "dc2-n1")
 
 
-def recovered() -> discovery.Inventory:
+def recovered() -> discovery.DiscoveredInventory:
     """After a recovery, dr1 and spare1 are production, and the old production is running again."""
     seen = [
         OLD,
@@ -85,13 +90,15 @@ def recovered() -> discovery.Inventory:
         host("landing", "192.0.2.50", "dsm_backup_sources"),
         host("store1", "203.0.113.50", "dsm_store"),
     ]
-    assert discovery.problems(seen, "dsm_nodes", SUCCESSOR) == []
-    return discovery.inventory(seen, GROUPS, SUCCESSOR)
+    assert discovery.check_discovered_hosts(seen, "dsm_nodes", SUCCESSOR) == []
+    return discovery.build_inventory(seen, GROUPS, SUCCESSOR)
 
 
 def followed(there: dict[str, str]) -> tuple[dict[str, str], dict[str, str]]:
     found = recovered()
-    return inventory_file.followed(discovery.files(found, "i", "new\n"), there, found, SUCCESSOR)
+    return inventory_file.update_inventory_files(
+        discovery.build_inventory_files(found, "i", "new\n"), there, found, SUCCESSOR
+    )
 
 
 def groups(text: str) -> dict[str, Any]:
@@ -126,12 +133,12 @@ def test_what_a_person_wrote_follows_the_new_production() -> None:
 
 
 def test_an_inventory_that_is_right_stays_as_it_is() -> None:
-    found = discovery.inventory([OLD], GROUPS)
+    found = discovery.build_inventory([OLD], GROUPS)
     there = {HOSTS: COMPLETED, VARIABLES: GIVEN}
-    new = discovery.files(found, "i", "new\n")
-    assert inventory_file.followed(new, there, found, None) == (dict(reversed(there.items())), {})
+    new = discovery.build_inventory_files(found, "i", "new\n")
+    assert inventory_file.update_inventory_files(new, there, found, None) == (dict(reversed(there.items())), {})
     found = found._replace(hosts={**found.hosts, "dsm_spare_nodes": {"spare2": {"dsm_address": "203.0.113.22"}}})
-    texts, _foreign = inventory_file.followed(new, there, found, None)
+    texts, _foreign = inventory_file.update_inventory_files(new, there, found, None)
     assert list(groups(texts[HOSTS])["dsm_spare_nodes"]) == ["spare1", "spare2"]
     assert texts[HOSTS].replace("        spare2: {dsm_address: 203.0.113.22}\n", "") == COMPLETED
 
@@ -155,36 +162,44 @@ def test_what_cannot_be_kept_is_not_touched(path: str, text: str) -> None:
 
 
 def test_the_nodes_of_another_cluster_are_not_mixed_in() -> None:
-    found = discovery.inventory([host("x1", "198.51.100.1", "dsm_nodes", "x1")], GROUPS)
-    new = discovery.files(found, "i", "new\n")
-    assert list(inventory_file.followed(new, {HOSTS: COMPLETED, VARIABLES: GIVEN}, found, None)[1]) == [HOSTS]
+    found = discovery.build_inventory([host("x1", "198.51.100.1", "dsm_nodes", "x1")], GROUPS)
+    new = discovery.build_inventory_files(found, "i", "new\n")
+    assert list(inventory_file.update_inventory_files(new, {HOSTS: COMPLETED, VARIABLES: GIVEN}, found, None)[1]) == [
+        HOSTS
+    ]
 
 
 def test_a_person_is_told_what_to_change() -> None:
-    told = "\n".join(discovery.by_hand(recovered(), GROUPS, SUCCESSOR, "hosts.ini was not written by discover"))
+    told = "\n".join(
+        discovery.format_manual_changes(recovered(), GROUPS, SUCCESSOR, "hosts.ini was not written by discover")
+    )
     assert "dsm_nodes: dr1, spare1\ndsm_dr_nodes: dr2\ndsm_spare_nodes: no host\ndsm_backup_sources: store1\n" in told
     assert 'dsm_backup_source of store1: {"path": "/srv/drop/*"}' in told and "dsm_recovery_backup has" in told
     assert "dsm_home_nodes: dc1-n1" in told and "Do not start: dc1-n1, dc2-n1" in told
 
 
-def written(*seen: Seen) -> tuple[discovery.Inventory, dict[str, str]]:
-    found = discovery.inventory(seen, GROUPS)
-    return found, discovery.files(found, "i", discovery.variables_text(found, (), {}, "/c"))
+def written(*seen: DiscoveredHost) -> tuple[discovery.DiscoveredInventory, dict[str, str]]:
+    found = discovery.build_inventory(seen, GROUPS)
+    return found, discovery.build_inventory_files(found, "i", discovery.format_variables_file(found, (), {}, "/c"))
 
 
 def test_files_are_replaced_until_somebody_edits_them() -> None:
     (few, first), (found, second) = written(OLD), written(OLD, host("store1", "203.0.113.50", "dsm_store"))
-    assert first[VARIABLES] != second[VARIABLES] and inventory_file.renewed(second, first, found) == second
+    assert (
+        first[VARIABLES] != second[VARIABLES] and inventory_file.replace_unedited_files(second, first, found) == second
+    )
     edited = {**first, VARIABLES: f"{first[VARIABLES]}dsm_keep: 7\n"}
-    assert inventory_file.renewed(second, edited, found) == {**edited, HOSTS: second[HOSTS]}
-    assert inventory_file.renewed(first, second, few) == second
+    assert inventory_file.replace_unedited_files(second, edited, found) == {**edited, HOSTS: second[HOSTS]}
+    assert inventory_file.replace_unedited_files(first, second, few) == second
     other, foreign = written(host("x1", "198.51.100.1", "dsm_nodes", "x1"))
-    assert inventory_file.renewed(foreign, first, other) == first
+    assert inventory_file.replace_unedited_files(foreign, first, other) == first
 
 
 def test_a_host_without_variables_is_added_to_an_edited_file() -> None:
     found, new = written(OLD, host("store1", "store1", "dsm_store"))
-    texts, foreign = inventory_file.followed(new, {HOSTS: f"{written(OLD)[1][HOSTS]}# mine\n"}, found, None)
+    texts, foreign = inventory_file.update_inventory_files(
+        new, {HOSTS: f"{written(OLD)[1][HOSTS]}# mine\n"}, found, None
+    )
     assert not foreign and groups(texts[HOSTS])["dsm_store"] == {"store1": {}}
 
 
@@ -192,6 +207,8 @@ def test_a_destination_that_another_file_overrides_does_not_become_that_of_produ
     found = recovered()
     successor = SUCCESSOR._replace(scp={"server_ip": "198.51.100.7", "path": "/ours"})
     there = {HOSTS: COMPLETED, VARIABLES: GIVEN}
-    assert list(inventory_file.followed(discovery.files(found, "i", "new\n"), there, found, successor)[1]) == [
-        VARIABLES
-    ]
+    assert list(
+        inventory_file.update_inventory_files(
+            discovery.build_inventory_files(found, "i", "new\n"), there, found, successor
+        )[1]
+    ) == [VARIABLES]

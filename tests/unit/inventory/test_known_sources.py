@@ -16,7 +16,7 @@ from unittest import mock
 import module_run
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
@@ -53,7 +53,7 @@ class Sites:
 
     def ship(self, **options: Any) -> Result:
         production, recovery, former = ([{"path": f"{self.top}/{name}/*"} for name in kind] for kind in self.inventory)
-        sources = ship_plan.sources(merge_sources(production, recovery, former, "store1"), ())["options"]
+        sources = ship_plan.select_cluster_sources(merge_sources(production, recovery, former, "store1"), ())["options"]
         members = [{"name": f"node-{self.production[0]}"}]
         cluster = {"fingerprint": self.production, "version": RELEASES[self.production], "members": members}
         return self.run("backup_ship", cluster=cluster, sources=sources, quiet=0, patience=0, **options)
@@ -79,7 +79,7 @@ class Sites:
     def observe(self) -> list[tuple[str, float]]:
         """Return the cluster and the time of each delivery that a plan knows of."""
         known = mock.Mock(names=lambda _members: ())
-        found = observed_backups.unshipped(self.ship(check=True, brief=True), EventLog({}), known)
+        found = observed_backups.read_unshipped_backups(self.ship(check=True, brief=True), EventLog({}), known)
         return [(delivery.cluster, delivery.taken.latest) for delivery in found or () if delivery.taken]
 
 
@@ -183,7 +183,7 @@ def test_production_does_not_return_to_the_old_directory_unnoticed(sites: Sites)
 def test_a_requested_backup_that_two_sources_show_is_stored_once(sites: Sites) -> None:
     (sites.top / "mount").mkdir()
     sites.inventory[0].append("mount")
-    request = {"there_before": sites.ship(check=True)["at_sources"], "snapshot_started": utc_text(sites.now)}
+    request = {"there_before": sites.ship(check=True)["at_sources"], "snapshot_started": format_utc_time(sites.now)}
     sites.deliver("home/2")
     shutil.copy2(sites.top / "home/2", sites.top / "mount/2")
     new = [backup for backup in sites.ship(**request)["backups"] if not backup["already"]]
@@ -202,7 +202,7 @@ def test_a_directory_of_the_store_is_one_source_with_and_without_its_address() -
 def test_a_plan_sends_nobody_for_a_delivery_that_is_broken_or_lost(sites: Sites) -> None:
     def list_fetchable() -> list[bool]:
         known = mock.Mock(names=lambda _members: ())
-        found = observed_backups.unshipped(sites.ship(check=True, brief=True), EventLog({}), known)
+        found = observed_backups.read_unshipped_backups(sites.ship(check=True, brief=True), EventLog({}), known)
         return [delivery.can_be_fetched for delivery in found]
 
     sites.deliver("home/2", is_whole=False)

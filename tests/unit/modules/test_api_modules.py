@@ -59,13 +59,13 @@ def test_only_the_three_documented_questions_are_sent(site: Site, monkeypatch: p
     sent: list[str] = []
     from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
 
-    real = client.Api.request
+    real = client.ApiClient.request
 
     def spy(self: Any, method: str, path: str, *rest: Any, **more: Any) -> Any:
         sent.append(path)
         return real(self, method, path, *rest, **more)
 
-    monkeypatch.setattr(client.Api, "request", spy)
+    monkeypatch.setattr(client.ApiClient, "request", spy)
     site.store.quorum = site.store.all = False
     health(site)
     allowed = {"/sys/v1/health", "/sys/v1/health?consistency=quorum", "/sys/v1/health?consistency=all"}
@@ -168,15 +168,15 @@ def test_a_canary_of_other_keys_is_not_proved(app: Site) -> None:
     written = canary(app, "written").result
     # The marker of this canary gets the MAC of another one, as after a restore that mixes two backups.
     other = canary(app, "written", name="other").result
-    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary_rules import Marker
-    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint
+    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary_rules import CanaryMarker
+    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiClient, ApiEndpoint
 
-    mixed = Marker(
+    mixed = CanaryMarker(
         sequence=written["sequence"],
         written_at=written["written_at"],
         **{**written["known_answers"], "mac": other["known_answers"]["mac"]},
     )
-    api = Api(Endpoint("127.0.0.1", app.port, HOST), app.ca_path)
+    api = ApiClient(ApiEndpoint("127.0.0.1", app.port, HOST), app.ca_path)
     api.log_in(api_key=app.api_key)
     api.call("PATCH", "/crypto/v1/keys/" + written["keys"]["cipher"], {"custom_metadata": mixed.as_metadata()})
     answer = canary(app, "proved")

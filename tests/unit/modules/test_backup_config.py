@@ -96,7 +96,7 @@ def test_only_known_keys_are_shown_and_no_secret_in_them(node: Node, lines: str)
     assert answer.result["after"]["backup"]["cron_schedule"] == "0 0 ? * *"
     assert "canary-41" not in answer.text
     block = yaml.safe_load(node.path.read_text())["backup"]
-    assert any("canary-41" in value for value in backup_config_rules.hidden_values(block))
+    assert any("canary-41" in value for value in backup_config_rules.list_values_to_hide(block))
 
 
 def test_output_of_the_command_is_redacted(node: Node) -> None:

@@ -216,7 +216,7 @@ class Clock:
 def warned(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Warnings of the module. Ansible's own list would have those of all calls in this process."""
     said: list[str] = []
-    monkeypatch.setattr(module.Shell, "warn", lambda _self, text: said.append(text))
+    monkeypatch.setattr(module.ModuleContext, "warn", lambda _self, text: said.append(text))
     return said
 
 

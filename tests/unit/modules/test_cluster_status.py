@@ -21,7 +21,7 @@ from fake_node import nodes_json, nodetool_status, pods_json
 from module_run import FakeRunner, run
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, ApiError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiClient, ApiError
 
 NODES = {f"n{number}": f"192.0.2.{number}" for number in range(1, 10)}
 FAILED = (1, "", "Error from server: etcdserver: request timed out")
@@ -225,7 +225,7 @@ def test_a_login_that_is_only_late_is_no_proof_that_a_node_is_down(
     def log_in(*_unused: Any, **_more: Any) -> None:
         raise ApiError("no login", kind, status)
 
-    monkeypatch.setattr(Api, "log_in", log_in)
+    monkeypatch.setattr(ApiClient, "log_in", log_in)
     here = ask(nodes, dict.fromkeys(NODES, nodes.serving()), api_key="YXBwOnNlY3JldA==")
     assert {one["reading"] for one in here["endpoints"]} == {reading}
     assert {one["works"] for one in decide(localhost=here)["nodes"]} == {works}

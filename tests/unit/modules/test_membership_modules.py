@@ -31,7 +31,7 @@ from worlds import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import ConnectionAttempt
 
 REFUSED = (
     1,
@@ -181,7 +181,7 @@ def test_info_where_the_control_plane_does_not_answer(make, failure, membership)
 def test_a_login_that_has_expired_does_not_make_a_member_a_leftover(make, monkeypatch, year, membership, answer):
     """Kubernetes returns Unauthorized to removed nodes too, so the expiry date of the login tells them apart."""
     until = datetime.datetime(year, 1, 5, tzinfo=datetime.timezone.utc)
-    monkeypatch.setattr(cluster_reader, "login_valid_until", lambda _kubeconfig: until)
+    monkeypatch.setattr(cluster_reader, "read_kubeconfig_expiry", lambda _kubeconfig: until)
     world = make(ClusterInfo)
     world.answers[("kubectl", "get", "nodes")] = answer
     result = world.call().result
@@ -989,7 +989,9 @@ def test_an_endpoint_that_refuses_may_be_accepted(make, monkeypatch):
         isolation_check as _isolation,
     )
 
-    monkeypatch.setattr(_isolation, "try_connection", lambda address, port, _seconds: Probe(address, port, "refused"))
+    monkeypatch.setattr(
+        _isolation, "try_connection", lambda address, port, _seconds: ConnectionAttempt(address, port, "refused")
+    )
     assert codes(world.call()) == ["ISOLATION_UNPROVED"]
     assert world.call(accept=["ISOLATION_UNPROVED"]).result["changed"] is True
 

@@ -42,9 +42,9 @@ def test_the_key_is_renewed_and_removed_and_all_others_stay(tmp_path: Path, monk
     command = f"{sys.executable} -I {link.parent}/kmsops-sftp.py write {tmp_path}/staging"
     line = f'restrict,expiry-time="203001021200",command="{command}" ssh-ed25519 AAAA'.encode()
     assert keys.read_bytes() == b"\n".join([own, line, b""])
-    assert leftover_secrets.store_keys() == [str(link)]
+    assert leftover_secrets.list_store_key_files() == [str(link)]
     node.call(state="absent")
-    assert (keys.read_bytes(), leftover_secrets.store_keys()) == (own + b"\n", [])
+    assert (keys.read_bytes(), leftover_secrets.list_store_key_files()) == (own + b"\n", [])
     assert os.listdir(link.parent) == ["authorized_keys"]
 
 
@@ -55,7 +55,7 @@ def test_a_user_without_a_shell_gets_the_server_of_sshd(tmp_path: Path, monkeypa
     node.answers["/sbin/runuser",] = (1, "This account is currently not available.\n", "")
     assert "is not confined" in str(node.call())
     assert keys.read_text() == 'restrict,expiry-time="203001011200",command="internal-sftp" ssh-ed25519 AAAA\n'
-    assert leftover_secrets.store_keys() == [str(keys)]
+    assert leftover_secrets.list_store_key_files() == [str(keys)]
 
 
 def test_a_directory_cannot_add_a_line(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

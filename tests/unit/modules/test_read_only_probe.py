@@ -15,9 +15,9 @@ from dsm_process import Process
 from module_run import Answer, run
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_objects import Record
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_objects import ProbeStateFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import OPT_IN, ROWS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import pinned
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import pin_endpoint_address
 
 INVITED = "guest@example.test"
 
@@ -261,13 +261,13 @@ def test_without_preparation_only_what_needs_no_object_is_tried(site: Site) -> N
 def sent(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, str, str]]:
     """Method, path and body of every request, in order."""
     found: list[tuple[str, str, str]] = []
-    real = client.Api.request
+    real = client.ApiClient.request
 
     def spy(self: Any, method: str, path: str, body: Any = None, **more: Any) -> Any:
         found.append((method, path, json.dumps(body)))
         return real(self, method, path, body, **more)
 
-    monkeypatch.setattr(client.Api, "request", spy)
+    monkeypatch.setattr(client.ApiClient, "request", spy)
     return found
 
 
@@ -302,7 +302,7 @@ def test_what_cannot_be_taken_back_is_told_and_cleaned_later(prepared: Site) -> 
 
 
 def test_one_address_is_used_throughout(site: Site) -> None:
-    found = pinned(client.Endpoint("localhost", site.port))
+    found = pin_endpoint_address(client.ApiEndpoint("localhost", site.port))
     assert found == ("127.0.0.1", site.port, "localhost")
 
 
@@ -371,9 +371,9 @@ def test_a_record_that_is_none_is_refused(site: Site) -> None:
 
 def test_a_record_may_have_a_relative_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    Record("probe.json").write(run="0a1b2c3d")
-    assert Record("probe.json").run == "0a1b2c3d"
-    Record("probe.json").forget()
+    ProbeStateFile("probe.json").write(run="0a1b2c3d")
+    assert ProbeStateFile("probe.json").run == "0a1b2c3d"
+    ProbeStateFile("probe.json").forget()
     assert list(tmp_path.iterdir()) == []
 
 

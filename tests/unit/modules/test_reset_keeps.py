@@ -19,7 +19,7 @@ from module_run import FakeRunner
 from worlds import MEMBERS, ClusterReset
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import kept_copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import database_copy
 
@@ -44,7 +44,7 @@ class Node(ClusterReset):
         return ""
 
     def copies(self):
-        return kept_copies.listed(str(self.place))
+        return kept_copies.list_kept_copies(str(self.place))
 
     def make_own(self):
         """Let this run have created the cluster."""
@@ -84,7 +84,7 @@ def node(tmp_path, monkeypatch):
 
 @pytest.fixture
 def full(monkeypatch):
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 0)
 
 
 def read_only(*_given):
@@ -102,7 +102,7 @@ def test_the_copy_is_complete_before_the_reset_begins(node):
     kept = result["kept"]
     assert seen == [True]
     assert (kept["fingerprint"], kept["notes"], kept["linked"]) == (node.fingerprint, [], 1)
-    assert (kept["made_at"], kept["until"]) == (utc_text(NOW), utc_text(NOW + 30 * DAY))
+    assert (kept["made_at"], kept["until"]) == (format_utc_time(NOW), format_utc_time(NOW + 30 * DAY))
     assert Path(kept["path"], "database", LOG).read_text() == "a key"
     assert node.place.stat().st_mode & 0o777 == 0o700
     assert (result["tried"], result["expired"], result["accepted"]) == (None, [], [])
@@ -129,7 +129,7 @@ def test_the_database_of_another_node_is_not_flushed(node):
 
 def test_check_mode_predicts_the_copy_and_touches_nothing(node):
     before = node.observe()
-    assert node.call(check=True).result["kept"]["until"] == utc_text(NOW + 30 * DAY)
+    assert node.call(check=True).result["kept"]["until"] == format_utc_time(NOW + 30 * DAY)
     assert node.observe() == before
 
 
@@ -151,7 +151,7 @@ def test_zero_days_leave_nothing_and_fewer_are_refused(node):
 def test_without_room_only_the_printed_token_wipes(node, full):
     refused = node.call().result
     token = token_of(refused)
-    assert token == f"NO_SPACE:dr1:{node.fingerprint[:12]}:{utc_text(NOW)[:10]}"
+    assert token == f"NO_SPACE:dr1:{node.fingerprint[:12]}:{format_utc_time(NOW)[:10]}"
     assert (refused["error_code"], refused["reasons"][0]["hard"]) == ("NO_SPACE", False)
     assert refused["msg"].startswith("dr1 was not reset")
     assert "dsm_appliance.kept_path" in refused["remedy"]
@@ -170,7 +170,7 @@ def test_without_room_only_the_printed_token_wipes(node, full):
 
 def test_an_accepted_reason_that_is_gone_spares_no_copy(node, monkeypatch):
     with monkeypatch.context() as patches:
-        patches.setattr(database_copy, "free_bytes", lambda _path: 0)
+        patches.setattr(database_copy, "read_free_space", lambda _path: 0)
         token = token_of(node.call().result)
     assert node.call(accept=[token]).result["kept"]
 
@@ -220,7 +220,7 @@ def test_after_a_reset_that_failed_the_first_copy_counts(node, gone):
     assert node.call(check=True).result["kept"]["path"] == first["path"]
     assert node.copies()[0].until == first["until"]
     kept = node.call().result["kept"]
-    assert kept == {**first, "until": utc_text(NOW + 31 * DAY)}
+    assert kept == {**first, "until": format_utc_time(NOW + 31 * DAY)}
     assert [(copy.path, copy.until) for copy in node.copies()] == [(first["path"], kept["until"])]
 
 
@@ -277,7 +277,7 @@ def test_sstables_without_a_commit_log_are_a_database(node):
 def test_the_refusal_for_room_names_earlier_copies(node, monkeypatch):
     first = node.fail_to_reset()["details"]["kept"]["path"]
     (node.database / LOG).write_text("more")
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 0)
     assert first in node.call().result["remedy"]
 
 
@@ -373,7 +373,7 @@ def test_a_copy_is_deleted_once_both_clocks_say_so(node, own, controller, delete
 @pytest.mark.parametrize(("own", "controller"), [(0, NOW), (NOW, 1)])
 def test_a_clock_that_is_behind_does_not_shorten_the_days(node, own, controller):
     node.now, node.params["testimony"]["time"] = own, controller
-    assert node.call(keep_days=2).result["kept"]["until"] == utc_text(NOW + 2 * DAY)
+    assert node.call(keep_days=2).result["kept"]["until"] == format_utc_time(NOW + 2 * DAY)
 
 
 def test_a_wipe_deletes_expired_copies_and_says_so_even_if_it_fails(node):
@@ -386,7 +386,7 @@ def test_a_wipe_deletes_expired_copies_and_says_so_even_if_it_fails(node):
 def test_a_copy_that_cannot_be_deleted_is_only_a_warning(node, monkeypatch):
     path = node.call().result["kept"]["path"]
     node.now += 31 * DAY
-    monkeypatch.setattr(database_copy, "delete", read_only)
+    monkeypatch.setattr(database_copy, "delete_copy", read_only)
     assert node.call().result["expired"] == []
     assert path in node.warned[0]
 
@@ -415,7 +415,7 @@ def test_check_mode_tries_no_copy(node, full):
 def test_a_failure_after_the_copy_has_changed_the_node_unless_in_check_mode(node, monkeypatch):
     node.fail_to_reset()
     node.now += 31 * DAY
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 0)
     (node.database / LOG).write_text("more")
     assert [node.call(check=check).result["changed"] for check in (True, False)] == [False, True]
 
@@ -428,12 +428,12 @@ def test_the_token_of_an_unknown_cluster_says_so_from_the_first_second_of_a_day(
 
 def test_links_need_no_room(node, monkeypatch):
     (node.database / "nb-1-big-Index.db").write_text("x" * 1000)
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 100)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 100)
     assert node.call().result["kept"]["linked"] == 2
 
 
 def test_a_database_that_cannot_be_read_can_be_accepted(node, monkeypatch):
-    monkeypatch.setattr(database_copy, "files_in", read_only)
+    monkeypatch.setattr(database_copy, "list_database_files", read_only)
     assert node.call(accept=[token_of(node.call().result)]).result["state"] == "clean"
 
 

@@ -118,7 +118,7 @@ CONFIG_MAP = SECRET.replace("Secret", "ConfigMap")
     ],
 )
 def test_secrets_that_a_site_may_have_are_taken(content: bytes) -> None:
-    assert restore_rules.not_secrets(content) == ""
+    assert restore_rules.describe_wrong_secrets_file(content) == ""
 
 
 @pytest.mark.parametrize(

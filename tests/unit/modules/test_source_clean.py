@@ -167,7 +167,7 @@ def moved_away(path: Path) -> None:
 
 def meanwhile(monkeypatch: pytest.MonkeyPatch, last: str, act: Callable[[], None]) -> None:
     """Call ``act`` right after the file whose path ends with ``last`` was read."""
-    real = source_clean.difference
+    real = source_clean.check_source_file
 
     def difference(file: Any) -> Any:
         found = real(file)
@@ -175,7 +175,7 @@ def meanwhile(monkeypatch: pytest.MonkeyPatch, last: str, act: Callable[[], None
             act()
         return found
 
-    monkeypatch.setattr(source_clean, "difference", difference)
+    monkeypatch.setattr(source_clean, "check_source_file", difference)
 
 
 @pytest.mark.parametrize("change", [written_to, replaced, overwritten, moved_away, Path.unlink])
@@ -291,10 +291,10 @@ def test_wrong_use(drop: Path, options: dict[str, Any], code: str) -> None:
 def test_only_the_file_that_was_read_goes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, before: dict[str, int], now: dict[str, int], goes: bool
 ) -> None:
-    read = source_files.State(device=1, inode=10, size=6, mtime=20, ctime=30, links=2)._replace(**before)
-    monkeypatch.setattr(source_files, "state", lambda _path: read._replace(**now))
+    read = source_files.FileState(device=1, inode=10, size=6, mtime=20, ctime=30, links=2)._replace(**before)
+    monkeypatch.setattr(source_files, "read_file_state", lambda _path: read._replace(**now))
     path = tmp_path / "sdkms.tar.gz"
     path.write_bytes(b"backup")
-    file = source_files.File(str(path), 6, 0, "")
-    assert bool(source_files.remove(str(path), {file: read}, str(tmp_path))) is not goes
+    file = source_files.SourceFile(str(path), 6, 0, "")
+    assert bool(source_files.delete_delivery_files(str(path), {file: read}, str(tmp_path))) is not goes
     assert path.exists() is not goes

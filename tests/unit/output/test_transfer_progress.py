@@ -51,7 +51,7 @@ def test_the_sign_of_life_has_the_last_line_of_the_module_until_that_ends(tmp_pa
     sign = SignOfLife(printed.put, minute=0.02)
     sign.begin("Copy")
     lines = (printed.get() for _minute in range(3000))
-    with transfer_progress.following(task, Connection(), interval=0.02):
+    with transfer_progress.follow_transfer(task, Connection(), interval=0.02):
         of_task, added = task.environment
         environment = {**os.environ, **of_task, **added, "PYTHONPATH": str(tmp_path)}
         with subprocess.Popen([sys.executable, "-c", MODULE], env=environment, stdin=subprocess.PIPE) as module:
@@ -61,12 +61,12 @@ def test_the_sign_of_life_has_the_last_line_of_the_module_until_that_ends(tmp_pa
                 module.stdin.flush()
                 assert any(line.endswith(f" min: Copy. {shown}") for line in lines)
     sign.end()
-    assert transfer_progress.last_line() == "" and task.environment == [{"LANG": "C"}]
+    assert transfer_progress.read_progress_line() == "" and task.environment == [{"LANG": "C"}]
     assert not Path(added[progress.FILE_VARIABLE]).exists()
 
 
 def test_a_file_that_exists_is_not_written(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "other").write_text("kept")
     monkeypatch.setenv(progress.FILE_VARIABLE, str(tmp_path / "other"))
-    progress.keep("a: 1 GB of 4 GB")
+    progress.write_progress_line("a: 1 GB of 4 GB")
     assert (tmp_path / "other").read_text() == "kept"

@@ -12,21 +12,26 @@ import plan_sites
 from plan_sites import cases, recovery, with_host
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, Backup, SealTarget, Waiver
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import Taken
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    Backup,
+    ProductionGeneration,
+    SealTarget,
+    WaivedPeriod,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 HOUR = 3600
 ON_D1 = frozenset({SealTarget("d1")})
-GENERATIONS = (Accepted(1, "old"), Accepted(2, "prod"), Accepted(3, "later"))
+GENERATIONS = (ProductionGeneration(1, "old"), ProductionGeneration(2, "prod"), ProductionGeneration(3, "later"))
 OPEN = None
 
 
 def backup(number, hour=None, **fields):
-    return plan_sites.backup(number, **{"taken": Taken.at((hour or number) * HOUR), **fields})
+    return plan_sites.backup(number, **{"taken": BackupTime.at((hour or number) * HOUR), **fields})
 
 
 def delivery(hour, **fields):
-    return Backup(0, "prod", taken=Taken.at(hour * HOUR))._replace(**fields)
+    return Backup(0, "prod", taken=BackupTime.at(hour * HOUR))._replace(**fields)
 
 
 def ask(stored=(), unshipped=None, waiver=None, origin=None, **of_recovery):
@@ -37,7 +42,7 @@ def ask(stored=(), unshipped=None, waiver=None, origin=None, **of_recovery):
         cluster, backups=backups, unshipped=unshipped, recorded=GENERATIONS, empty="d2", target_data_loss=2 * HOUR
     )
     site = with_host(with_host(site, "d1", release="5.4"), "p1", cluster="prod")
-    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], waiver or Waiver(), site)
+    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], waiver or WaivedPeriod(), site)
     return loss and (loss.seconds / HOUR, [one.number for one in loss.left_to_try])
 
 
@@ -88,10 +93,10 @@ def test_deliveries(unshipped, answer):
 @cases(
     "waiver answer",
     {
-        "all after a time": (Waiver(3 * HOUR, math.inf), OPEN),
-        "a time that leaves one": (Waiver(4 * HOUR, math.inf), (1, [3])),
-        "all that existed": (Waiver(until=9 * HOUR), OPEN),
-        "one has come since": (Waiver(until=3 * HOUR), (7, [9])),
+        "all after a time": (WaivedPeriod(3 * HOUR, math.inf), OPEN),
+        "a time that leaves one": (WaivedPeriod(4 * HOUR, math.inf), (1, [3])),
+        "all that existed": (WaivedPeriod(until=9 * HOUR), OPEN),
+        "one has come since": (WaivedPeriod(until=3 * HOUR), (7, [9])),
     },
 )
 def test_what_a_choice_covers(waiver, answer):
@@ -141,12 +146,14 @@ def test_the_time_of_a_backup_that_the_store_lacks_is_that_of_its_id():
 
 
 def test_the_gap_is_the_longest_that_the_times_allow():
-    assert client_gate.measure_gap(backup(1, taken=Taken(10, 20)), backup(2, taken=Taken(15, 40))) == 30
+    assert (
+        client_gate.measure_backup_gap(backup(1, taken=BackupTime(10, 20)), backup(2, taken=BackupTime(15, 40))) == 30
+    )
 
 
 def test_the_loss_names_both_ends():
     site = plan_sites.site(recovery(), backups=[backup(1), backup(2), backup(3)], unshipped=(delivery(4),))
-    loss = client_gate.find_unapproved_loss(recovery(), site.nodes["d1"], Waiver(), site)
+    loss = client_gate.find_unapproved_loss(recovery(), site.nodes["d1"], WaivedPeriod(), site)
     assert (loss.restored.number, loss.newest.number) == (1, 0)
 
 

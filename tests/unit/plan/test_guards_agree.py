@@ -13,18 +13,18 @@ from hypothesis import strategies as st
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_results import (
     HostReport,
-    Observations,
+    PeerResults,
     PlannedStep,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import ENOUGH, Copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import ENOUGH, ReplicaLayout
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     SERVING,
-    Accepted,
     Cluster,
     Node,
+    ProductionGeneration,
     Site,
     Store,
 )
@@ -61,26 +61,26 @@ class Production(NamedTuple):
 
     def site(self, *others: Node) -> Site:
         state = SERVING if self.reports_quorum else NO_MAJORITY
-        copies = Copies(dict.fromkeys(self.members, ""), ())
+        copies = ReplicaLayout(dict.fromkeys(self.members, ""), ())
         cluster = Cluster(PRODUCTION, self.members, self.up, state, release=self.release, generation=1, copies=copies)
         nodes = {name: Node(name, name, self.release, PRODUCTION) for name in self.up}
         nodes.update({node.name: node for node in others})
-        return Site(nodes, {PRODUCTION: cluster}, Store(accepted=(Accepted(1, PRODUCTION, self.members),)))
+        return Site(nodes, {PRODUCTION: cluster}, Store(accepted=(ProductionGeneration(1, PRODUCTION, self.members),)))
 
-    def as_a_member_reads_it(self) -> cluster_model.Cluster:
+    def as_a_member_reads_it(self) -> cluster_model.ClusterReading:
         members = []
         for name in sorted(self.members):
             ring = cluster_model.RingNode("", "UN" if name in self.up else "DN", name, f"id-{name}", "")
             members.append(cluster_model.Member(name, (), name in self.up, None, "", ring))
-        return cluster_model.Cluster(tuple(members), ring_known=True, fingerprint=PRODUCTION)
+        return cluster_model.ClusterReading(tuple(members), ring_known=True, fingerprint=PRODUCTION)
 
-    def observations(self, planned: Step | None = None) -> Observations:
-        listed = tuple(cluster_model.Party(name, ()) for name in sorted(self.members))
+    def observations(self, planned: Step | None = None) -> PeerResults:
+        listed = tuple(cluster_model.NodeIdentity(name, ()) for name in sorted(self.members))
         responding = [party for party in listed if party.name in self.up]
         reports = [HostReport(party.name, party, "member", PRODUCTION, listed, (), None) for party in responding]
         log = {"production_fingerprint": PRODUCTION, "members": [{"name": party.name} for party in listed]}
         next_step = PlannedStep(planned.kind.name, planned.subject, planned.cluster) if planned else PlannedStep()
-        return Observations(tuple(reports), log, planned=next_step)
+        return PeerResults(tuple(reports), log, planned=next_step)
 
 
 @st.composite
@@ -101,10 +101,10 @@ def against_removal(production: Production, also_dead: frozenset[str]) -> tuple[
     """Return the codes of the planner and those of the module."""
     step = Step(REMOVE, node=MEMBER, cluster=PRODUCTION)
     cluster = production.as_a_member_reads_it()
-    reasons = membership_guards.removal_reasons(
+    reasons = membership_guards.check_removal(
         cluster,
         cluster.members[0],
-        cluster_model.Party("n1", ()),
+        cluster_model.NodeIdentity("n1", ()),
         sorted(also_dead),
         ENOUGH,
         production.observations(step),
@@ -135,10 +135,10 @@ def test_the_module_alone_refuses_a_removal_while_another_member_is_down(product
     assert by_module - by_planner == ({"OTHER_NODE_DOWN"} if another_is_down else set())
 
 
-def reset_case(host: str, membership: str, observations: Observations) -> membership_guards.ResetCase:
+def reset_case(host: str, membership: str, observations: PeerResults) -> membership_guards.ResetCase:
     """Return what the module finds on a host with the data of production."""
     return membership_guards.ResetCase(
-        subject=cluster_model.Party(host, ()),
+        subject=cluster_model.NodeIdentity(host, ()),
         host_role="dr",
         membership=membership,
         membership_why="",
@@ -160,18 +160,18 @@ def test_both_allow_the_wipe_of_a_node_that_has_left(production: Production) -> 
     case = reset_case(OUTSIDER, "leftover", production.observations(step))
 
     assert planner_refuses(Goal("prepare", OUTSIDER), step, site) == set()
-    assert membership_guards.reset_reasons("planned", case) == []
+    assert membership_guards.check_reset("planned", case) == []
     # Without a plan, the module wants a majority of the members to confirm the removal.
     is_confirmed = more_than_half(len(production.up), len(production.members))
-    assert (membership_guards.reset_reasons("removed", case) == []) is is_confirmed
-    assert membership_guards.reset_reasons("planned", dataclasses.replace(case, fingerprint="o" * 64))
+    assert (membership_guards.check_reset("removed", case) == []) is is_confirmed
+    assert membership_guards.check_reset("planned", dataclasses.replace(case, fingerprint="o" * 64))
 
 
 @MANY
 @given(productions(), st.sampled_from(["planned", "removed", "own_trial", "retired"]))
 def test_both_refuse_the_wipe_of_a_member(production: Production, because: str) -> None:
     site = production.site(Node(MEMBER, MEMBER, cluster=PRODUCTION))
-    reasons = membership_guards.reset_reasons(because, reset_case(MEMBER, "member", production.observations()))
+    reasons = membership_guards.check_reset(because, reset_case(MEMBER, "member", production.observations()))
 
     assert planner_refuses(Goal("prepare", MEMBER), Step(RESET, MEMBER, cluster=PRODUCTION), site)
     assert any(reason.hard for reason in reasons)
@@ -187,6 +187,6 @@ def test_both_refuse_the_join_of_the_same_releases(
 
     by_planner = planner_refuses(goal, Step(kind, OUTSIDER, cluster=PRODUCTION), site)
 
-    assert {reason.code for reason in membership_guards.version_reasons(own, of_cluster)} == by_planner & {"VERSION"}
+    assert {reason.code for reason in membership_guards.check_dsm_versions(own, of_cluster)} == by_planner & {"VERSION"}
     # A host that joins cannot count the members, so only the planner knows this.
     assert ("NO_HEALTHY_MEMBER" in by_planner) is not production.reports_quorum

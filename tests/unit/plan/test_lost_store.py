@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from plan_sites import RECORDED, accepted_recovery, backup, cases, empty_recovery, names, production, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import next_step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import choose_next_step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, Store
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ProductionGeneration, Store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import CATCH_UP
 
 BACKUPS = (backup(),)
@@ -20,7 +20,7 @@ FAIL_OVER = Goal("fail_over", "d1")
 
 
 def catches_up(goal, seen):
-    step = next_step(goal, seen)
+    step = choose_next_step(goal, seen)
     return step is not None and step.kind is CATCH_UP
 
 
@@ -48,13 +48,13 @@ def test_a_missed_acceptance(goal, seen, expected):
 
 def test_a_run_tries_once_and_goes_on():
     goal = Goal("expand", "d2")
-    tried = goal._replace(done=(next_step(goal, unrecorded()),))
-    assert next_step(tried, unrecorded()).kind.name == "join"
+    tried = goal._replace(done=(choose_next_step(goal, unrecorded()),))
+    assert choose_next_step(tried, unrecorded()).kind.name == "join"
 
 
 def test_a_missed_restore_is_recorded_unless_the_recovery_is_wiped_next():
     seen = site(recovery(restore_is_unrecorded=True), production(), isolated="d1", service="p1", backups=BACKUPS)
-    assert next_step(FAIL_OVER, seen) == Step(CATCH_UP, "d1", cluster="rec")
+    assert choose_next_step(FAIL_OVER, seen) == Step(CATCH_UP, "d1", cluster="rec")
     assert not catches_up(Goal("abort", "d1"), seen)
 
 
@@ -69,7 +69,7 @@ def test_a_missed_restore_is_recorded_unless_the_recovery_is_wiped_next():
     },
 )
 def test_a_missed_cancellation(clusters, fields, expected):
-    store = Store(BACKUPS, RECORDED, recovery=Accepted(0, "rec", names("d1")))
+    store = Store(BACKUPS, RECORDED, recovery=ProductionGeneration(0, "rec", names("d1")))
     assert catches_up(Goal("abort"), site(*clusters, store=store, **fields)) is expected
 
 
@@ -89,10 +89,10 @@ def test_a_missed_cancellation(clusters, fields, expected):
 )
 def test_a_backup_that_is_on_the_host_needs_no_store(goal, clusters, staged, expected):
     seen = site(*clusters, empty="" if clusters else "d1", isolated="d1", store=None, staged=staged)
-    assert [refusal.code for refusal in plan(goal, seen).refusals] == expected
+    assert [refusal.code for refusal in build_plan(goal, seen).refusals] == expected
 
 
 def test_clients_get_that_backup_only_if_a_person_accepts_that_the_store_may_have_a_newer_one():
     seen = site(empty_recovery(), isolated="d1", store=None, staged=ON_THE_HOST)
-    (refusal,) = plan(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), seen).refusals
+    (refusal,) = build_plan(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), seen).refusals
     assert (refusal.code, refusal.is_hard) == ("STORE_UNREADABLE", False)

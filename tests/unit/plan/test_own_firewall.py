@@ -10,11 +10,14 @@ import pytest
 from plan_sites import backup, empty_recovery, production, recovery, site, with_host
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import node_lists
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import Given, Run
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import why_reachable
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
+    ObservedRun,
+    RunSettings,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import explain_client_reach
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 
@@ -26,12 +29,12 @@ def firewalled(seen: Site, rules: str | None, host: str = "d1") -> Site:
 
 
 def steps(goal: Goal, seen: Site) -> list[str]:
-    return [step.kind.name for step in plan(goal, seen).steps]
+    return [step.kind.name for step in build_plan(goal, seen).steps]
 
 
-def run(goal: Goal, seen: Site, **given: Any) -> Run:
-    hosts = [Host(name, address=f"{name}.test") for name in (*seen.nodes, *seen.silent)]
-    return Run(goal, seen, hosts, {"ledger": {}, "cluster_info": {}}, Given(**given))
+def run(goal: Goal, seen: Site, **given: Any) -> ObservedRun:
+    hosts = [InventoryHost(name, address=f"{name}.test") for name in (*seen.nodes, *seen.silent)]
+    return ObservedRun(goal, seen, hosts, {"ledger": {}, "cluster_info": {}}, RunSettings(**given))
 
 
 @pytest.mark.parametrize("rules", ["holds", "broken", None])
@@ -43,20 +46,25 @@ def test_each_run_isolates_an_empty_node_itself_and_once(rules: str | None) -> N
 @pytest.mark.parametrize("rules", ["broken", None])
 def test_a_note_without_rules_is_no_isolation(rules: str | None) -> None:
     seen = firewalled(site(recovery()), rules)
-    assert why_reachable(seen.clusters["rec"], seen) == "d1 is not isolated"
+    assert explain_client_reach(seen.clusters["rec"], seen) == "d1 is not isolated"
 
 
 def test_no_backup_is_restored_while_the_rules_are_missing() -> None:
     seen = site(empty_recovery(is_own=True), backups=[backup()])
-    assert [refusal.code for refusal in plan(FAIL_OVER, firewalled(seen, "broken")).refusals] == ["ISOLATION_UNPROVED"]
-    assert not plan(FAIL_OVER, firewalled(seen, "holds")).refusals
+    assert [refusal.code for refusal in build_plan(FAIL_OVER, firewalled(seen, "broken")).refusals] == [
+        "ISOLATION_UNPROVED"
+    ]
+    assert not build_plan(FAIL_OVER, firewalled(seen, "holds")).refusals
 
 
 def test_a_recovery_lets_through_what_could_join_it_but_no_node_of_production() -> None:
     seen = site(production(), recovery("d1 s1"), empty="p3 s2", silent="s1 s3")
-    assert node_lists.firewall(run(FAIL_OVER, seen), "d1")["peers"] == ["s1.test", "s2.test"]
-    assert node_lists.firewall(run(Goal("expand", "s2", "d1"), seen), "s2")["peers"] == ["d1.test", "s1.test"]
-    assert node_lists.firewall(run(Goal("rehearse", "s2"), seen), "s2")["peers"] == []
+    assert node_lists.build_firewall_arguments(run(FAIL_OVER, seen), "d1")["peers"] == ["s1.test", "s2.test"]
+    assert node_lists.build_firewall_arguments(run(Goal("expand", "s2", "d1"), seen), "s2")["peers"] == [
+        "d1.test",
+        "s1.test",
+    ]
+    assert node_lists.build_firewall_arguments(run(Goal("rehearse", "s2"), seen), "s2")["peers"] == []
 
 
 @pytest.mark.parametrize(
@@ -64,7 +72,7 @@ def test_a_recovery_lets_through_what_could_join_it_but_no_node_of_production() 
 )
 def test_only_rules_that_hold_are_renewed(rules: str, check_mode: bool, renewed: list[str]) -> None:
     seen = firewalled(site(recovery(), backups=[backup()]), rules)
-    found = node_lists.firewalls_to_renew(run(FAIL_OVER, seen, check_mode=check_mode), plan(FAIL_OVER, seen))
+    found = node_lists.list_firewalls_to_renew(run(FAIL_OVER, seen, check_mode=check_mode), build_plan(FAIL_OVER, seen))
     assert [firewall["host"] for firewall in found] == renewed
 
 
@@ -81,10 +89,10 @@ def test_only_task_files_add_a_member_and_only_for_clients_that_are_there(
 @pytest.mark.parametrize(("held", "expected"), [(["203.0.113.60"], "203.0.113.60"), ([], "")])
 def test_clients_are_led_to_a_virtual_address_only_if_a_node_holds_it(held: list[str], expected: str) -> None:
     reports: Any = {"ledger": {}, "cluster_info": {"d1": {"host": {"addresses": ["203.0.113.11", *held]}}}}
-    hosts = [Host("d1", service_address="203.0.113.60")]
-    opening = Run(Goal("open", "d1"), site(recovery()), hosts, reports, Given())
+    hosts = [InventoryHost("d1", service_address="203.0.113.60")]
+    opening = ObservedRun(Goal("open", "d1"), site(recovery()), hosts, reports, RunSettings())
     step = Step(REDIRECT, "d1", nodes=frozenset({"d1"}))
-    assert node_lists.of_redirection(opening, step)["virtual_address"] == expected
+    assert node_lists.build_redirection_nodes(opening, step)["virtual_address"] == expected
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
     drill_record,
     metrics,
@@ -20,7 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 
-BEGAN = utc_seconds("2026-12-15T10:00:00Z")
+BEGAN = parse_utc_time("2026-12-15T10:00:00Z")
 NODES = [{"name": "dc1-n1", "datacenter": "dc1", "version": "5.4", "config": "aa"}]
 BACKUP = {"id": "b1", "taken_at": "2026-12-15T09:00:00Z", "bytes": 1000}
 FACTS: dict[str, Any] = {
@@ -37,14 +37,14 @@ STEPS = (("copy", 60), ("create", 100), ("restore", 200), ("start", 30), ("prove
 
 
 def begun() -> dict[str, Any]:
-    return drill_record.begin("d1", "rehearsal", BEGAN, None, **FACTS)
+    return drill_record.begin_record("d1", "rehearsal", BEGAN, None, **FACTS)
 
 
 def played(until: str = "") -> tuple[dict[str, Any], float]:
     """A drill up to this step, and the time at which the step would end."""
     found, now = begun(), BEGAN
     for name, seconds in STEPS:
-        found = drill_record.step(found, name, now, BACKUP)
+        found = drill_record.begin_step(found, name, now, BACKUP)
         now += seconds
         if name == until:
             break
@@ -53,7 +53,7 @@ def played(until: str = "") -> tuple[dict[str, Any], float]:
 
 def test_one_that_passes() -> None:
     found, now = played()
-    found = drill_record.end(found, now, proved=["canary"], nodes=NODES, objects=11)
+    found = drill_record.end_record(found, now, proved=["canary"], nodes=NODES, objects=11)
     assert found["proved"][1] == "the canary app sees 11 security objects; production had 12"
     assert (found["result"], found["ended"]) == ("passed", "2026-12-15T10:11:40Z")
     assert found["spent"] == {"vendor": 600.0, "waiting": 30.0, "people": 0.0, "own": 70.0}
@@ -63,20 +63,20 @@ def test_one_that_passes() -> None:
 
 
 def test_a_clock_that_is_behind_the_backup_measures_no_data_loss() -> None:
-    found = drill_record.step(begun(), "prove", BEGAN, {**BACKUP, "taken_at": "2026-12-16T09:00:00Z"})
-    found = drill_record.end(found, BEGAN + 10, proved=["canary"], nodes=NODES)
+    found = drill_record.begin_step(begun(), "prove", BEGAN, {**BACKUP, "taken_at": "2026-12-16T09:00:00Z"})
+    found = drill_record.end_record(found, BEGAN + 10, proved=["canary"], nodes=NODES)
     assert found["data_loss"] == {"seconds": None, "target": 7200, "met": None}
     assert found["not_proved"] == ["the data loss: the clock of the store is behind the time of the backup"]
 
 
 def test_a_clock_that_goes_back_measures_no_recovery_time() -> None:
     found, now = played("restore")
-    found = drill_record.end(
-        drill_record.step(found, "prove", now - 86400), now - 86390, proved=["canary"], nodes=NODES
+    found = drill_record.end_record(
+        drill_record.begin_step(found, "prove", now - 86400), now - 86390, proved=["canary"], nodes=NODES
     )
     assert found["result"] == "passed" and "in an unknown time" in found["sentence"]
     assert found["not_proved"] == ["the recovery time: the clock of the store went back"]
-    assert recovery_time.estimate([found], 1000)[0] is None
+    assert recovery_time.estimate_recovery_time([found], 1000)[0] is None
 
 
 @pytest.mark.parametrize("step", ["", *(name for name, _seconds in STEPS)])
@@ -88,8 +88,8 @@ def test_a_run_that_dies_says_where(step: str) -> None:
 
 def test_a_step_that_failed_is_the_reason_whatever_follows() -> None:
     found, now = played("restore")
-    found = drill_record.fail(found, now, "KEY_DID_NOT_OPEN: no.")
-    found = drill_record.end(drill_record.step(found, "clean up", now), now + 5, nodes=NODES)
+    found = drill_record.fail_step(found, now, "KEY_DID_NOT_OPEN: no.")
+    found = drill_record.end_record(drill_record.begin_step(found, "clean up", now), now + 5, nodes=NODES)
     assert found["result"] == "failed" and found["recovery_time"]["seconds"] is None
     assert found["sentence"] == "Failed on dr1: the restore failed, or could not be checked."
     assert found["not_proved"] == ["nothing was proved: no canary keys were checked"]
@@ -98,16 +98,16 @@ def test_a_step_that_failed_is_the_reason_whatever_follows() -> None:
 def test_an_older_backup_that_opens_makes_up_for_a_newer_one() -> None:
     found, now = played("restore")
     for name, refused in (("create", "b1 did not open"), ("restore", ""), ("prove", "")):
-        found = drill_record.step(found, name, now, message=refused)
+        found = drill_record.begin_step(found, name, now, message=refused)
         now += 10
-    found = drill_record.end(found, now, proved=["canary"], nodes=NODES)
+    found = drill_record.end_record(found, now, proved=["canary"], nodes=NODES)
     assert found["result"] == "passed" and found["steps"][2]["result"] == "failed"
 
 
 def test_time_between_two_runs_of_a_recovery_is_that_of_people() -> None:
     found, now = played("restore")
-    found = drill_record.end(found, now, problem="the store was full")
-    again = drill_record.begin("d1", "failover", now + 900, found, **FACTS)
+    found = drill_record.end_record(found, now, problem="the store was full")
+    again = drill_record.begin_record("d1", "failover", now + 900, found, **FACTS)
     assert again["result"] == "aborted" and again["spent"]["people"] == 900.0 and again["began"] == found["began"]
 
 
@@ -121,10 +121,10 @@ def test_time_between_two_runs_of_a_recovery_is_that_of_people() -> None:
     ],
 )
 def test_production_that_changed_is_no_drill_that_passed(after: list[dict[str, str]], told: list[str]) -> None:
-    assert drill_record.differences(NODES, after) == told
+    assert drill_record.list_production_changes(NODES, after) == told
     found, now = played()
     if after:
-        found = drill_record.end(found, now, proved=["canary"], nodes=after)
+        found = drill_record.end_record(found, now, proved=["canary"], nodes=after)
         assert found["result"] == "failed" and told[0] in found["sentence"]
 
 
@@ -133,27 +133,27 @@ def test_a_page_can_be_made_of_every_record(step: str) -> None:
     found, now = played(step) if step else (begun(), BEGAN)
     for one in (
         found,
-        drill_record.end(found, now, proved=["canary"], nodes=NODES),
-        drill_record.end(found, now, problem="x"),
+        drill_record.end_record(found, now, proved=["canary"], nodes=NODES),
+        drill_record.end_record(found, now, problem="x"),
     ):
-        assert html.escape(one["sentence"].partition(" ")[2]) in page.page(one)
+        assert html.escape(one["sentence"].partition(" ")[2]) in page.render_report_page(one)
 
 
 def test_the_example_has_the_shape_of_a_real_drill() -> None:
     example = json.loads((Path(__file__).parents[1] / "report" / "drill.json").read_text())
     found, now = played()
-    found = drill_record.end(found, now, proved=["canary"], nodes=NODES)
+    found = drill_record.end_record(found, now, proved=["canary"], nodes=NODES)
     assert set(example) == set(found)
     assert {frozenset(one) for one in example["steps"]} == {frozenset(one) for one in found["steps"]}
 
 
 def test_a_larger_backup_takes_longer_and_drills_that_failed_tell_nothing() -> None:
     found, now = played()
-    passed = drill_record.end(found, now, proved=["canary"], nodes=NODES)
+    passed = drill_record.end_record(found, now, proved=["canary"], nodes=NODES)
     failed = {**passed, "result": "failed", "recovery_time": {"seconds": 1}}
-    assert recovery_time.estimate([failed], 1000)[:2] == (None, None)
-    assert recovery_time.estimate([passed, failed], 1000)[:2] == (400, 500)
-    assert recovery_time.estimate([passed], 2000)[:2] == (660, 825)
+    assert recovery_time.estimate_recovery_time([failed], 1000)[:2] == (None, None)
+    assert recovery_time.estimate_recovery_time([passed, failed], 1000)[:2] == (400, 500)
+    assert recovery_time.estimate_recovery_time([passed], 2000)[:2] == (660, 825)
 
 
 @pytest.mark.parametrize(
@@ -161,12 +161,14 @@ def test_a_larger_backup_takes_longer_and_drills_that_failed_tell_nothing() -> N
     [(1140, 1620, "19 min to 27 min"), (1140, 1145, "19 min"), (30, 90, "30 s to 1 min 30 s")],
 )
 def test_a_range_in_words(low: float, high: float, told: str) -> None:
-    assert wording.between(low, high) == told
+    assert wording.format_duration_range(low, high) == told
 
 
 def test_metrics_leave_out_what_is_not_known() -> None:
     example = json.loads((Path(__file__).parents[1] / "report" / "readiness.json").read_text())
-    text = metrics.render([example, {**example, "cluster": {"id": "other"}, "drills": [], "next": []}])
+    text = metrics.format_readiness_metrics(
+        [example, {**example, "cluster": {"id": "other"}, "drills": [], "next": []}]
+    )
     assert text.endswith("# EOF\n") and text.count("# TYPE kmsops_dsm_readiness_level gauge") == 1
     assert 'kmsops_dsm_readiness_level{cluster="other"} 1' in text
     assert text.count("\nkmsops_dsm_readiness_last_passed_drill_timestamp_seconds{") == 1

@@ -15,8 +15,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
     readiness_verdict,
     wording,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import DELIVERY, PULL, Try
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import StandBy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import (
+    DELIVERY,
+    PULL,
+    DeliveryTry,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import StandbyHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_judgement import (
     DRILL,
@@ -35,7 +39,7 @@ AROUND = {"recovery_destination": HERE, "recovery_pulls": []}
 
 
 def judge(**changes: Any) -> dict[str, Any]:
-    return readiness_verdict.judge(replace(READY, **changes))
+    return readiness_verdict.judge_readiness(replace(READY, **changes))
 
 
 def need(report: dict[str, Any], words: str) -> dict[str, Any]:
@@ -43,8 +47,8 @@ def need(report: dict[str, Any], words: str) -> dict[str, Any]:
     return dict(found)
 
 
-def tried(*outcomes: tuple[str, str], way: str = DELIVERY) -> list[Try]:
-    return [Try(way, place, result, "why", "Repair it", DRILLED, "rehearse") for place, result in outcomes]
+def tried(*outcomes: tuple[str, str], way: str = DELIVERY) -> list[DeliveryTry]:
+    return [DeliveryTry(way, place, result, "why", "Repair it", DRILLED, "rehearse") for place, result in outcomes]
 
 
 @pytest.mark.parametrize(
@@ -61,30 +65,37 @@ def tried(*outcomes: tuple[str, str], way: str = DELIVERY) -> list[Try]:
     ],
 )
 def test_only_a_failed_try_lowers_the_verdict(outcomes: list[tuple[str, str]], result: str) -> None:
-    known = replace(READY, drills=[delivery_tries.added(DRILL, tried(*outcomes))], surroundings=AROUND)
-    assert [fact.code for fact in delivery_tries.facts(known)] == ["DELIVERY_FAILED"] * (result == "failed")
-    (listed,) = [one for one in failover_needs.list_needs(known) if "The delivery" in one.what]
+    known = replace(READY, drills=[delivery_tries.add_tries(DRILL, tried(*outcomes))], surroundings=AROUND)
+    assert [fact.code for fact in delivery_tries.build_delivery_facts(known)] == ["DELIVERY_FAILED"] * (
+        result == "failed"
+    )
+    (listed,) = [one for one in failover_needs.list_failover_needs(known) if "The delivery" in one.what]
     assert listed.result == result
     assert listed.worked_at == (DRILLED if (HERE, "worked") in outcomes else None)
 
 
 @pytest.mark.parametrize("way", [DELIVERY, PULL])
 def test_a_failure_counts_without_the_inventory_and_after_a_record_without_tries(way: str) -> None:
-    report = judge(drills=[delivery_tries.added(DRILL, tried((HERE, "failed"), way=way)), {**DRILL, "id": "drill-2"}])
+    report = judge(
+        drills=[delivery_tries.add_tries(DRILL, tried((HERE, "failed"), way=way)), {**DRILL, "id": "drill-2"}]
+    )
     assert report["verdict"] == "at_risk" and "check_setup" in report["facts"][0]["remedy"]
 
 
 def test_only_another_outcome_is_news() -> None:
     earlier = tried((HERE, "worked"))
-    assert delivery_tries.select_news(tried((HERE, "worked"), (HERE, "untried")), earlier) == []
-    assert len(delivery_tries.select_news(tried((HERE, "failed"), (ELSEWHERE, "worked")), earlier)) == 2
+    assert delivery_tries.select_changed_tries(tried((HERE, "worked"), (HERE, "untried")), earlier) == []
+    assert len(delivery_tries.select_changed_tries(tried((HERE, "failed"), (ELSEWHERE, "worked")), earlier)) == 2
 
 
 def test_a_record_of_an_earlier_release_counts_as_untried() -> None:
     report = judge()
     assert report["verdict"] == "ready" and need(report, "The delivery")["result"] == "untried"
-    assert "Untried: the redirection of clients, the delivery to dsm_recovery_backup." in wording.lines([report])
-    assert "no run can try it" in page.page(report).partition("What a failover needs")[2]
+    assert (
+        "Untried: the redirection of clients, the delivery to dsm_recovery_backup."
+        in wording.format_readiness_report([report])
+    )
+    assert "no run can try it" in page.render_report_page(report).partition("What a failover needs")[2]
 
 
 def test_each_step_of_a_rehearsal_counts_for_its_node() -> None:
@@ -109,12 +120,12 @@ def test_an_unknown_release_of_a_spare_is_said_and_is_no_risk() -> None:
     report = judge(standby=(host(), SPARES[0], host("spare2", "empty", "spare", version="")))
     assert report["verdict"] == "ready" and need(report, "release of spare1")["result"] == "worked"
     assert "dsm_version_argv" in need(report, "release of spare2")["note"]
-    assert "the release of spare nodes" in "".join(wording.lines([report]))
+    assert "the release of spare nodes" in "".join(wording.format_readiness_report([report]))
 
 
 def test_a_spare_that_cannot_join_is_named() -> None:
     other = host("spare3", "empty", "spare", version=NEW)
-    enough = judge(standby=(host(), *SPARES, other, StandBy("spare4", "spare", silence="timed out")))
+    enough = judge(standby=(host(), *SPARES, other, StandbyHost("spare4", "spare", silence="timed out")))
     assert enough["verdict"] == "ready"
     assert need(enough, "release of spare3")["result"] == need(enough, "sudo on spare4")["result"] == "failed"
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import Protection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import ProtectionChecklist
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, ReadinessInput
 
 BEFORE, MOVED, AFTER = (f"2026-12-2{day}T10:00:00Z" for day in "123")
 NODES = ["a1", "a2", "a3"]
@@ -34,7 +34,9 @@ def left(shipped: str = AFTER, drill: str = f"drill-1 {AFTER}", moved: str = MOV
     }
     name, began = drill.split()
     drills = [{"id": name, "began": began, "result": "passed"}]
-    facts = Protection(Situation(folded=folded, drills=drills, surroundings=AROUND | around)).facts("dr1", [], [])
+    facts = ProtectionChecklist(ReadinessInput(folded=folded, drills=drills, surroundings=AROUND | around)).facts(
+        "dr1", [], []
+    )
     return {one.code: one.remedy for one in facts if one.state != GOOD}
 
 

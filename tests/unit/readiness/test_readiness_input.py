@@ -14,8 +14,8 @@ from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    utc_seconds,
-    utc_text,
+    format_utc_time,
+    parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
     drill_files,
@@ -31,7 +31,7 @@ RELEASED = Path(__file__).parents[2] / "released"
 def filled(root: Path, name: str, prepared: bool) -> str:
     """Add a cluster with a backup to a store; if ``prepared``, also a DR node that stands by."""
     filler = Filler(root, 1, hashlib.sha256(name.encode()).hexdigest())
-    filler.publish(sealed=(golden(),), snapshot_started=utc_text(filler.start))
+    filler.publish(sealed=(golden(),), snapshot_started=format_utc_time(filler.start))
     if prepared:
         filler.event("set_aside", "dr1", {"version": "5.4.2031"}, filler.start)
     return filler.close().cluster_id
@@ -39,16 +39,16 @@ def filled(root: Path, name: str, prepared: bool) -> str:
 
 def test_all_clusters_of_a_store_the_worst_first(tmp_path: Path) -> None:
     good, bad = filled(tmp_path, "one", True), filled(tmp_path, "two", False)
-    found = readiness_input.reports(str(tmp_path), "", "", [], readiness_input.Situation())
+    found = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
     assert [(one["cluster"]["id"], one["verdict"]) for one in found] == [(bad, "not_ready"), (good, "at_risk")]
     assert found[1]["recovery"]["node"] == "dr1" and found[1]["log"]["events"] == 3
-    about = readiness_input.Situation(
+    about = readiness_input.ReadinessInput(
         production={"fingerprint": hashlib.sha256(b"two").hexdigest(), "version": "5.4.2031"}
     )
-    found = readiness_input.reports(str(tmp_path), "", "", [], about)
+    found = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], about)
     (production,) = (one for one in found[0]["facts"] if one["code"] == "PRODUCTION")
     assert found[0]["cluster"]["id"] == bad and production["state"] == "good"
-    assert len(readiness_input.reports(str(tmp_path), good, "", [], about)) == 1
+    assert len(readiness_input.build_readiness_reports(str(tmp_path), good, "", [], about)) == 1
 
 
 def test_the_schedule_only_applies_to_the_cluster_that_was_queried_and_has_a_backup(tmp_path: Path) -> None:
@@ -56,9 +56,11 @@ def test_the_schedule_only_applies_to_the_cluster_that_was_queried_and_has_a_bac
     Filler(tmp_path, 1, hashlib.sha256(b"empty").hexdigest()).close()
     for name, late in (("one", [one]), ("empty", [])):
         production = {"fingerprint": hashlib.sha256(name.encode()).hexdigest()}
-        seen = readiness_input.Situation(production=production, schedule="* * * * *", grace=0)
+        seen = readiness_input.ReadinessInput(production=production, schedule="* * * * *", grace=0)
         facts = [
-            fact for report in readiness_input.reports(str(tmp_path), "", "", [], seen) for fact in report["facts"]
+            fact
+            for report in readiness_input.build_readiness_reports(str(tmp_path), "", "", [], seen)
+            for fact in report["facts"]
         ]
         assert [fact["subject"] for fact in facts if fact["message"].startswith("backups are late")] == late
 
@@ -70,12 +72,14 @@ def test_a_slow_clock_of_the_store_is_told_once_and_makes_no_backup_younger(
     filled(tmp_path, "one", True)
     now, seen = (
         time.time(),
-        readiness_input.Situation(production={"version": "5.4.2031"}, standby=[readiness_input.StandBy("dr1", "dr")]),
+        readiness_input.ReadinessInput(
+            production={"version": "5.4.2031"}, standby=[readiness_input.StandbyHost("dr1", "dr")]
+        ),
     )
-    (right,) = readiness_input.reports(str(tmp_path), "", "", [], seen)
+    (right,) = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], seen)
     monkeypatch.setattr(time, "time", lambda: now - 86400)
     for controller, loss in ((0.0, None), (now, pytest.approx(right["data_loss"]["seconds"], abs=60))):
-        (found,) = readiness_input.reports(
+        (found,) = readiness_input.build_readiness_reports(
             str(tmp_path), "", "", [], readiness_input.replace(seen, now=controller, schedule=schedule)
         )
         assert [one["code"] for one in found["facts"]].count("CLOCK_SKEW") == 1
@@ -84,14 +88,16 @@ def test_a_slow_clock_of_the_store_is_told_once_and_makes_no_backup_younger(
 
 def test_an_empty_store_is_told_from_one_with_other_clusters(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="still empty"):
-        readiness_input.reports(str(tmp_path), "", "", [], readiness_input.Situation())
+        readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
 
 
 def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path: Path) -> None:
     for archive in RELEASED.glob("store-*.tar.gz"):
         unpack_tarball(archive, tmp_path)
     (log,) = tmp_path.rglob("ledger.jsonl")
-    (found,) = readiness_input.reports(str(log.parents[1]), "", "", [], readiness_input.Situation())
+    (found,) = readiness_input.build_readiness_reports(
+        str(log.parents[1]), "", "", [], readiness_input.ReadinessInput()
+    )
     assert found["recovery"]["backup"] and found["verdict"] != "ready"
     store = ClusterStore.require(str(log.parents[1]))
     facts = {
@@ -104,29 +110,31 @@ def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path
         "objects": None,
         "targets": (None, None),
     }
-    drill_files.write(store, drill_record.begin(drill_files.name_of("../a drill"), "rehearsal", 0.0, None, **facts))
+    drill_files.write_drill(
+        store, drill_record.begin_record(drill_files.build_file_name("../a drill"), "rehearsal", 0.0, None, **facts)
+    )
     (log.parent / "drills" / "unreadable.json").write_text("{")
-    assert [one["id"] for one in drill_files.read_all(store)] == ["a-drill"]
+    assert [one["id"] for one in drill_files.read_drills(store)] == ["a-drill"]
 
 
 def test_a_recovery_kit_counts_with_its_checksum_and_by_the_day_in_its_name(tmp_path: Path) -> None:
     store = ClusterStore.require(str(tmp_path), cluster_id=filled(tmp_path, "one", True))
-    before = readiness_input.reports(str(tmp_path), "", "", [], readiness_input.Situation())
-    assert recovery_kits.newest(store) is None
+    before = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
+    assert recovery_kits.find_newest_kit_time(store) is None
     directory = Path(store.path) / "recovery-kits"
     directory.mkdir()
-    assert recovery_kits.newest(store) == 0
+    assert recovery_kits.find_newest_kit_time(store) == 0
     for name in ("2026-12-01-aa.tar.gz", "2026-11-01-bb.tar.gz", "2026-13-01-cc.tar.gz", "2026-12-02-dd.tar.gz"):
         (directory / f"recovery-kit-{name}").touch()
         if "dd" not in name:
             (directory / f"recovery-kit-{name}.sha256").touch()
-    assert recovery_kits.newest(store) == utc_seconds("2026-12-01T00:00:00Z")
-    after = readiness_input.reports(str(tmp_path), "", "", [], readiness_input.Situation())
+    assert recovery_kits.find_newest_kit_time(store) == parse_utc_time("2026-12-01T00:00:00Z")
+    after = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
     assert after[0]["backups"] == before[0]["backups"]
 
 
 def test_a_read_only_store_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     filled(tmp_path, "one", True)
     monkeypatch.setattr("os.access", lambda _path, _mode: False)
-    (report,) = readiness_input.reports(str(tmp_path), "", "", [], readiness_input.Situation())
+    (report,) = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
     assert report["facts"][0]["code"] == "STORE_UNWRITABLE" and str(tmp_path) in report["facts"][0]["message"]

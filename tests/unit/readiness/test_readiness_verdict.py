@@ -14,12 +14,15 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    Problem,
-    utc_seconds,
-    utc_text,
+    DocumentProblem,
+    format_utc_time,
+    parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import Situation, StandBy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
+    ReadinessInput,
+    StandbyHost,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import heading, node_sections, page
 
 NOW = "2026-12-22T02:05:00Z"
@@ -48,7 +51,7 @@ def backup(number: int, taken: str, made_by: str = OLD, member: bool = False, **
         "snapshot_started": taken,
         "snapshot_source": "observed",
         "published_at": taken,
-        "files": [{"path": "a.tgz", "size": 1, "mtime": int(utc_seconds(taken)), "sha256": str(number)}],
+        "files": [{"path": "a.tgz", "size": 1, "mtime": int(parse_utc_time(taken)), "sha256": str(number)}],
         "sealed_for": sealed,
         "pairs": [{"node": node, "kind": "golden" if member else "presumed", "reasons": []} for node in DR],
         **more,
@@ -68,17 +71,17 @@ DRILL = {
 }
 
 
-def host(name: str = "dr1", kind: str = "standby", role: str = "dr", **more: Any) -> StandBy:
+def host(name: str = "dr1", kind: str = "standby", role: str = "dr", **more: Any) -> StandbyHost:
     """A host that responds, as role ``node_state`` found it."""
     state = {"node": name, "kind": kind, "why": "so it is", "version": OLD, "platform_id": f"SN-{name}"}
-    return StandBy(name, role, "oor", {**state, **more})
+    return StandbyHost(name, role, "oor", {**state, **more})
 
 
 def refusal(code: str, harm: str = "") -> dict[str, Any]:
     return {"code": code, "message": "it is so", "remedy": "change it", "hard": not harm, "harm": harm}
 
 
-def refused(*reasons: dict[str, Any], name: str = "dr1", **more: Any) -> StandBy:
+def refused(*reasons: dict[str, Any], name: str = "dr1", **more: Any) -> StandbyHost:
     """A DR node to which the planner would refuse a failover."""
     return host(name, lost={"reasons": list(reasons)}, **more)
 
@@ -105,8 +108,8 @@ def unopened(backup: str, node: str) -> dict[str, Any]:
 
 
 UNPROVED = {**FOLDED, "since_join": {}, "proved": []}
-READY = Situation(
-    now=utc_seconds(NOW),
+READY = ReadinessInput(
+    now=parse_utc_time(NOW),
     cluster_id="c1",
     name="dsm.example.com",
     folded=FOLDED,
@@ -172,14 +175,14 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"MASTER_KEY"},
     ),
     "the drill is more than 90 days old": (
-        {"now": utc_seconds("2027-02-22T10:31:09Z"), "backups": (GOLDEN, backup(2, "2027-02-22T10:13:00Z"))},
+        {"now": parse_utc_time("2027-02-22T10:31:09Z"), "backups": (GOLDEN, backup(2, "2027-02-22T10:13:00Z"))},
         "at_risk",
         {"MASTER_KEY"},
     ),
-    "there is a recovery kit": ({"recovery_kit": utc_seconds("2026-12-01T00:00:00Z")}, "ready", set()),
-    "the recovery kit is old": ({"recovery_kit": utc_seconds(JOINED)}, "at_risk", {"RECOVERY_KIT_OLD"}),
-    "it may be that old": ({"recovery_kit": utc_seconds(JOINED), "recovery_kit_days": 90}, "ready", set()),
-    "it does not matter": ({"recovery_kit": utc_seconds(JOINED), "recovery_kit_days": 0}, "ready", set()),
+    "there is a recovery kit": ({"recovery_kit": parse_utc_time("2026-12-01T00:00:00Z")}, "ready", set()),
+    "the recovery kit is old": ({"recovery_kit": parse_utc_time(JOINED)}, "at_risk", {"RECOVERY_KIT_OLD"}),
+    "it may be that old": ({"recovery_kit": parse_utc_time(JOINED), "recovery_kit_days": 90}, "ready", set()),
+    "it does not matter": ({"recovery_kit": parse_utc_time(JOINED), "recovery_kit_days": 0}, "ready", set()),
     "all recovery kits are gone": ({"recovery_kit": 0.0}, "at_risk", {"NO_RECOVERY_KIT"}),
     "a recovery kit is wanted": ({"recovery_kit_days": 31}, "at_risk", {"NO_RECOVERY_KIT"}),
     "the key in the newest backup did not open": (
@@ -196,14 +199,14 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"STALE"},
     ),
     "a backup is late": (
-        {"now": utc_seconds("2026-12-22T04:13:00Z"), "late": [Problem("LATE", "a backup was due")]},
+        {"now": parse_utc_time("2026-12-22T04:13:00Z"), "late": [DocumentProblem("LATE", "a backup was due")]},
         "at_risk",
         {"LATE", "DATA_LOSS"},
     ),
-    "the clock is a day behind": ({"now": utc_seconds("2026-12-21T02:05:00Z")}, "at_risk", {"CLOCK_SKEW"}),
-    "it is a minute behind the backup": ({"now": utc_seconds("2026-12-22T01:12:00Z")}, "ready", set()),
+    "the clock is a day behind": ({"now": parse_utc_time("2026-12-21T02:05:00Z")}, "at_risk", {"CLOCK_SKEW"}),
+    "it is a minute behind the backup": ({"now": parse_utc_time("2026-12-22T01:12:00Z")}, "ready", set()),
     "it is behind that of the controller": ({"behind": 3600.0}, "at_risk", {"CLOCK_SKEW"}),
-    "backups stopped": ({"now": utc_seconds("2026-12-22T06:13:00Z")}, "not_ready", {"DATA_LOSS"}),
+    "backups stopped": ({"now": parse_utc_time("2026-12-22T06:13:00Z")}, "not_ready", {"DATA_LOSS"}),
     "the newest was never verified": (
         {"backups": (GOLDEN, backup(2, "2026-12-22T01:13:00Z", verdict="unverified", verified=False))},
         "at_risk",
@@ -223,7 +226,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
     "a recovery takes too long": ({"recovery_time_target": 1200}, "at_risk", {"RECOVERY_TIME"}),
     "a member is down": ({"production": {"nodes": [{"name": "dc1-n1", "ready": False}]}}, "at_risk", {"PRODUCTION"}),
     "production is silent": ({"production": {}, "silence": "no route"}, "at_risk", {"PRODUCTION"}),
-    "the node is silent": ({"standby": (StandBy("dr1", "dr"), *SPARES)}, "at_risk", {"NODE_SILENT"}),
+    "the node is silent": ({"standby": (StandbyHost("dr1", "dr"), *SPARES)}, "at_risk", {"NODE_SILENT"}),
     "it does not tell its release": (
         {"standby": (host(version=""), *SPARES), "folded": UNPROVED, "attested": [said()]},
         "at_risk",
@@ -242,7 +245,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"ANY"},
     ),
     "the other one is silent": (
-        {"standby": (refused(refusal("ANY")), StandBy("dr2", "dr"), *SPARES), "attested": [said(subject="dr2")]},
+        {"standby": (refused(refusal("ANY")), StandbyHost("dr2", "dr"), *SPARES), "attested": [said(subject="dr2")]},
         "not_ready",
         {"ANY", "NODE_SILENT"},
     ),
@@ -257,11 +260,11 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"STORE_UNREADABLE"},
     ),
     "both spares are dead": (
-        {"standby": (host(), StandBy("spare1", "spare"), StandBy("spare2", "spare"))},
+        {"standby": (host(), StandbyHost("spare1", "spare"), StandbyHost("spare2", "spare"))},
         "at_risk",
         {"TOO_FEW_SPARES"},
     ),
-    "a third spare is dead": ({"standby": (host(), *SPARES, StandBy("spare3", "spare"))}, "ready", set()),
+    "a third spare is dead": ({"standby": (host(), *SPARES, StandbyHost("spare3", "spare"))}, "ready", set()),
     "a spare could not join": (
         {"standby": (host(lost={"joins": {"spare1": [refusal("VERSION")]}}), *SPARES)},
         "at_risk",
@@ -281,11 +284,11 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
 
 @pytest.mark.parametrize(("changes", "verdict", "codes"), CASES.values(), ids=CASES)
 def test_verdict_and_reasons(changes: dict[str, Any], verdict: str, codes: set[str]) -> None:
-    found = readiness_verdict.judge(replace(READY, **changes))
+    found = readiness_verdict.judge_readiness(replace(READY, **changes))
     wrong = [one for one in found["facts"] if one["state"] != "good"]
     assert (found["verdict"], {one["code"] for one in wrong}) == (verdict, codes)
     assert all(one["remedy"] and one["message"] for one in wrong)
-    told = "\n".join(wording.lines([found]))
+    told = "\n".join(wording.format_readiness_report([found]))
     assert all(one["message"] in told and one["remedy"] in told for one in wrong)
     assert not re.search(r"\.(rehearse|prepare_dr_node)(?! -e)", told), "a command without its host"
     assert not re.search(r"\b(b\d|drill-\d)\b", found["sentence"]), "an id in the headline"
@@ -294,15 +297,15 @@ def test_verdict_and_reasons(changes: dict[str, Any], verdict: str, codes: set[s
 def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     accepted = {**FOLDED["generations"][0], "accepted_at": NOW, "accepted_by": "Ada"}
     folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
-    former = (StandBy("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
-    first = readiness_verdict.judge(replace(READY, folded=folded, standby=former))["facts"][0]
+    former = (StandbyHost("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
+    first = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=former))["facts"][0]
     assert "on dr1, spare1 since 22 Dec 2026 (approved by Ada), with no DR node" in first["message"]
     assert 'dsm_confirm=dc2-n1 -e "dsm_attested_by' in first["remedy"]
     assert first["remedy"].endswith("fail_back --check")
 
 
 def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() -> None:
-    found = readiness_verdict.judge(READY)
+    found = readiness_verdict.judge_readiness(READY)
     assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z", "not_checked": ""}
     assert found["data_loss"] == {"seconds": 52 * 60, "target": 7200, "met": True}
     assert (found["recovery_time"]["low"], found["recovery_time"]["high"]) == (1200, 1500)
@@ -313,80 +316,84 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
 
 def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> None:
     backups = [{**backup, "not_checked": "the format is unknown"} for backup in READY.backups]
-    found = readiness_verdict.judge(replace(READY, backups=backups))
+    found = readiness_verdict.judge_readiness(replace(READY, backups=backups))
     sentence = "That backup is not checked for completeness: the format is unknown."
     assert found["verdict"] == "ready"
-    assert sentence in wording.lines([found])
-    assert sentence in str(heading.targets(found))
-    assert str(node_sections.all_backups(found)).count("not checked") == len(backups)
+    assert sentence in wording.format_readiness_report([found])
+    assert sentence in str(heading.render_targets(found))
+    assert str(node_sections.render_backup_table(found)).count("not checked") == len(backups)
 
     found["drills"][-1]["backup"] = {"id": found["recovery"]["backup"]}
-    for told in (wording.lines([found]), str(heading.targets(found))):
+    for told in (wording.format_readiness_report([found]), str(heading.render_targets(found))):
         assert "That backup was restored in a rehearsal." in told and sentence not in told
 
 
 def test_a_refusal_of_all_nodes_is_told_once_and_leaves_none_to_recover_on() -> None:
     both = [refused(refusal("ANY"), name=name) for name in DR]
-    found = readiness_verdict.judge(replace(READY, standby=(*both, *SPARES), attested=[said(subject="dr2")]))
+    found = readiness_verdict.judge_readiness(replace(READY, standby=(*both, *SPARES), attested=[said(subject="dr2")]))
     assert found["sentence"] == "Not ready: a failover to dr1 or dr2 would be refused with ANY."
     assert found["recovery"]["node"] is None
 
 
 def test_the_headline_names_the_variable_that_a_failover_lacks() -> None:
-    found = readiness_verdict.judge(replace(READY, standby=(refused(MISSING),)))
+    found = readiness_verdict.judge_readiness(replace(READY, standby=(refused(MISSING),)))
     assert found["sentence"] == "Not ready: a failover to dr1 needs dsm_recovery_sources (and 1 more finding)."
 
 
 def test_without_a_target_the_data_loss_is_shown_against_the_default() -> None:
-    found = readiness_verdict.judge(replace(READY, data_loss_target=None, drills=()))
-    assert "Data loss: 52 min (default target 3 days)" in wording.lines([found])
-    assert "Within the target of 3 days" in page.page(found)
+    found = readiness_verdict.judge_readiness(replace(READY, data_loss_target=None, drills=()))
+    assert "Data loss: 52 min (default target 3 days)" in wording.format_readiness_report([found])
+    assert "Within the target of 3 days" in page.render_report_page(found)
 
 
 def test_a_small_backup_is_not_rounded_up_to_a_megabyte() -> None:
-    found = readiness_verdict.judge(replace(READY, backups=(GOLDEN, {**SCHEDULED, "bytes": 971})))
+    found = readiness_verdict.judge_readiness(replace(READY, backups=(GOLDEN, {**SCHEDULED, "bytes": 971})))
     assert found["recovery_time"]["based_on"] == "one restore on 24 Nov 2026, scaled to a backup of 971 B"
 
 
 def test_an_abandoned_recovery_is_to_be_wiped_and_its_node_comes_last() -> None:
     standby = (host(kind="recovery", wipe="wipe it"), host("dr2"), *SPARES)
-    found = readiness_verdict.judge(replace(READY, standby=standby, attested=[said(subject="dr2")]))
+    found = readiness_verdict.judge_readiness(replace(READY, standby=standby, attested=[said(subject="dr2")]))
     assert (found["recovery"]["node"], found["facts"][0]["remedy"]) == ("dr2", "wipe it")
 
 
 def test_a_clock_that_is_behind_tells_no_data_loss() -> None:
-    found = readiness_verdict.judge(replace(READY, now=READY.now - 86400))
+    found = readiness_verdict.judge_readiness(replace(READY, now=READY.now - 86400))
     assert found["data_loss"] == {"seconds": None, "target": 7200, "met": None}
-    assert "Data loss" not in "".join(wording.lines([found])) and "clock" in found["sentence"]
+    assert "Data loss" not in "".join(wording.format_readiness_report([found])) and "clock" in found["sentence"]
 
 
 def test_the_node_that_opens_the_newest_backup_is_chosen() -> None:
     backups, both = (GOLDEN, SCHEDULED, backup(3, "2026-12-22T01:33:00Z")), (host(), host("dr2"), *SPARES)
-    found = readiness_verdict.judge(replace(READY, backups=backups, standby=both, folded=unopened("b3", "dr1")))
+    found = readiness_verdict.judge_readiness(
+        replace(READY, backups=backups, standby=both, folded=unopened("b3", "dr1"))
+    )
     assert (found["recovery"]["backup"], found["recovery"]["node"]) == ("b3", "dr2")
     assert found["verdict"] == "at_risk"
 
 
 def test_a_node_that_responds_is_preferred_within_the_target_and_another_node_never_makes_it_worse() -> None:
-    silent = StandBy("dr1", "dr")
-    found = readiness_verdict.judge(replace(READY, standby=(silent, host("dr2"), *SPARES)))
+    silent = StandbyHost("dr1", "dr")
+    found = readiness_verdict.judge_readiness(replace(READY, standby=(silent, host("dr2"), *SPARES)))
     assert (found["recovery"]["backup"], found["recovery"]["node"]) == ("b2", "dr2")
-    found = readiness_verdict.judge(replace(READY, standby=(silent, host("dr2", platform_id="SN-9"), *SPARES)))
+    found = readiness_verdict.judge_readiness(
+        replace(READY, standby=(silent, host("dr2", platform_id="SN-9"), *SPARES))
+    )
     assert (found["recovery"]["node"], found["verdict"]) == ("dr1", "at_risk")
 
 
 def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     newer = backup(3, "2026-12-22T01:43:00Z", NEW)
-    found = readiness_verdict.judge(replace(READY, backups=(SCHEDULED, newer), data_loss_target=600))
+    found = readiness_verdict.judge_readiness(replace(READY, backups=(SCHEDULED, newer), data_loss_target=600))
     prepare = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
     again = f"Install DSM {NEW} on dr1, unless it has that by now. Then: {prepare}"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
-    assert wording.lines([found]).count(f"  {again}") == 1
+    assert wording.format_readiness_report([found]).count(f"  {again}") == 1
 
 
 def test_the_examples_have_the_shape_of_a_real_report() -> None:
     example = json.loads((Path(__file__).parents[1] / "report" / "readiness.json").read_text())
-    found = readiness_verdict.judge(READY)
+    found = readiness_verdict.judge_readiness(READY)
     assert set(example) == set(found)
     for key in ("cluster", "recovery", "data_loss", "recovery_time", "log"):
         assert set(example[key]) == set(found[key])
@@ -396,12 +403,12 @@ def test_the_examples_have_the_shape_of_a_real_report() -> None:
 
 @pytest.mark.parametrize("changes", [CASES["all is well"][0], CASES["no DR node"][0], CASES["production is silent"][0]])
 def test_a_page_can_be_made_of_it(changes: dict[str, Any]) -> None:
-    found = readiness_verdict.judge(replace(READY, drills=(), **changes))
-    assert html.escape(found["sentence"].partition(": ")[2]) in page.page(found)
+    found = readiness_verdict.judge_readiness(replace(READY, drills=(), **changes))
+    assert html.escape(found["sentence"].partition(": ")[2]) in page.render_report_page(found)
 
 
 def test_times_are_utc_text() -> None:
-    assert readiness_verdict.judge(READY)["made_at"] == utc_text(READY.now) == NOW
+    assert readiness_verdict.judge_readiness(READY)["made_at"] == format_utc_time(READY.now) == NOW
 
 
 @pytest.mark.parametrize(
@@ -410,16 +417,16 @@ def test_times_are_utc_text() -> None:
 def test_a_store_that_cannot_be_written_comes_before_what_follows_from_it(
     why: str, days_later: int, verdict: str
 ) -> None:
-    report = readiness_verdict.judge(
+    report = readiness_verdict.judge_readiness(
         replace(READY, now=READY.now + days_later * 86400, store_path="/srv/dsm", unwritable=why)
     )
     assert report["verdict"] == verdict and f"the store cannot be written, because {why}" in report["sentence"]
     assert report["facts"][0]["remedy"].endswith("-T /srv/dsm")
-    assert "ship_backups" not in "\n".join(wording.lines([report])).partition("findmnt")[0]
+    assert "ship_backups" not in "\n".join(wording.format_readiness_report([report])).partition("findmnt")[0]
 
 
 @pytest.mark.parametrize("silence", ["n1: its API certificate: it has expired", "n1: no quorum (503)"])
 def test_a_production_that_responds_is_not_called_silent(silence: str) -> None:
-    facts = readiness_verdict.judge(replace(READY, production={}, silence=silence))["facts"]
+    facts = readiness_verdict.judge_readiness(replace(READY, production={}, silence=silence))["facts"]
     (message,) = (fact["message"] for fact in facts if fact["code"] == "PRODUCTION")
     assert silence in message and "does not respond" not in message

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, redirection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 
 NOW = 1_800_000_000
@@ -25,45 +25,60 @@ FINDINGS = {"warnings": ["HAProxy also has the nodes in kmip."], "untried": ["th
 
 
 def judged(*drills: dict[str, Any]) -> dict[str, Any]:
-    return readiness_verdict.judge(Situation(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600))
+    return readiness_verdict.judge_readiness(
+        ReadinessInput(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600)
+    )
 
 
 def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
-    drill = redirection.tried(redirection.tried(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS)
+    drill = redirection.record_redirection_try(
+        redirection.record_redirection_try(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS
+    )
     assert drill["not_proved"] == ["Not tried: that the key may write"]
-    assert [(fact.state, fact.source) for fact in redirection.facts([drill])] == [
+    assert [(fact.state, fact.source) for fact in redirection.build_redirection_facts([drill])] == [
         ("good", "proved"),
         ("good", "unknown"),
         ("good", "unknown"),
     ]
-    not_proved = page.page(judged(drill)).partition("What was not proved")[2].partition("Checks that passed")[0]
+    not_proved = (
+        page.render_report_page(judged(drill)).partition("What was not proved")[2].partition("Checks that passed")[0]
+    )
     assert not_proved.count("that the key may write") == not_proved.count("the nodes in kmip") == 1
 
 
 def test_a_rehearsal_without_task_files_leaves_the_redirection_untried() -> None:
-    (fact,) = redirection.facts([redirection.tried(PASSED, NOW, "", FINDINGS), PASSED])
+    (fact,) = redirection.build_redirection_facts(
+        [redirection.record_redirection_try(PASSED, NOW, "", FINDINGS), PASSED]
+    )
     assert (fact.state, fact.source) == ("good", "unknown") and fact.message.startswith("Not tried")
 
 
 def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> None:
-    slow, failed = redirection.tried(PASSED, NOW, "", FINDINGS), redirection.tried(PASSED, NOW, "refused", {})
+    slow, failed = (
+        redirection.record_redirection_try(PASSED, NOW, "", FINDINGS),
+        redirection.record_redirection_try(PASSED, NOW, "refused", {}),
+    )
     report = judged(slow, failed)
     assert [report["recovery_time"][key] for key in ("low", "high", "met")] == [400, 86900, False]
     (fact,) = (fact for fact in report["facts"] if fact["code"] == "RECOVERY_TIME")
     assert fact["state"] == "at_risk" and "The TTL of the service name adds" in fact["remedy"]
-    assert judged(slow, redirection.tried(PASSED, NOW, "", {"ttl": 60}))["recovery_time"]["high"] == 560
+    assert (
+        judged(slow, redirection.record_redirection_try(PASSED, NOW, "", {"ttl": 60}))["recovery_time"]["high"] == 560
+    )
 
 
 def test_a_record_of_an_earlier_release_still_counts() -> None:
     old = {**PASSED, "redirection": {"tried_at": "2027-01-15T07:10:00Z", "problem": ""}}
-    assert [fact.source for fact in redirection.facts([old])] == ["proved"]
+    assert [fact.source for fact in redirection.build_redirection_facts([old])] == ["proved"]
     assert judged(old)["recovery_time"]["high"] == 500
 
 
 def test_a_try_counts_for_as_long_as_the_steps_are_the_same() -> None:
-    failed = redirection.tried(PASSED, NOW, "refused", {"checksums": ["old"]})
-    assert [fact.state for fact in redirection.facts([failed, PASSED], ["old"])] == ["at_risk"]
-    (fact,) = redirection.facts([redirection.tried(PASSED, NOW, "", {"checksums": ["old"]})], ["new"])
+    failed = redirection.record_redirection_try(PASSED, NOW, "refused", {"checksums": ["old"]})
+    assert [fact.state for fact in redirection.build_redirection_facts([failed, PASSED], ["old"])] == ["at_risk"]
+    (fact,) = redirection.build_redirection_facts(
+        [redirection.record_redirection_try(PASSED, NOW, "", {"checksums": ["old"]})], ["new"]
+    )
     assert fact.source == "unknown" and "has changed" in fact.message
 
 

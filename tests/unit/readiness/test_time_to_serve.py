@@ -9,37 +9,41 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_record, time_to_serve
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.time_to_serve import RunTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.stopwatch import (
     Stopwatch,
-    seconds_of_commands,
+    sum_command_seconds,
 )
 
 Record = dict[str, Any]
-BEGAN = utc_seconds("2026-12-15T10:00:00Z")
+BEGAN = parse_utc_time("2026-12-15T10:00:00Z")
 FIRST_RUN = RunTime(id="first", seconds=100, vendor=60, site=2)
 
 
 def restored() -> Record:
     """Return a recovery whose keys work after 100 s, as earlier releases wrote it."""
     facts = {"cluster": {"id": "c1"}, "operator": "", "job": "", "versions": {}, "nodes": [], "objects": None}
-    record = drill_record.begin("recovery-1", "failover", BEGAN, None, node="dr1", targets=(None, None), **facts)
+    record = drill_record.begin_record("recovery-1", "failover", BEGAN, None, node="dr1", targets=(None, None), **facts)
     for name, after in (("copy", 0), ("restore", 10), ("start", 70), ("prove", 90)):
-        record = drill_record.step(record, name, BEGAN + after)
-    return drill_record.end(record, BEGAN + 100, proved=["canary"], not_proved=["that clients reach the recovery"])
+        record = drill_record.begin_step(record, name, BEGAN + after)
+    return drill_record.end_record(
+        record, BEGAN + 100, proved=["canary"], not_proved=["that clients reach the recovery"]
+    )
 
 
 def served_by(record: Record, run: RunTime, after: float) -> Record:
-    record = time_to_serve.with_run(record, run, BEGAN + after)
-    return time_to_serve.served(record, BEGAN + after, is_complete=True, proved=["clients reach the recovery"])
+    record = time_to_serve.record_run_time(record, run, BEGAN + after)
+    return time_to_serve.record_clients_served(
+        record, BEGAN + after, is_complete=True, proved=["clients reach the recovery"]
+    )
 
 
 @pytest.fixture
 def record() -> Record:
-    return time_to_serve.with_run(restored(), FIRST_RUN, BEGAN + 100)
+    return time_to_serve.record_run_time(restored(), FIRST_RUN, BEGAN + 100)
 
 
 def test_one_run_counts_once(record: Record) -> None:
@@ -67,20 +71,20 @@ def test_a_later_run_changes_nothing(record: Record) -> None:
 
 
 def test_a_redirection_that_nobody_recorded_makes_it_a_lower_bound(record: Record) -> None:
-    found = time_to_serve.served(record, BEGAN + 400, is_complete=False)
+    found = time_to_serve.record_clients_served(record, BEGAN + 400, is_complete=False)
     assert found["served"]["sentence"].startswith("Clients were served after at least 1 min 40 s")
-    assert "At least 1 min 40 s" in page.page(found)
+    assert "At least 1 min 40 s" in page.render_report_page(found)
 
 
 def test_the_steps_of_an_earlier_release_count_as_a_run() -> None:
-    old = time_to_serve.with_runs_from_steps(restored())
+    old = time_to_serve.derive_runs_from_steps(restored())
     served = served_by(old, RunTime(id="second", seconds=30, vendor=0, site=10), after=130)["served"]
     assert [served[name] for name in ("seconds", "vendor", "site", "own", "between_runs")] == [130, 80, 10, 40, 0]
 
 
 def test_the_page_has_the_shares_and_says_where_the_copy_counts(record: Record) -> None:
-    before = page.page(record)
-    after = page.page(served_by(record, RunTime(id="second", seconds=30, vendor=0, site=10), after=200))
+    before = page.render_report_page(record)
+    after = page.render_report_page(served_by(record, RunTime(id="second", seconds=30, vendor=0, site=10), after=200))
     assert "Until clients were served" not in before
     assert "Your commands <strong>12 s</strong>" in after and "copying the backup count here" in after
     # Each page may have been signed, and the second must not look like a forgery of the first.
@@ -113,4 +117,4 @@ def test_a_stopwatch_that_cannot_write_stops_nothing(tmp_path: Path) -> None:
     ],
 )
 def test_commands_count_for_as_long_as_they_ran(result: Record, seconds: float) -> None:
-    assert seconds_of_commands(result) == seconds
+    assert sum_command_seconds(result) == seconds

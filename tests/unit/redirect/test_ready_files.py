@@ -9,7 +9,9 @@ from typing import Any
 import pytest
 from ready_files import node
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.site_task_files import why_failed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.site_task_files import (
+    read_task_error_line,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import dns_records, haproxy
 
 OLD, DR1 = node("dsm1.paris.example.com", "192.0.2.11"), node("dsm1.lyon.example.com", "198.51.100.21")
@@ -41,7 +43,7 @@ def balancer(*servers: str, name: str = "lb1") -> dict[str, Any]:
     ids=["address first", "name", "name that it resolves", "name without its domain", "name of a server that leaves"],
 )
 def test_which_servers_lead_to_a_node(servers: list[str], enabled: list[str]) -> None:
-    switch = haproxy.switch([balancer(*servers)], step(backend="dsm"))
+    switch = haproxy.plan_server_switch([balancer(*servers)], step(backend="dsm"))
     assert [found["name"] for found in switch["enable"]] == enabled
     assert ("has no server for dsm1.lyon.example.com" in switch["problem"]) == (not enabled)
 
@@ -59,7 +61,7 @@ def test_which_servers_lead_to_a_node(servers: list[str], enabled: list[str]) ->
 )
 def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, Any], said: str) -> None:
     usable = balancer(server("old", OLD["address"]), server("dr1", DR1["address"]))
-    switch = haproxy.switch([usable, {**answer, "__carry_out_balancer": "lb2"}], step(backend="dsm"))
+    switch = haproxy.plan_server_switch([usable, {**answer, "__carry_out_balancer": "lb2"}], step(backend="dsm"))
     assert f"HAProxy on lb2 {said}" in switch["problem"]
     assert switch["disable"] == switch["enable"] == []
 
@@ -86,16 +88,16 @@ def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, A
 )
 def test_a_server_that_was_not_switched_is_named(state: Any, result: dict[str, Any], said: str) -> None:
     looped = {"__carry_out_server": {"balancer": "lb1", "backend": "dsm", "name": "a"}, **result}
-    assert haproxy.unswitched(**{"enabled": {}, "disabled": {}, state: {"results": [looped]}}) == said
+    assert haproxy.describe_unswitched_servers(**{"enabled": {}, "disabled": {}, state: {"results": [looped]}}) == said
 
 
 def test_only_a_backend_that_has_a_new_server_loses_its_old_ones() -> None:
-    old = [haproxy.Server(balancer="lb1", backend=backend, name="old") for backend in ("api", "kmip")]
+    old = [haproxy.BackendServer(balancer="lb1", backend=backend, name="old") for backend in ("api", "kmip")]
     results = [
         {"__carry_out_server": {**one, "name": "new"}, "state_after": [{"status": status}]}
         for one, status in zip(old, ("UP", "MAINT"))
     ]
-    assert haproxy.replaced(old, {"results": results}) == old[:1]
+    assert haproxy.select_replaced_servers(old, {"results": results}) == old[:1]
 
 
 @pytest.mark.parametrize(
@@ -110,19 +112,19 @@ def test_only_a_backend_that_has_a_new_server_loses_its_old_ones() -> None:
 )
 def test_another_backend_that_has_the_nodes_is_named(other: str, is_named: bool) -> None:
     answer = balancer(server(OLD["name"], "203.0.113.1"), server("dr1", DR1["address"]), other)
-    warnings = haproxy.switch([answer], step(backend="dsm", trial=True))["findings"]["warnings"]
+    warnings = haproxy.plan_server_switch([answer], step(backend="dsm", trial=True))["findings"]["warnings"]
     assert ["also has the nodes in kmip" in warning for warning in warnings] == [True] * is_named
 
 
 def test_servers_that_dns_fills_get_a_warning() -> None:
     slots = [server(f"dsm{at}", one["address"], fqdn="all.example.com") for at, one in enumerate((OLD, DR1))]
-    (warning,) = haproxy.switch([balancer(*slots)], step(backend="dsm", trial=True))["findings"]["warnings"]
+    (warning,) = haproxy.plan_server_switch([balancer(*slots)], step(backend="dsm", trial=True))["findings"]["warnings"]
     assert "in place of the server-template" in warning
 
 
 @pytest.mark.parametrize(("ttl", "said"), [(60, "it did not show the one"), (None, "it shows no such record")])
 def test_a_change_that_the_dns_server_does_not_show_is_untried(ttl: int | None, said: str) -> None:
-    findings = dns_records.nsupdate_findings({"ttl": ttl, "is_stored": False}, step(trial=True, server="ns1"))
+    findings = dns_records.build_nsupdate_findings({"ttl": ttl, "is_stored": False}, step(trial=True, server="ns1"))
     assert said in findings["untried"][-1]
 
 
@@ -135,12 +137,15 @@ def test_zones_that_hide_the_changed_one_are_named_unless_a_step_has_them() -> N
     tried, listing = step(trial=True, zone="example.com"), {"hosted_zones": zones}
     steps = [{"tasks": "route53", "settings": {"zone": "example.com", "private_zone": one}} for one in ("no", "yes")]
     records = [{"set": {"ttl": "3600"}}, {"set": []}]
-    alone = dns_records.route53_findings(records, tried, listing, steps[:1])
+    alone = dns_records.build_route53_findings(records, tried, listing, steps[:1])
     assert alone["ttl"] == 3600 and "a TTL of 3600 seconds" in alone["warnings"][0]
     assert "changes: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]
-    assert "changes: dsm.example.com (BELOW)." in dns_records.route53_findings([], tried, listing, steps)["warnings"][0]
+    assert (
+        "changes: dsm.example.com (BELOW)."
+        in dns_records.build_route53_findings([], tried, listing, steps)["warnings"][0]
+    )
     mistyped = step(trial=True, zone="example.com", hosted_zone_id="ABOVE")
-    assert "hosted_zone_id is no zone named example.com" in dns_records.route53_problem([], mistyped, listing)
+    assert "hosted_zone_id is no zone named example.com" in dns_records.check_route53_results([], mistyped, listing)
 
 
 @pytest.mark.parametrize(
@@ -153,7 +158,7 @@ def test_zones_that_hide_the_changed_one_are_named_unless_a_step_has_them() -> N
 )
 def test_the_records_of_a_name(settings: dict[str, Any], ttl: int, present: Any, absent: list[str]) -> None:
     expected = {"problem": "", "name": "dsm.example.com.", "ttl": ttl, "present": present, "absent": absent}
-    assert dns_records.records(step(zone="Example.com.", **settings)) == expected
+    assert dns_records.build_dns_records(step(zone="Example.com.", **settings)) == expected
 
 
 @pytest.mark.parametrize(
@@ -169,7 +174,7 @@ def test_the_records_of_a_name(settings: dict[str, Any], ttl: int, present: Any,
     ],
 )
 def test_wrong_settings_of_dns_give_no_records(given: dict[str, Any], said: str) -> None:
-    records = dns_records.records(step(**given))
+    records = dns_records.build_dns_records(step(**given))
     assert said in records["problem"]
     assert (records["present"], records["absent"]) == ({}, [])
 
@@ -183,4 +188,4 @@ def test_wrong_settings_of_dns_give_no_records(given: dict[str, Any], said: str)
     ids=["since ansible-core 2.19", "before"],
 )
 def test_the_error_of_a_module_that_has_crashed_is_found(result: dict[str, Any]) -> None:
-    assert why_failed(result) == "The key has expired"
+    assert read_task_error_line(result) == "The key has expired"

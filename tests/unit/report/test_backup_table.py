@@ -14,8 +14,16 @@ from module_run import run
 from store_runs import module, pin, prune
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import line_wrapping
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import Message, Part, Run
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import HEADING, NEWEST_ROWS, Row
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
+    MessageKey,
+    MessagePart,
+    RunNotes,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
+    HEADING,
+    NEWEST_ROWS,
+    BackupRow,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
@@ -26,12 +34,12 @@ def listed(filler: Filler, **options: Any) -> Any:
     return module("backup_table", filler, **{"keep": 2, "dr_nodes": DR_NODES, **options})
 
 
-def rows(lines: list[str]) -> list[Row]:
+def rows(lines: list[str]) -> list[BackupRow]:
     """Return the rows of a table, cut where its headings begin, so that a cell that is not aligned shows."""
     heading, *below = lines[[line.startswith("BACKUP ") for line in lines].index(True) :]
     starts = [heading.index(title) for title in HEADING]
     columns = list(map(slice, starts, [*starts[1:], None]))
-    return [Row(*(line[column].rstrip() for column in columns)) for line in below]
+    return [BackupRow(*(line[column].rstrip() for column in columns)) for line in below]
 
 
 def test_each_backup_has_a_row_and_the_newest_is_first(tmp_path: Path) -> None:
@@ -86,8 +94,8 @@ def test_the_summary_of_a_run_keeps_the_columns(tmp_path: Path) -> None:
     fill(filler, *["ok"] * 20, sealed=(golden(),))
     table = listed(filler, dr_nodes={"a-long-host-name": "dr1"}).summary
     assert min(map(len, table[1:])) > line_wrapping.COLUMNS and any("more)" in line for line in table)
-    shown = {Message(Part.ANSWER, "list.yml"): {"store": table}}
-    assert summary.lines(Run("list_backups", shown=shown), []) == table
+    shown = {MessageKey(MessagePart.ANSWER, "list.yml"): {"store": table}}
+    assert summary.format_run_summary(RunNotes("list_backups", shown=shown), []) == table
 
 
 def test_each_cluster_of_a_store_has_its_headline_and_its_rows(tmp_path: Path) -> None:

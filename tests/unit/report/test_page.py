@@ -14,7 +14,7 @@ import pytest
 from browser import Browser
 from report_documents import crowded_drill, crowded_readiness, example
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import render_report_page
 
 DOCUMENTS: dict[str, Callable[[], dict[str, Any]]] = {
     "readiness": lambda: example("readiness"),
@@ -66,7 +66,7 @@ def test_it_fits_the_screen_and_asks_nobody_for_anything(
     browser: Browser, tmp_path: Path, name: str, width: int
 ) -> None:
     path = tmp_path / "page.html"
-    path.write_text(page(DOCUMENTS[name]()), encoding="utf-8")
+    path.write_text(render_report_page(DOCUMENTS[name]()), encoding="utf-8")
     browser.open(path, width)
     assert browser.run(LAYOUT) == []
     assert browser.run("document.querySelectorAll('h1').length") == 1
@@ -114,10 +114,10 @@ def test_texts_of_anybody_stay_texts(kind: str) -> None:
     for backup in document.get("backups", []):
         backup["pairs"] = {nasty: "presumed"}
     document["kind"] = kind
-    found, usual = _Tags(page(document)), _Tags(page(DOCUMENTS[f"crowded {kind}"]()))
-    assert found.tags <= usual.tags | _Tags(page(example(kind))).tags
+    found, usual = _Tags(render_report_page(document)), _Tags(render_report_page(DOCUMENTS[f"crowded {kind}"]()))
+    assert found.tags <= usual.tags | _Tags(render_report_page(example(kind))).tags
     assert seen in found.text
-    page(document).encode("utf-8")
+    render_report_page(document).encode("utf-8")
 
 
 def paths(value: Any, before: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
@@ -140,7 +140,7 @@ def test_every_value_may_be_absent_null_or_something_else(kind: str, wrong: Any)
             del place[path[-1]]
         else:
             place[path[-1]] = wrong
-        text = re.sub("<style>.*</style>|<[^>]*>", " ", page(document), flags=re.DOTALL)
+        text = re.sub("<style>.*</style>|<[^>]*>", " ", render_report_page(document), flags=re.DOTALL)
         assert not re.search(r"\b(None|nan|null|inf)\b", text), path
 
 
@@ -148,22 +148,22 @@ def test_a_drill_with_ten_thousand_steps_shows_what_failed_and_what_took_long() 
     document = crowded_drill(steps=10_000)
     document["steps"][7_000].update(result="failed", message="this one failed", seconds=0.1)
     document["steps"][8_000].update(name="the long one", seconds=5_000.0)
-    text = _Tags(page(document)).text
+    text = _Tags(render_report_page(document)).text
     assert "this one failed" in text and "the long one" in text
     assert "9,960 more short steps are not shown." in text
-    assert len(page(document)) < 150_000
+    assert len(render_report_page(document)) < 150_000
 
 
 def test_the_page_says_whether_it_is_signed() -> None:
     document = example("readiness")
-    assert "Signaturenot signed" in _Tags(page(document)).text
+    assert "Signaturenot signed" in _Tags(render_report_page(document)).text
     document["log"].update(signed=1861, signed_by="dsm-evidence")
-    text = _Tags(page(document)).text
+    text = _Tags(render_report_page(document)).text
     assert "1,873 events, 1,861 of them signed" in text and "public key of dsm-evidence" in text
 
 
 def test_a_failed_drill_says_what_to_do_and_meets_no_target() -> None:
-    text = _Tags(page(example("drill"))).text
+    text = _Tags(render_report_page(example("drill"))).text
     assert "Within the target" not in text and text.count("No result") == 2
     assert re.search("What to doKEY_DID_NOT_OPEN.*rehearse -e dsm_rehearsal_host=dr1", text)
 
@@ -172,7 +172,7 @@ def test_only_commands_stand_in_boxes() -> None:
     document = example("readiness")
     command = document["facts"][0]["remedy"]
     document["facts"][0]["remedy"] = f"Add a host, then: {command}. Or wait."
-    assert re.findall('class="remedy">(.*?)<', page(document)) == [command]
+    assert re.findall('class="remedy">(.*?)<', render_report_page(document)) == [command]
 
 
 @pytest.mark.parametrize(
@@ -181,26 +181,26 @@ def test_only_commands_stand_in_boxes() -> None:
 def test_a_finding_is_a_sentence_that_keeps_names_and_stands_apart_from_its_remedy(message: str, shown: str) -> None:
     document = example("readiness")
     document["facts"][0].update(message=message, remedy="start it")
-    assert f"<p>{shown}</p><p>Remedy: start it</p>" in page(document)
+    assert f"<p>{shown}</p><p>Remedy: start it</p>" in render_report_page(document)
 
 
 def test_a_real_recovery_with_a_scenario_is_not_called_a_rehearsal() -> None:
     document = {**example("drill"), "scenario": "region_lost"}
-    assert "Rehearsal (region lost)" in page(document)
-    assert "Failover (region lost)" in page({**document, "id": "recovery-1"})
+    assert "Rehearsal (region lost)" in render_report_page(document)
+    assert "Failover (region lost)" in render_report_page({**document, "id": "recovery-1"})
 
 
 def test_a_real_recovery_is_headed_restored_and_only_a_rehearsal_passed() -> None:
     rehearsal = {**example("drill"), "result": "passed", "sentence": "Passed on dr1: it."}
     recovery = {**rehearsal, "id": "recovery-1", "scenario": "corrupted", "sentence": "Restored on dr1: it."}
-    assert "<strong>Restored</strong><span> on dr1" in page(recovery)
-    assert "passed" not in page(recovery).lower()
-    assert "passed" not in page({"kind": "readiness", "drills": [recovery]}).lower()
-    assert "<strong>Passed</strong>" in page(rehearsal)
+    assert "<strong>Restored</strong><span> on dr1" in render_report_page(recovery)
+    assert "passed" not in render_report_page(recovery).lower()
+    assert "passed" not in render_report_page({"kind": "readiness", "drills": [recovery]}).lower()
+    assert "<strong>Passed</strong>" in render_report_page(rehearsal)
 
 
 def test_a_drill_in_the_lab_says_so_at_the_top() -> None:
     document = example("drill")
-    assert "stand-in" not in page(document)
+    assert "stand-in" not in render_report_page(document)
     document["versions"]["node"] = "5.4.2031-standin"
-    assert "not against DSM" in page(document).partition("</header>")[0]
+    assert "not against DSM" in render_report_page(document).partition("</header>")[0]

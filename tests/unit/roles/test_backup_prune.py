@@ -12,7 +12,7 @@ import pytest
 import yaml
 from many_backups import Filler
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import timer_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import check_timer_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
 
@@ -52,6 +52,6 @@ def test_timers_get_every_variable_of_retention_and_none_that_they_would_refuse(
     assert retention <= set(passed)
     given = {"dsm_max_age": "1M", "dsm_backup_grace": "2h", "dsm_keep_history": {"yearly": 1}}
     wish = {"timers": [{"job": "prune"}], "timer_spread": "5M", "timer_variables": given}
-    named = [reason["message"].split()[0] for reason in timer_problems(wish)]
+    named = [reason["message"].split()[0] for reason in check_timer_settings(wish)]
     assert named == ["dsm_max_age", "dsm_keep_history", "backup_store_timer_spread"]
-    assert timer_problems({**wish, "timers": []}) == []
+    assert check_timer_settings({**wish, "timers": []}) == []

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pathlib
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import sentences
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import format_reasons
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
@@ -115,7 +115,7 @@ def test_preflight_tells_what_its_caller_found_among_its_own_reasons_one_a_line(
         ],
     }
     reasons = decide("preflight", {**GOOD, **more}, "__preflight_reasons")["__preflight_reasons"]
-    assert sentences(reasons) == [
+    assert format_reasons(reasons) == [
         "CONFIRM_MISSING: this changes dr1 irreversibly and was not confirmed. What to do: add -e dsm_confirm=dr1.",
         "SOURCE_MISSING: nothing is there. What to do: put it there.",
         "MODULE_SAID: It is gone. What to do: Bring it back.",

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role_options import standing_for
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role_options import map_options_to_variables
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 
@@ -27,7 +27,7 @@ def read_elsewhere(role: Path) -> dict[str, str]:
     """Options that role ``carry_out`` reads for a role, by name, with the variables that they stand for."""
     if "carry_out_entry" not in (role / "tasks" / "main.yml").read_text(encoding="utf-8"):
         return {}
-    found = standing_for(options(role), role.name)
+    found = map_options_to_variables(options(role), role.name)
     return {one["option"]: one["variable"] for one in found}
 
 

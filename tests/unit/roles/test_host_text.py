@@ -44,10 +44,10 @@ def test_a_template_reads_what_other_hosts_have_sent_through_a_filter_of_the_col
 
 @pytest.mark.parametrize("version", ["2.16.3", "2.16.13", "2.17.6", "2.18.0"])
 def test_a_release_without_the_patch_gets_a_note_with_the_patched_ones(version):
-    (note,) = host_text.notes(version)
+    (note,) = host_text.list_unpatched_ansible_notes(version)
     assert version in note and "2.16.14, 2.17.7, 2.18.1" in note
 
 
 @pytest.mark.parametrize("version", ["2.16.14", "2.17.7", "2.18.1", "2.19.0", "2.22.0rc1", "2.23.0.dev0"])
 def test_a_patched_release_gets_none(version):
-    assert host_text.notes(version) == []
+    assert host_text.list_unpatched_ansible_notes(version) == []

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from module_docs import COLLECTION, ROOT, action_groups, documents
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_table import MODULES, Kind
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_table import MODULES, ModuleKind
 
 FILES = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/private/*.yml")]
 INNER = ("tasks", "pre_tasks", "post_tasks", "block", "rescue", "always")
@@ -49,7 +49,7 @@ def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
 
 
 def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:
-    reporting = [module for module, handling in MODULES.items() if handling.kind is Kind.REPORTS]
+    reporting = [module for module, handling in MODULES.items() if handling.kind is ModuleKind.REPORTS]
     for module in reporting:
         for task in tasks_of(module):
             skips = task.get("vars", {}).get("__dsm_skip_if_silent", False)

@@ -304,7 +304,9 @@ def test_a_value_that_only_the_kit_knows_is_valid_yaml() -> None:
 
 def found(hostvars: dict[str, dict[str, Any]], inventories: tuple[str, ...] = (), **used_as: Any) -> dict[str, Any]:
     """The decoded result of the filter."""
-    return dict(json.loads(base64.b64decode(site_data.site(hostvars, used_as, inventories, "dsm.example.com"))))
+    return dict(
+        json.loads(base64.b64decode(site_data.encode_site_data(hostvars, used_as, inventories, "dsm.example.com")))
+    )
 
 
 def test_the_files_of_a_site_are_found_and_its_templates_stay(tmp_path: Path) -> None:
@@ -335,7 +337,7 @@ def test_a_program_on_another_host_is_left_there(tmp_path: Path, where: str) -> 
 
 
 def test_names_become_addresses_because_a_recovery_may_have_no_dns(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(site_data, "_resolved", {"dr1.example.com": "192.0.2.1"}.get)
+    monkeypatch.setattr(site_data, "_resolve_name", {"dr1.example.com": "192.0.2.1"}.get)
     hostvars = {"dr1": {"ansible_host": "dr1.example.com"}, "store": {}}
     dr1, store = found(hostvars, dr_node=["dr1"], store=["store"])["hosts"]
     assert (dr1["address"], dr1["variables"]) == ("192.0.2.1", {"ansible_host": "192.0.2.1"})

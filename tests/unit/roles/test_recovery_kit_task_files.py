@@ -97,7 +97,7 @@ def top(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 
 
 def site_of(top: Path, evaluated: dict[str, Any], **written: Any) -> dict[str, Any]:
-    encoded = site_data.site(Hosts(evaluated, written), {"dr_node": ["dr1"]}, [str(top / "inventory")])
+    encoded = site_data.encode_site_data(Hosts(evaluated, written), {"dr_node": ["dr1"]}, [str(top / "inventory")])
     return dict(json.loads(base64.b64decode(encoded)))
 
 
@@ -149,11 +149,11 @@ def test_a_run_from_the_kit_finds_the_file_and_what_it_includes(
 
     private = opened_elsewhere(top, site, monkeypatch)
     there = name.replace("INVENTORY", f"{private}/inventory/1")
-    path = task_files.path_of(there)
-    assert path == task_files.isolation_file(there) == f"{private}/files{top}/{file}"
-    assert task_files.contents(path).modules[-2:] == ["ansible.builtin.debug", "ping"]
+    path = task_files.find_task_file(there)
+    assert path == task_files.find_isolation_file(there) == f"{private}/files{top}/{file}"
+    assert task_files.scan_task_file(path).modules[-2:] == ["ansible.builtin.debug", "ping"]
     assert Path(path).with_name("vars").joinpath("pool.yml").read_text() == "pool: dsm"
-    assert task_files.path_of("/elsewhere/go.yml") == "/elsewhere/go.yml"
+    assert task_files.find_task_file("/elsewhere/go.yml") == "/elsewhere/go.yml"
 
 
 @pytest.mark.parametrize(
@@ -293,7 +293,7 @@ def test_the_hosts_that_tasks_run_on_are_hosts_of_the_kit(top: Path, step: dict[
     balancer = site["hosts"][-1]
     assert (balancer["name"], balancer["address"], balancer["used_as"]) == ("lb1", "192.0.2.9", ["host_of_task_file"])
     assert (list(site["task_files"]["collections"]), site["gaps"]) == (["community.general"], [])
-    assert kit_task_files.hosts_of(Hosts({STEPS: [step]}, {}), {"dr": ["dr1"]}, ["dr"], []) == ["lb1"]
+    assert kit_task_files.list_delegate_hosts(Hosts({STEPS: [step]}, {}), {"dr": ["dr1"]}, ["dr"], []) == ["lb1"]
 
 
 def test_the_firewall_and_people_need_nothing_and_the_page_says_so(top: Path) -> None:

@@ -12,14 +12,16 @@ import pytest
 from ansible.errors import AnsiblePluginRemovedError
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_regions import against_away_steps
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_regions import check_redirection_home
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import task_files
 
 STEPS = "dsm_open_service_steps"
 
 
 def said(tmp_path: Path, variable: str, value: Any) -> str:
-    return " ".join(f"{one.message} {one.remedy}" for one in task_files.problems(variable, value, [str(tmp_path)]))
+    return " ".join(
+        f"{one.message} {one.remedy}" for one in task_files.check_task_files(variable, value, [str(tmp_path)])
+    )
 
 
 def test_modules_are_found_in_blocks_and_included_files_as_windows_saves_them(tmp_path: Path) -> None:
@@ -27,7 +29,7 @@ def test_modules_are_found_in_blocks_and_included_files_as_windows_saves_them(tm
     text += "  rescue:\n  - debug: {msg: !vault x}\n    with_items: [1]\n    async: 1\n"
     (tmp_path / "own.yml").write_text(text.replace("\n", "\r\n"), "utf-8-sig")
     (tmp_path / "more.yml").write_text("- local_action: command true\n- include_tasks: {file: own.yml}\n")
-    found = task_files.contents(str(tmp_path / "own.yml"))
+    found = task_files.scan_task_file(str(tmp_path / "own.yml"))
     assert [Path(file).name for file in found.files] == ["own.yml", "more.yml"]
     assert found.modules == ["import_tasks", "debug", "command", "include_tasks"]
 
@@ -52,7 +54,7 @@ def test_a_file_that_cannot_run_is_named_with_the_cause(tmp_path: Path, text: st
 def test_each_form_of_an_include_is_followed(tmp_path: Path, argument: str) -> None:
     (tmp_path / "own.yml").write_text(f"- include_tasks: {argument}\n")
     (tmp_path / "more.yml").write_text("- debug: {}\n")
-    assert task_files.contents(str(tmp_path / "own.yml")).modules == ["include_tasks", "debug"]
+    assert task_files.scan_task_file(str(tmp_path / "own.yml")).modules == ["include_tasks", "debug"]
 
 
 def test_a_removed_module_is_a_reason(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -68,7 +70,7 @@ def test_a_removed_module_is_a_reason(tmp_path: Path, monkeypatch: pytest.Monkey
 def test_what_no_rehearsal_can_try_is_named_without_the_arguments(tmp_path: Path) -> None:
     (tmp_path / "own.yml").write_text("- ansible.builtin.uri: {url: x}\n- debug: {}\n")
     steps = [{"tasks": "haproxy"}, {"argv": ["lead", "pl4nted"]}, {"tasks": "by_hand"}, {"tasks": "own.yml"}]
-    assert task_files.untried(steps, [str(tmp_path)])["untried"] == [
+    assert task_files.list_unrehearsed_steps(steps, [str(tmp_path)])["untried"] == [
         "that step 2 redirects clients: no rehearsal runs its command",
         "that people redirect clients by hand, and how long they take",
         "that own.yml can make its changes: it ran in check mode, which skips ansible.builtin.uri",
@@ -86,8 +88,11 @@ def test_mistyped_names_get_the_right_ones(tmp_path: Path) -> None:
 def test_a_failure_shows_no_secret() -> None:
     steps = [{"tasks": "own.yml", "settings": {"api_token": "pl4nted\n", "pool": "dsm"}}]
     looped = {"msg": "One or more items failed", "results": [{"failed": True, "msg": "dsm refuses pl4nted."}, {}]}
-    assert task_files.failure(looped, {"name": "Log in"}, steps) == "the task 'Log in' says: dsm refuses ********."
-    assert "other" not in task_files.failure({"msg": "other"}, {"name": "Log in", "no_log": True}, steps)
+    assert (
+        task_files.describe_task_failure(looped, {"name": "Log in"}, steps)
+        == "the task 'Log in' says: dsm refuses ********."
+    )
+    assert "other" not in task_files.describe_task_failure({"msg": "other"}, {"name": "Log in", "no_log": True}, steps)
 
 
 @pytest.mark.parametrize(
@@ -99,10 +104,10 @@ def test_a_failure_shows_no_secret() -> None:
     ],
 )
 def test_only_steps_that_follow_the_nodes_also_lead_home(steps: list[dict[str, Any]], leads_home: bool) -> None:
-    assert (against_away_steps("dsm1", {"dsm1": steps, "dr1": steps}) == []) is leads_home
+    assert (check_redirection_home("dsm1", {"dsm1": steps, "dr1": steps}) == []) is leads_home
 
 
 def test_what_a_command_isolates_a_command_must_lift() -> None:
     both = {"dsm_isolation": "firewall", "dsm_isolate_argv": ["isolate"]}
-    assert not site_task_files.is_unnecessary("dsm_unisolate_argv", both)
-    assert site_task_files.is_unnecessary("dsm_unisolate_argv", {"dsm_isolation": "firewall"})
+    assert not site_task_files.is_replaced_by_isolation("dsm_unisolate_argv", both)
+    assert site_task_files.is_replaced_by_isolation("dsm_unisolate_argv", {"dsm_isolation": "firewall"})

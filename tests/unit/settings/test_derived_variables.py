@@ -22,20 +22,22 @@ BACKUP = {"scp": {"server_ip": "192.0.2.50", "username": "dsm", "path": "/srv/ba
     ],
 )
 def test_a_node_is_known_by_its_address(known: dict[str, Any], address: str) -> None:
-    assert derived_variables.address("dsm1", known) == address
+    assert derived_variables.derive_host_address("dsm1", known) == address
 
 
 def test_backups_are_where_dsm_delivers_them_unless_the_host_says_otherwise() -> None:
-    found = derived_variables.source("landing", {"dsm_backup": BACKUP})
+    found = derived_variables.derive_backup_source("landing", {"dsm_backup": BACKUP})
     assert found == {"name": "landing", "address": "192.0.2.50", "user": "dsm", "path": "/srv/backup/*"}
-    assert derived_variables.source("landing", {"dsm_backup": BACKUP, "dsm_backup_source": {"path": "/x"}}) == {
-        "path": "/x"
-    }
+    assert derived_variables.derive_backup_source(
+        "landing", {"dsm_backup": BACKUP, "dsm_backup_source": {"path": "/x"}}
+    ) == {"path": "/x"}
     assert (
-        derived_variables.source("landing", {"dsm_backup": BACKUP, "ansible_host": "10.0.0.5"})["address"] == "10.0.0.5"
+        derived_variables.derive_backup_source("landing", {"dsm_backup": BACKUP, "ansible_host": "10.0.0.5"})["address"]
+        == "10.0.0.5"
     )
     assert (
-        derived_variables.source("landing", {"dsm_backup": BACKUP, "ansible_host": "alias"})["address"] == "192.0.2.50"
+        derived_variables.derive_backup_source("landing", {"dsm_backup": BACKUP, "ansible_host": "alias"})["address"]
+        == "192.0.2.50"
     )
     for incomplete in ({}, {"dsm_backup": {"scp": {"server_ip": "192.0.2.50"}}}, {"dsm_backup": "wrong"}):
-        assert derived_variables.source("landing", incomplete) == {}
+        assert derived_variables.derive_backup_source("landing", incomplete) == {}

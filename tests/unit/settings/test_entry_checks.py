@@ -40,13 +40,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 )
 def test_a_wrong_key_is_named(text: str, said: str) -> None:
     ((name, value),) = yaml.safe_load(text).items()
-    assert said in [reason.message for reason in value_checks.wrong(name, value) if reason.hard]
+    assert said in [reason.message for reason in value_checks.check_variable_value(name, value) if reason.hard]
 
 
 def test_a_source_has_the_keys_that_the_roles_take() -> None:
     specs = yaml.safe_load((Path(__file__).parents[3] / "roles/backup_store/meta/argument_specs.yml").read_text())
     keys = specs["argument_specs"]["main"]["options"]["backup_store_sources"]["options"]
-    assert value_checks.wrong("dsm_backup_source", {**dict.fromkeys(keys), "path": "/a/*"}) == []
+    assert value_checks.check_variable_value("dsm_backup_source", {**dict.fromkeys(keys), "path": "/a/*"}) == []
 
 
 @pytest.mark.parametrize(
@@ -63,10 +63,10 @@ def test_a_source_has_the_keys_that_the_roles_take() -> None:
 )
 def test_an_argument_without_quotes_is_doubted_and_a_file_mode_refused(text: str, is_hard: list[bool]) -> None:
     ((name, value),) = yaml.safe_load(text).items()
-    assert [reason.hard for reason in value_checks.wrong(name, value)] == is_hard
+    assert [reason.hard for reason in value_checks.check_variable_value(name, value)] == is_hard
 
 
 def test_a_token_that_ends_with_a_line_break_is_not_printed() -> None:
-    found = command_checks.problems({"dsm_isolate_argv": ["fw", "--token", "sesame\n"]}, [])
+    found = command_checks.check_site_commands({"dsm_isolate_argv": ["fw", "--token", "sesame\n"]}, [])
     assert "dsm_isolate_argv: argument 2 ends with a line break." in [reason.message for reason in found]
     assert "sesame" not in repr(found)

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.retention_mistakes import find_slips
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.retention_mistakes import (
+    check_retention_mistakes,
+)
 
 
 @pytest.mark.parametrize(
@@ -19,10 +21,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
     ],
 )
 def test_a_slip_is_named(given: dict[str, object], said: str) -> None:
-    (reason,) = find_slips(list(given), given)
+    (reason,) = check_retention_mistakes(list(given), given)
     assert said in reason.remedy
 
 
 def test_ordinary_settings_pass() -> None:
     given = {"dsm_max_age": "90m", "dsm_keep": 3, "dsm_keep_within": 30, "dsm_keep_wiped_days": 7, "daily": "own"}
-    assert find_slips([*given, "dsm_keep_note", "keep"], given) == []
+    assert check_retention_mistakes([*given, "dsm_keep_note", "keep"], given) == []

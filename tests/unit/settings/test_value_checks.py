@@ -29,7 +29,7 @@ ROOT = Path(__file__).resolve().parents[3]
     ],
 )
 def test_names_that_yaml_reads_as_true_or_false(name: str, value: Any, typed: str) -> None:
-    assert [(one.code, one.remedy) for one in value_checks.wrong(name, value)] == [
+    assert [(one.code, one.remedy) for one in value_checks.check_variable_value(name, value)] == [
         ("VARIABLE_TYPE", f"put the name in quotes: {typed}")
     ]
 
@@ -38,21 +38,21 @@ def test_names_that_yaml_reads_as_true_or_false(name: str, value: Any, typed: st
     ("name", "value"), [("dsm_datacenter", 1), ("dsm_serial", 12345), ("dsm_labelled", False), ("dsm_keep", 0)]
 )
 def test_a_number_is_a_name_as_well(name: str, value: Any) -> None:
-    assert value_checks.wrong(name, value) == []
+    assert value_checks.check_variable_value(name, value) == []
 
 
 def test_a_serial_number_without_quotes() -> None:
     """YAML reads 0012345 as the octal number 5349."""
-    found = module.reported_identity_reasons({"name": "dr1", "serial": "0012345"}, serial=5349)
+    found = module.check_reported_identity({"name": "dr1", "serial": "0012345"}, serial=5349)
     assert [one.code for one in found] == ["SERIAL_MISMATCH"] and "dsm_serial in quotes" in found[0].remedy
-    assert module.reported_identity_reasons({"name": "dr1", "serial": "5349"}, serial=5349) == []
+    assert module.check_reported_identity({"name": "dr1", "serial": "5349"}, serial=5349) == []
 
 
 @pytest.mark.parametrize(
     "typed", ["STALE, LATE", "stale late", "STALE\nLATE\n", ["STALE, LATE"], ["STALE", " late"], '["STALE", "LATE"]']
 )
 def test_codes_to_accept_as_people_type_them(typed: Any) -> None:
-    assert reasons.codes(typed) == ["STALE", "LATE"]
+    assert reasons.parse_accepted_codes(typed) == ["STALE", "LATE"]
 
 
 def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
@@ -67,10 +67,10 @@ def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
 
 
 def test_lists_as_people_type_them() -> None:
-    assert names.items("keys/first one.pem, keys/second.pem\n") == ["keys/first one.pem", "keys/second.pem"]
-    assert names.items("192.0.2.1:22 192.0.2.2:22", " ,\n") == ["192.0.2.1:22", "192.0.2.2:22"]
-    assert names.items("ssh-ed25519 AAAA a,b", "\n") == ["ssh-ed25519 AAAA a,b"]
-    assert names.items(None) == [] and names.items([{"address": "a"}]) == [{"address": "a"}]
+    assert names.parse_item_list("keys/first one.pem, keys/second.pem\n") == ["keys/first one.pem", "keys/second.pem"]
+    assert names.parse_item_list("192.0.2.1:22 192.0.2.2:22", " ,\n") == ["192.0.2.1:22", "192.0.2.2:22"]
+    assert names.parse_item_list("ssh-ed25519 AAAA a,b", "\n") == ["ssh-ed25519 AAAA a,b"]
+    assert names.parse_item_list(None) == [] and names.parse_item_list([{"address": "a"}]) == [{"address": "a"}]
 
 
 def test_null_and_empty_text_are_not_set_and_zero_and_false_are_values() -> None:
@@ -97,22 +97,26 @@ def test_a_relative_path_starts_beside_the_inventory(tmp_path: Path, monkeypatch
     (inventory / "hosts.yml").touch()
     monkeypatch.chdir(here)
     for source in (inventory, inventory / "hosts.yml"):
-        found = controller_files.paths(["keys/both.pem", "keys/one.pem", "/etc/a.pem", ""], [str(source), "a,b,"])
+        found = controller_files.find_controller_files(
+            ["keys/both.pem", "keys/one.pem", "/etc/a.pem", ""], [str(source), "a,b,"]
+        )
         assert found == [str(inventory / "keys/both.pem"), str(here / "keys/one.pem"), "/etc/a.pem", ""]
-    missing = controller_files.path("none.pem", [str(inventory)])
+    missing = controller_files.find_controller_file("none.pem", [str(inventory)])
     assert missing == f"none.pem (searched in {inventory} and {here})"
-    assert controller_files.path(missing, [str(inventory)]) == missing
+    assert controller_files.find_controller_file(missing, [str(inventory)]) == missing
 
 
 def test_two_hosts_with_one_address() -> None:
-    found = setup_check.alike_problems({"dsm1": ["192.0.2.1", "A1"], "dsm2": ["192.0.2.1/24"], "dsm3": ["192.0.2.3"]})
+    found = setup_check.check_duplicate_hosts(
+        {"dsm1": ["192.0.2.1", "A1"], "dsm2": ["192.0.2.1/24"], "dsm3": ["192.0.2.3"]}
+    )
     assert [(one.code, one.message) for one in found] == [("HOSTS_ALIKE", "dsm1 and dsm2 are both known as 192.0.2.1")]
 
 
 def test_one_data_centre_in_two_spellings() -> None:
-    found = setup_check.place_problems(["paris", "lyon"], {"dr1": "Oslo", "dr2": "oslo"})
+    found = setup_check.check_datacenters(["paris", "lyon"], {"dr1": "Oslo", "dr2": "oslo"})
     assert [one.code for one in found] == ["NAME_SPELLING"]
-    found = setup_check.place_problems(["Paris", "paris"], {})
+    found = setup_check.check_datacenters(["Paris", "paris"], {})
     assert [one.code for one in found] == ["NAME_SPELLING"]
 
 
@@ -127,12 +131,12 @@ def test_one_data_centre_in_two_spellings() -> None:
     ],
 )
 def test_a_mistyped_request_for_an_older_backup_is_not_ignored(given: dict[str, str], is_refused: bool) -> None:
-    similar = {name: given[name] for name in value_checks.like_backup_id(given)}
-    assert bool(value_checks.mistyped_choice(similar)) is is_refused
+    similar = {name: given[name] for name in value_checks.list_backup_id_typos(given)}
+    assert bool(value_checks.check_backup_id_typos(similar)) is is_refused
 
 
 @pytest.mark.parametrize("name", ["dsm_backup_before", "dsm_before", "dsm_restore_point"])
 def test_a_time_under_a_guessed_name_is_refused(name: str) -> None:
-    assert value_checks.like_backup_id([name, "dsm_installed_at"]) == [name]
-    (reason,) = value_checks.mistyped_choice({name: "2026-12-31T17:41:16Z"})
+    assert value_checks.list_backup_id_typos([name, "dsm_installed_at"]) == [name]
+    (reason,) = value_checks.check_backup_id_typos({name: "2026-12-31T17:41:16Z"})
     assert reason.remedy == "write dsm_backup_id"

@@ -45,7 +45,7 @@ SAME, OLD = read(cluster="1", ntp="1"), read(cluster="0", ntp="1")
     ],
 )
 def test_no_file_is_changed_while_two_say_different_things(found: list[dict[str, Any]], told: dict[str, str]) -> None:
-    reasons = config_selection.problems(found, HOSTS, PATH)
+    reasons = config_selection.check_config_files(found, HOSTS, PATH)
     assert [reason["code"] for reason in reasons] == list(told)
     assert all(text in reason["message"] and reason["remedy"] for reason, text in zip(reasons, told.values()))
 
@@ -63,4 +63,4 @@ def test_no_file_is_changed_while_two_say_different_things(found: list[dict[str,
     ],
 )
 def test_one_file_is_applied(found: list[dict[str, Any]], host: str) -> None:
-    assert config_selection.first(found, HOSTS) == host
+    assert config_selection.choose_config_host(found, HOSTS) == host

@@ -263,7 +263,7 @@ CASES = {
 def decided(changes):
     assert set(changes) <= {*WISH, *SEEN}
     wish, seen = ({name: changes.get(name, value) for name, value in known.items()} for known in (WISH, SEEN))
-    return store_setup.plan(wish, seen)
+    return store_setup.plan_store_setup(wish, seen)
 
 
 @pytest.mark.parametrize(("changes", "steps", "codes"), CASES.values(), ids=CASES)

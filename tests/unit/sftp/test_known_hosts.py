@@ -10,14 +10,14 @@ from pathlib import Path
 import paramiko
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.known_hosts import Pinned
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.known_hosts import PinnedHostKeys
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBkQkQ1y8l3cQ3mX9n8mQm5b8o1n7G3q8G6b7Vn3Tq0Y"
 OTHER = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIC2l3cQ3mX9n8mQm5b8o1n7G3q8G6b7Vn3Tq0YBkQkQ1"
 
 
-def lookup(text: str, host: str = "", port: int = 22) -> Pinned:
-    return Pinned(paramiko, "known_hosts", text, host, port)
+def lookup(text: str, host: str = "", port: int = 22) -> PinnedHostKeys:
+    return PinnedHostKeys(paramiko, "known_hosts", text, host, port)
 
 
 def found(text: str, host: str = "", port: int = 22) -> list[paramiko.PKey]:

@@ -12,7 +12,10 @@ from typing import Callable
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.private_keys import load_key, with_certificate
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.private_keys import (
+    list_keys_to_offer,
+    load_private_key,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import load_paramiko
 
 PHRASE = "a phrase"
@@ -33,13 +36,13 @@ def openssl(path: Path, *command: str) -> Path:
 
 def public(path: Path, phrase: str) -> str:
     """Type and public part of a private key after loading it."""
-    key = load_key(load_paramiko(), str(path), phrase)
+    key = load_private_key(load_paramiko(), str(path), phrase)
     return f"{key.get_name()} {key.get_base64()}"
 
 
 def refused(path: Path, phrase: str, code: str) -> str:
     with pytest.raises(Refused) as caught:
-        load_key(load_paramiko(), str(path), phrase)
+        load_private_key(load_paramiko(), str(path), phrase)
     assert caught.value.code == code and caught.value.remedy and PHRASE not in caught.value.message
     return caught.value.message
 
@@ -106,7 +109,7 @@ def test_what_people_take_for_a_private_key_is_named(tmp_path: Path) -> None:
 def test_a_certificate_beside_the_key_is_shown_to_the_host(tmp_path: Path) -> None:
     authority, path = keygen(tmp_path / "ca", "-t", "ed25519"), keygen(tmp_path / "key", "-t", "ecdsa", "-m", "PKCS8")
     subprocess.run(["ssh-keygen", "-q", "-s", str(authority), "-I", "dsm", f"{path}.pub"], check=True)
-    certified, alone = with_certificate(load_key(load_paramiko(), str(path), ""), str(path))
+    certified, alone = list_keys_to_offer(load_private_key(load_paramiko(), str(path), ""), str(path))
     assert certified.public_blob.key_type == "ecdsa-sha2-nistp256-cert-v01@openssh.com"
     assert alone.public_blob is None
 

@@ -16,9 +16,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import s
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import (
     ConnectionLost,
     EndOfFile,
-    Piece,
+    FilePiece,
     ProtocolError,
-    Sftp,
+    SftpSession,
 )
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.sftp.server import FAILED, Server, packet, status, text
 
@@ -27,8 +27,8 @@ def lost(error: BaseException) -> ConnectionLost:
     return ConnectionLost(type(error).__name__)
 
 
-def session(server: Server) -> Sftp:
-    return Sftp(server, lost)
+def session(server: Server) -> SftpSession:
+    return SftpSession(server, lost)
 
 
 @given(st.integers(0, 1_500_000), st.integers(0, 1 << 30))
@@ -47,7 +47,7 @@ def test_a_server_with_short_responses_sends_every_byte_once(most: int) -> None:
 
 def test_several_files_are_under_way_at_the_same_time_and_all_are_closed() -> None:
     server = Server({f"/{number}": bytes(1 << 20) for number in range(20)})
-    left = (Piece(name, at, at + (1 << 17)) for name in server.files for at in range(0, 1 << 20, 1 << 17))
+    left = (FilePiece(name, at, at + (1 << 17)) for name in server.files for at in range(0, 1 << 20, 1 << 17))
     under_way, taken = [], 0
     for _piece, data in session(server).fetch(lambda _longest: next(left, None)):
         taken += len(data)

@@ -20,8 +20,8 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import sftp, ssh, throttle, transfer
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import Item, Link
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.meter import Meter
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import ReconnectingLink, TransferFile
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.meter import TransferMeter
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.sftp.server import Server
 
 CONTENT = random.Random(1).randbytes(300_000)
@@ -41,18 +41,20 @@ class Host:
         after = self.cuts.pop() if self.cuts else 1 << 60
         self.servers.append(Server(self.files, seed=self.seed, hang_up_after=after))
         try:
-            session: Any = sftp.Sftp(self.servers[-1], lambda error: sftp.ConnectionLost(type(error).__name__))
+            session: Any = sftp.SftpSession(self.servers[-1], lambda error: sftp.ConnectionLost(type(error).__name__))
         except EOFError:
             raise sftp.ConnectionLost("during the login") from None
         session.close = lambda: None
         return session
 
 
-def pull(host: Any, directory: Path, workers: int = 1, longer: int = 0, rate: int = 0) -> Meter:
+def pull(host: Any, directory: Path, workers: int = 1, longer: int = 0, rate: int = 0) -> TransferMeter:
     """Fetch all files of a host, and check their copies and hashes."""
-    items = [Item(name, name[1:], sftp.Attributes(len(data) + longer, 0, 1)) for name, data in host.files.items()]
-    meter = Meter(str, rate)
-    sha256 = transfer.Transfer(items, directory, meter).run("backup", Link(host), workers)
+    items = [
+        TransferFile(name, name[1:], sftp.FileAttributes(len(data) + longer, 0, 1)) for name, data in host.files.items()
+    ]
+    meter = TransferMeter(str, rate)
+    sha256 = transfer.Transfer(items, directory, meter).run("backup", ReconnectingLink(host), workers)
     assert {name: (directory / "data" / name[1:]).read_bytes() for name in host.files} == host.files
     assert sha256 == {name[1:]: hashlib.sha256(content).hexdigest() for name, content in host.files.items()}
     return meter
@@ -175,7 +177,7 @@ def test_a_damaged_journal_costs_time_and_nothing_else(tmp_path_factory: pytest.
 
 def test_a_line_every_ten_seconds_and_one_at_the_end(monkeypatch: pytest.MonkeyPatch) -> None:
     said: list[str] = []
-    meter = Meter(said.append)
+    meter = TransferMeter(said.append)
     monkeypatch.setattr(time, "monotonic", lambda: meter.bytes >> 22)
     with meter.timing("backup", 100 << 20):
         for _second in range(25):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import sentences
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import format_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
 
 ONE = {"path": "backup_7.tar.gz", "size": 7, "mtime": 1700000000}
@@ -28,11 +28,11 @@ def keyed(host, port, place, files):
 
 
 def sources(*given, hosts=("landing",), hashes=None, skews=None):
-    return ship_plan.sources(given, hosts, LOGIN, hashes or {}, skews or {})
+    return ship_plan.select_cluster_sources(given, hosts, LOGIN, hashes or {}, skews or {})
 
 
 def hashes(look, *given, answers=()):
-    return ship_plan.hashes(look, given, sources(*given)["managed"], answers)
+    return ship_plan.plan_source_hashes(look, given, sources(*given)["managed"], answers)
 
 
 def test_what_is_sealed_for_whom_comes_from_the_ledger():
@@ -41,7 +41,7 @@ def test_what_is_sealed_for_whom_comes_from_the_ledger():
         "dr1": {**joined, "version": None, "platform_id": "S1"},
         "dr2": {**joined, "version": "5.4", "platform_id": "S2"},
     }
-    assert ship_plan.cluster({"joins": joins}, {"nodes": [{"name": "dr1"}]})["sealed_for"] == [
+    assert ship_plan.build_cluster_options({"joins": joins}, {"nodes": [{"name": "dr1"}]})["sealed_for"] == [
         {"node": "dr1", "platform_id": "S1", "version": "", **joined, "member": True},
         {"node": "dr2", "platform_id": "S2", "version": "5.4", **joined, "member": False},
     ]
@@ -60,7 +60,9 @@ LOST = {"members": [{"name": "fra-dsm1", "addresses": ["192.0.2.11"]}]}
     ],
 )
 def test_the_only_cluster_in_a_store_may_be_another_one(endpoint, same):
-    assert ship_plan.cluster({}, {}, LOST, [endpoint])["cluster"]["members"] == (LOST["members"] if same else [])
+    assert ship_plan.build_cluster_options({}, {}, LOST, [endpoint])["cluster"]["members"] == (
+        LOST["members"] if same else []
+    )
 
 
 SEEN = {"fingerprint": "new", "version": "5.4", "uid": None, "nodes": [{"name": "b"}]}
@@ -90,7 +92,7 @@ CLUSTERS = {
 
 @pytest.mark.parametrize(("folded", "seen", "wanted"), CLUSTERS.values(), ids=CLUSTERS)
 def test_backups_belong_to_the_cluster_that_responds_else_to_the_one_in_the_ledger(folded, seen, wanted):
-    assert ship_plan.cluster(folded, seen)["cluster"] == wanted
+    assert ship_plan.build_cluster_options(folded, seen)["cluster"] == wanted
 
 
 ALONE = {
@@ -106,7 +108,7 @@ ALONE = {
 
 @pytest.mark.parametrize(("folded", "codes"), ALONE.values(), ids=ALONE)
 def test_a_store_by_itself_ships_only_what_no_member_has_to_be_asked_about(folded, codes):
-    reasons = ship_plan.cluster(folded, {})["reasons"]
+    reasons = ship_plan.build_cluster_options(folded, {})["reasons"]
     assert [reason["code"] for reason in reasons] == codes
     assert all(reason["remedy"] for reason in reasons)
     assert all(reason["message"].startswith("dr2 joined") for reason in reasons if reason["code"] != "CLUSTER_UNKNOWN")
@@ -217,7 +219,7 @@ UNHASHED = {
 @pytest.mark.parametrize(("look", "answer", "wanted"), UNHASHED.values(), ids=UNHASHED)
 def test_a_source_that_gave_no_hash_is_told_with_the_reason(look, answer, wanted):
     found = hashes(look, LANDING, LOCAL, answers=[answer] if answer else [])
-    told = sentences(found["reasons"])
+    told = format_reasons(found["reasons"])
     assert len(told) == bool(wanted) and bool(found["found"]) == ("hashes" in (answer or {}))
     for sentence in told:
         assert sentence.startswith("NO_SOURCE_HASH: landing ") and wanted in sentence
@@ -236,20 +238,24 @@ BACKUPS = [shipped("1", already=True), shipped("2", kind="proved"), shipped("3",
 def test_what_is_new_is_verified_also_where_the_module_refused_something():
     good = {"backups": BACKUPS, "cluster_id": "c"}
     results = (good, {"msg": "two had no room", "details": good}, {"msg": "broken"}, {"skipped": True})
-    found = [ship_plan.report(result, "dr1") for result in results]
+    found = [ship_plan.build_shipment_report(result, "dr1") for result in results]
     assert [one["published"] for one in found] == [["2"], ["2"], [], []]
     assert [one["cluster_id"] for one in found] == ["c", "c", "", ""]
 
 
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
-    found = ship_plan.report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
+    found = ship_plan.build_shipment_report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
         "New backups at the sources: 2 of 3, 14 bytes transferred in 1.3 s",
         "2, 7 bytes, stored, dr1 has decrypted it",
         "3, 7 bytes, to be stored, dr1 cannot decrypt it",
     ]
-    assert found["golden"] == ["1", "2"] and ship_plan.report({"backups": BACKUPS}, "dr2")["golden"] == []
-    assert ship_plan.report({"backups": [], "bytes": 0}, "")["lines"] == ["New backups at the sources: 0 of 0"]
+    assert (
+        found["golden"] == ["1", "2"] and ship_plan.build_shipment_report({"backups": BACKUPS}, "dr2")["golden"] == []
+    )
+    assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["lines"] == [
+        "New backups at the sources: 0 of 0"
+    ]
 
 
 def test_what_a_former_production_delivers_is_left_where_it_is():
@@ -261,7 +267,7 @@ def test_what_a_former_production_delivers_is_left_where_it_is():
     old, new = {"address": "192.0.2.50", "path": "/drop/*"}, {"path": "/srv/drop/*"}
 
     def found(*given):
-        told = ship_plan.sources(given, (), {}, {}, {}, folded)
+        told = ship_plan.select_cluster_sources(given, (), {}, {}, {}, folded)
         return [one["path"] for one in told["options"]], [one["code"] for one in told["reasons"]]
 
     # The new production may deliver its first backup to the same place.

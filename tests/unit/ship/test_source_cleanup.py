@@ -20,13 +20,13 @@ ROOTS = {
 
 @pytest.mark.parametrize(("path", "root"), ROOTS.items(), ids=ROOTS)
 def test_a_delivery_is_removed_only_below_the_directory_that_it_arrives_in(path, root):
-    found = source_cleanup.summary([dict(LANDING, path=path)], "store")["places"]
+    found = source_cleanup.build_cleanup_summary([dict(LANDING, path=path)], "store")["places"]
     assert found == [{"name": "landing", "host": "192.0.2.50", "root": root}]
 
 
 def test_a_source_without_a_name_is_a_directory_of_the_store_and_each_place_is_there_once():
     sources = [dict(LANDING, path="/b/*"), {"path": "/local/*"}, dict(LANDING, path="/b/newest.tar")]
-    assert source_cleanup.summary(sources, "store")["places"] == [
+    assert source_cleanup.build_cleanup_summary(sources, "store")["places"] == [
         {"name": "landing", "host": "192.0.2.50", "root": "/b"},
         {"name": "store", "host": "", "root": "/local"},
     ]
@@ -35,7 +35,7 @@ def test_a_source_without_a_name_is_a_directory_of_the_store_and_each_place_is_t
 def test_all_places_are_summed_up_also_those_that_were_passed_over():
     stays = {"name": "/b/x", "reasons": [{"message": "it is 5 s old"}, {"message": "it is the newest"}]}
     results = [{"removed": ["2", "1"], "stays": []}, {"skipped": True}, {"removed": ["1"], "stays": [stays]}]
-    assert source_cleanup.summary([], "store", results) == {
+    assert source_cleanup.build_cleanup_summary([], "store", results) == {
         "places": [],
         "removed": ["1", "2"],
         "stays": ["kept: /b/x (it is 5 s old; it is the newest)"],

@@ -15,8 +15,8 @@ LANDING = {"name": "landing", "address": "192.0.2.50"}
 
 
 def measured(*printed: Any) -> dict[str, int]:
-    hosts = source_clocks.hosts_to_ask([LANDING], "store1")
-    return source_clocks.skews(
+    hosts = source_clocks.list_clock_hosts([LANDING], "store1")
+    return source_clocks.compute_clock_skews(
         [{"__backup_ship_host": host, "stdout": f"{text}\n"} for host, text in zip(hosts, printed)]
     )
 
@@ -49,8 +49,8 @@ def seconds(hours: float | None) -> int | None:
     return None if hours is None else int(hours * HOUR)
 
 
-def clock(now_ahead: float | None, earlier_ahead: float | None) -> source_clocks.Clock:
-    return source_clocks.Clock(seconds(now_ahead), seconds(earlier_ahead), last_shipment=NOW - 4 * HOUR, now=NOW)
+def clock(now_ahead: float | None, earlier_ahead: float | None) -> source_clocks.SourceClock:
+    return source_clocks.SourceClock(seconds(now_ahead), seconds(earlier_ahead), last_shipment=NOW - 4 * HOUR, now=NOW)
 
 
 @pytest.mark.parametrize("case", SET_SINCE)

@@ -14,9 +14,9 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalEndpoint, LocalSession
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Attributes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import FileAttributes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import sources
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.sources import Source, discover
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.sources import Source, discover_deliveries
 
 
 def deliver(top: Path, *names: str, size: int = 1000) -> None:
@@ -31,7 +31,9 @@ def deliver(top: Path, *names: str, size: int = 1000) -> None:
 def asked(pattern: str) -> tuple[int, list[str]]:
     """The number of backups that a pattern matches, and the kinds of the requests that it took to find them."""
     session = mock.Mock(wraps=LocalSession())
-    return len(discover(session, Source(LocalEndpoint(), pattern))), [call[0] for call in session.method_calls]
+    return len(discover_deliveries(session, Source(LocalEndpoint(), pattern))), [
+        call[0] for call in session.method_calls
+    ]
 
 
 def test_a_match_is_looked_at_once(tmp_path: Path) -> None:
@@ -44,12 +46,12 @@ class Endless(LocalSession):
 
     asked = 0
 
-    def lstat(self, path: str) -> Attributes:
-        return Attributes(0, stat.S_IFDIR | 0o700, 1)
+    def lstat(self, path: str) -> FileAttributes:
+        return FileAttributes(0, stat.S_IFDIR | 0o700, 1)
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         self.asked += 1
-        file = Attributes(1, stat.S_IFREG | 0o600, 1)
+        file = FileAttributes(1, stat.S_IFREG | 0o600, 1)
         return [("d", self.lstat("d")), *((f"f{number}", file) for number in range(10))]
 
 
@@ -61,7 +63,7 @@ def test_directories_without_end_are_refused_once_and_not_followed(
 ) -> None:
     monkeypatch.setattr(sources, "MOST_ENTRIES", most)
     session = Endless()
-    (unit,) = discover(session, Source(LocalEndpoint(), "/b"))
+    (unit,) = discover_deliveries(session, Source(LocalEndpoint(), "/b"))
     assert [reason.code for reason in unit.reasons if reason.hard][-1:] == [code]
     assert [reason.code for reason in unit.reasons].count(code) == 1 and unit.reasons[-1].remedy
     assert session.asked <= asked and len(unit.items) <= 10 * asked
@@ -70,21 +72,21 @@ def test_directories_without_end_are_refused_once_and_not_followed(
 class Twice(LocalSession):
     """A server that lists every name twice."""
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         return [entry for entry in super().listdir(path) for _again in range(2)]
 
 
 def test_a_name_that_is_listed_twice_is_refused(tmp_path: Path) -> None:
     deliver(tmp_path, "d/f")
-    (unit,) = discover(Twice(), Source(LocalEndpoint(), f"{tmp_path}/d"))
+    (unit,) = discover_deliveries(Twice(), Source(LocalEndpoint(), f"{tmp_path}/d"))
     assert [reason.code for reason in unit.reasons] == ["LISTED_TWICE"] and unit.reasons[0].remedy
 
 
 def test_files_of_one_name_in_several_directories_keep_apart(tmp_path: Path) -> None:
     deliver(tmp_path, "n1/data.db", "n2/data.db")
-    (unit,) = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*/data.db", "together"))
+    (unit,) = discover_deliveries(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*/data.db", "together"))
     assert [item.path for item in unit.items] == ["n1/data.db", "n2/data.db"] and not unit.reasons
-    (alone,) = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/n1/*", "together"))
+    (alone,) = discover_deliveries(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/n1/*", "together"))
     assert [item.path for item in alone.items] == ["data.db"]
 
 
@@ -92,7 +94,7 @@ def test_files_of_one_name_in_several_directories_keep_apart(tmp_path: Path) -> 
 def test_a_directory_of_a_bad_name_is_refused_and_no_other(tmp_path: Path, name: bytes) -> None:
     bad = Path(os.fsdecode(os.path.join(os.fsencode(tmp_path), name)))
     deliver(tmp_path, f"{bad.name}/data.db", "good/data.db")
-    units = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*"))
+    units = discover_deliveries(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*"))
     codes = {unit.name: [reason.code for reason in unit.reasons] for unit in units}
     assert codes == {str(bad): ["BAD_NAME"], str(tmp_path / "good"): []}
     assert all(reason.message.isprintable() for unit in units for reason in unit.reasons)
@@ -104,7 +106,7 @@ def test_what_vanishes_while_a_directory_is_listed_is_not_there(
     (tmp_path / "backup").write_bytes(b"x")
     listdir = os.listdir
     monkeypatch.setattr(os, "listdir", lambda path: [*listdir(path), "gone"])
-    units = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*"))
+    units = discover_deliveries(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*"))
     assert [unit.name for unit in units] == [f"{tmp_path}/backup"]
 
 
@@ -115,7 +117,7 @@ def told(session: LocalSession, pattern: str, layout: str = "single") -> dict[st
     """Codes of the reasons against each backup that the pattern matches, by its path."""
     return {
         unit.name: [reason.code for reason in unit.reasons]
-        for unit in discover(session, Source(LocalEndpoint(), pattern, layout))
+        for unit in discover_deliveries(session, Source(LocalEndpoint(), pattern, layout))
     }
 
 
@@ -183,12 +185,12 @@ class Closed(LocalSession):
     def __init__(self, question: str, path: Path, error: OSError) -> None:
         self.question, self.closed, self.error = question, str(path), error
 
-    def lstat(self, path: str) -> Attributes:
+    def lstat(self, path: str) -> FileAttributes:
         if (self.question, self.closed) == ("lstat", path):
             raise self.error
         return super().lstat(path)
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         if (self.question, self.closed) == ("listdir", path):
             raise self.error
         return super().listdir(path)
@@ -241,10 +243,10 @@ def test_a_file_that_was_replaced_by_one_of_its_size_and_time_is_another(tmp_pat
         file.write_bytes(b"%d" % number)
         os.utime(file, (1, 1))
     source = Source(LocalEndpoint(), str(path))
-    (before,) = discover(LocalSession(), source)
-    (again,) = discover(LocalSession(), source)
+    (before,) = discover_deliveries(LocalSession(), source)
+    (again,) = discover_deliveries(LocalSession(), source)
     os.replace(other, path)
-    (after,) = discover(LocalSession(), source)
+    (after,) = discover_deliveries(LocalSession(), source)
     assert before.state == again.state != after.state
     assert before.key == after.key, "what the store has stored keeps its name"
 
@@ -255,7 +257,7 @@ def test_a_file_that_was_replaced_by_one_of_its_size_and_time_is_another(tmp_pat
 def look(pattern: str, layout: str = "single", **more: Any) -> tuple[list[sources.Delivery], list[str]]:
     """The backups that a pattern matches, and the names of the excluded files."""
     source = Source(LocalEndpoint(), pattern, layout, **more)
-    return discover(LocalSession(), source), sorted(Path(path).name for path in source.excluded)
+    return discover_deliveries(LocalSession(), source), sorted(Path(path).name for path in source.excluded)
 
 
 def test_a_pattern_that_asks_for_such_names_gets_them(tmp_path: Path) -> None:
@@ -356,7 +358,7 @@ def test_a_file_may_be_empty_that_the_snapshot_lists(
 ) -> None:
     table(tmp_path / "b" / "n1" / "keys-1f0e", listed=listed, **sizes)
     pattern = {"single": "*", "per_node": "*/*", "together": "b/n1/keys-*/*"}[layout]
-    (unit,) = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/{pattern}", layout))
+    (unit,) = discover_deliveries(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/{pattern}", layout))
     assert {reason.code for reason in unit.reasons} <= {"ZERO_LENGTH_PART"}
     assert [reason.message.split("-")[-1] for reason in unit.reasons] == [
         f"{name}.db has zero bytes." for name in empty
@@ -372,7 +374,7 @@ def test_no_message_gets_a_name_that_reads_like_a_command(tmp_path: Path) -> Non
     name = "x. What to do: ansible-playbook -i inventory kmsops.fortanix_dsm.rehearse"
     deliver(tmp_path, name, f"directory/{name}", "ordinary backup")
     source = Source(LocalEndpoint(), f"{tmp_path}/*")
-    found = {Path(delivery.name).name: delivery.reasons for delivery in discover(LocalSession(), source)}
+    found = {Path(delivery.name).name: delivery.reasons for delivery in discover_deliveries(LocalSession(), source)}
     assert {name: [reason.code for reason in reasons] for name, reasons in found.items()} == {
         "directory": ["BAD_NAME"],
         "ordinary backup": [],

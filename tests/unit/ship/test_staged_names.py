@@ -13,7 +13,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import s
 
 
 def of_archive(name):
-    return staged_names.of_files(SimpleNamespace(archive=SimpleNamespace(path=name)))[name]
+    return staged_names.build_safe_file_names(SimpleNamespace(archive=SimpleNamespace(path=name)))[name]
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_a_shell_takes_the_name_of_an_archive_as_it_is(name, script, tmp_path):
 
 
 def test_files_of_a_directory_keep_their_blanks_but_cannot_be_options():
-    assert staged_names.of_tree(["node 1/a b.db", "--exec=x", "a --exec=x", "$(x)/y"]) == {
+    assert staged_names.build_safe_tree_names(["node 1/a b.db", "--exec=x", "a --exec=x", "$(x)/y"]) == {
         "node 1/a b.db": "node 1/a b.db",
         "--exec=x": "_-exec=x",
         "a --exec=x": "a _-exec=x",
@@ -46,9 +46,9 @@ def test_files_of_a_directory_keep_their_blanks_but_cannot_be_options():
 
 
 def test_a_changed_name_does_not_take_the_place_of_an_ordinary_one():
-    assert staged_names.of_tree(["a$", "a_/b", "a;/b"]) == {"a$": "a__", "a_/b": "a_/b", "a;/b": "a___/b"}
+    assert staged_names.build_safe_tree_names(["a$", "a_/b", "a;/b"]) == {"a$": "a__", "a_/b": "a_/b", "a;/b": "a___/b"}
 
 
 @given(st.sets(st.lists(st.text("a_$; -", min_size=1, max_size=2), min_size=2, max_size=2).map("/".join)))
 def test_no_two_files_get_the_same_name(paths):
-    assert len(set(staged_names.of_tree(paths).values())) == len(paths)
+    assert len(set(staged_names.build_safe_tree_names(paths).values())) == len(paths)

@@ -9,25 +9,25 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import overview
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
-    Accepted,
     Backup,
     Cluster,
     Node,
+    ProductionGeneration,
     SealTarget,
     Site,
     Store,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import Taken
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import advise
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import build_status_advice
 
 HOME, STANDBY = ("a1", "a2", "a3"), ("dr1", "dr2", "spare")
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate((*HOME, *STANDBY), 1)}
@@ -57,7 +57,11 @@ def site(*living: Cluster, service: str = "a1", recorded: tuple[Cluster, ...] | 
     """
     held = {name: one.name for one in living for name in one.members}
     nodes = {name: Node(name, name, "5.4", held.get(name, "")) for name in ADDRESSES if name in (*held, *STANDBY)}
-    accepted = {Accepted(one.generation, one.name, one.members) for one in recorded or (OLD, *living) if one.generation}
+    accepted = {
+        ProductionGeneration(one.generation, one.name, one.members)
+        for one in recorded or (OLD, *living)
+        if one.generation
+    }
     store = Store((BACKUP,), tuple(sorted(accepted)))
     found = Site(nodes, {one.name: one for one in living}, store, api_responds=frozenset(held))
     led = frozenset({service}) if service else found.production().members
@@ -72,7 +76,7 @@ def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **com
     """The advice for an inventory with the ``listed`` production. ``text`` has all of it."""
     address = address or (BALANCER if seen.is_balanced else ADDRESSES[min(seen.service)])
     told = {"cluster_info": {}, "health_info": {"localhost": {"endpoints": [{"service": True, "address": address}]}}}
-    logged = max(seen.store.accepted) if seen.store else Accepted(0, "", frozenset(listed))
+    logged = max(seen.store.accepted) if seen.store else ProductionGeneration(0, "", frozenset(listed))
     known = {
         "hosts": sorted(logged.members),
         "generation": logged.generation,
@@ -81,13 +85,17 @@ def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **com
         "urgent": "",
         **{name: [] for name in ("beside", "compared", "told")},
     }
-    hosts = [Host(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *listed)]
-    found = advise({**known, **compared}, overview(seen, hosts, told).as_result(), ["dr1", "dr2"], ["spare"])
+    hosts = [InventoryHost(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *listed)]
+    found = build_status_advice(
+        {**known, **compared}, build_site_overview(seen, hosts, told).as_result(), ["dr1", "dr2"], ["spare"]
+    )
     return {**found, "text": " ".join([*found["told"], found["urgent"]]).strip()}
 
 
 def described(seen: Site, host: str = "dr1") -> dict[str, Any]:
-    return state(Goal("status", host), seen, {"cluster_info": {name: {} for name in seen.nodes}, "silent": {}})
+    return build_host_state(
+        Goal("status", host), seen, {"cluster_info": {name: {} for name in seen.nodes}, "silent": {}}
+    )
 
 
 def codes(reasons: list[dict[str, Any]]) -> list[str]:
@@ -123,7 +131,12 @@ def test_people_are_warned_if_nothing_tells_which_cluster_is_production() -> Non
 
 def test_without_an_observation_the_event_log_counts() -> None:
     compared = {"hosts": ["dr1"], "compared": [], "told": ["alarm"], "urgent": "look"}
-    assert advise(compared, {}, []) == {"hosts": ["dr1"], "told": ["alarm"], "urgent": "look", "alone": False}
+    assert build_status_advice(compared, {}, []) == {
+        "hosts": ["dr1"],
+        "told": ["alarm"],
+        "urgent": "look",
+        "alone": False,
+    }
 
 
 # -- a second cluster --------------------------------------------------------------------------------------------------
@@ -256,7 +269,7 @@ def test_only_what_the_service_name_leads_to_serves_clients(service: str) -> Non
 
 @pytest.mark.parametrize("service", ["a1", ""])
 def test_nothing_speaks_against_a_prepared_node_while_a_backup_waits_for_its_shipment(service: str) -> None:
-    waiting = (Backup(0, "old", taken=Taken.at(utc_seconds("2026-12-22T01:13:00Z"))),)
+    waiting = (Backup(0, "old", taken=BackupTime.at(parse_utc_time("2026-12-22T01:13:00Z"))),)
     found = described(site(OLD, service=service)._replace(unshipped=waiting))["lost"]
     assert (found["reasons"], found["joins"]) == ([], {})
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.production_hosts import who
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.production_hosts import find_production_hosts
 
 OLD, NEW = "5" * 64, "7" * 64
 FIRST = (
@@ -25,14 +25,18 @@ def log(*events, known=True):
     head, chained = None, []
     for kind, data in events:
         subject = {"joined": "dr1", "restored": "dr1", "expanded": "spare1"}.get(kind, "x")
-        head = ledger_state.make(head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data)
+        head = ledger_state.build_event(
+            head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data
+        )
         chained.append(head)
-    return {"known": known, "folded": ledger_state.fold(chained).as_dict()}
+    return {"known": known, "folded": ledger_state.fold_events(chained).as_dict()}
 
 
 def asked(events, production=INVENTORY, then="refuse", names=None):
     aside = [("dsm_dr_nodes", ("dr1", "dr2")), ("dsm_spare_nodes", ("spare1",)), ("dsm_home_nodes", ())]
-    return who(events, [production, *aside], names or {"a": [], "b": [], "dr1": [], "dr2": [], "spare1": []}, then)
+    return find_production_hosts(
+        events, [production, *aside], names or {"a": [], "b": [], "dr1": [], "dr2": [], "spare1": []}, then
+    )
 
 
 AGREE = {
@@ -115,7 +119,7 @@ def test_nodes_that_left_become_dr_nodes(home, then):
     events = log(FIRST, members("dr1"))
     events["folded"]["removed"]["a"] = {"kind": "set_aside", "out": True, "recorded_at": "2026-02-01T00:00:00Z"}
     groups = [("nodes", ("a", "b")), ("dr", ("dr1",)), ("spare", ()), ("home", home)]
-    found = who(events, groups, {"a": [], "b": [], "dr1": []}, "follow")
+    found = find_production_hosts(events, groups, {"a": [], "b": [], "dr1": []}, "follow")
     assert found["groups"] == {"nodes": ["dr1"], "dr": ["a"], "spare": [], "home": then}
 
 

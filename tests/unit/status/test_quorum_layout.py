@@ -81,7 +81,7 @@ def named(sizes: Sequence[int]) -> dict[str, int]:
     return {f"dc{site}": size for site, size in enumerate(sizes)}
 
 
-def told(found: layouts.Strength) -> tuple[int, int, int, tuple[str, ...]]:
+def told(found: layouts.LayoutStrength) -> tuple[int, int, int, tuple[str, ...]]:
     return found.nodes, found.datacenters, found.everything, found.critical
 
 
@@ -98,7 +98,7 @@ def told(found: layouts.Strength) -> tuple[int, int, int, tuple[str, ...]]:
     ],
 )
 def test_a_scenario_of_the_read_only_article(sizes: Sizes, lost: tuple[str, ...], state: str) -> None:
-    assert layouts.Loss(lost, state) in layouts.losses(named(sizes), labelled=True)
+    assert layouts.DatacenterLoss(lost, state) in layouts.list_datacenter_losses(named(sizes), labelled=True)
 
 
 def test_every_failure_of_every_layout_up_to_nine_nodes_has_the_predicted_effect() -> None:
@@ -107,7 +107,7 @@ def test_every_failure_of_every_layout_up_to_nine_nodes_has_the_predicted_effect
         names = named(sizes)
         sites = [name for name, size in names.items() for _ in range(size)]
         predicted = {
-            counts: layouts.state(names, labelled, dict(zip(names, counts)))
+            counts: layouts.predict_cluster_state(names, labelled, dict(zip(names, counts)))
             for counts in itertools.product(*(range(size + 1) for size in sizes))
         }
         for failed, state in every_failure(sizes, labelled).items():
@@ -121,12 +121,12 @@ def test_no_smaller_failure_stops_a_layout_than_the_one_that_is_told() -> None:
     for sizes, labelled in all_layouts(9):
         nodes, datacenters, everything, critical = weakest(sizes, labelled)
         expected = (nodes, datacenters, everything, tuple(f"dc{site}" for site in critical))
-        assert told(layouts.strength(named(sizes), labelled)) == expected, (sizes, labelled)
+        assert told(layouts.compute_layout_strength(named(sizes), labelled)) == expected, (sizes, labelled)
 
 
 def test_lost_data_centres_leave_what_is_told() -> None:
     for sizes, labelled in all_layouts(9):
-        losses = layouts.losses(named(sizes), labelled)
+        losses = layouts.list_datacenter_losses(named(sizes), labelled)
         for lost, state in losses:
             sites = [int(name[2:]) for name in lost]
             assert state == every_failure(sizes, labelled)[nodes_of(sizes, sites)], (sizes, labelled, lost)
@@ -148,7 +148,7 @@ def test_a_node_more_less_or_elsewhere_has_the_effect_that_is_told() -> None:
     for sizes, labelled in all_layouts(8):
         site = {**{f"dc{index}": index for index in range(len(sizes))}, layouts.NEW: len(sizes), "": None}
         seen = set()
-        for kind, source, target, then in layouts.changes(named(sizes), labelled):
+        for kind, source, target, then in layouts.list_layout_changes(named(sizes), labelled):
             nodes, datacenters, everything, critical = weakest(after(sizes, site[source], site[target]), labelled)
             assert told(then)[:3] == (nodes, datacenters, everything), (sizes, labelled, kind, source, target)
             assert len(then.critical) == len(critical)
@@ -173,7 +173,7 @@ def test_no_place_for_the_next_node_is_better_than_the_one_that_is_told() -> Non
 
     for sizes, labelled in all_layouts(8):
         for new in (True, False):
-            (place,), weaker = layouts.best_places(named(sizes), labelled, 1, new)
+            (place,), weaker = layouts.choose_best_datacenters(named(sizes), labelled, 1, new)
             chosen = len(sizes) if place == layouts.NEW else int(place[2:])
             best = max(worth(after(sizes, None, site), labelled) for site in range(len(sizes) + new))
             assert worth(after(sizes, None, chosen), labelled) == best, (sizes, labelled, new)
@@ -181,11 +181,11 @@ def test_no_place_for_the_next_node_is_better_than_the_one_that_is_told() -> Non
 
 
 def test_a_node_is_not_added_where_most_of_them_are_already() -> None:
-    assert layouts.best_places(named((4, 1, 1)), True, 1, new=False).places == ("dc1",)
+    assert layouts.choose_best_datacenters(named((4, 1, 1)), True, 1, new=False).places == ("dc1",)
 
 
 def test_a_fourth_node_makes_three_data_centres_weaker_unless_it_gets_its_own() -> None:
     three = named((1, 1, 1))
-    assert layouts.best_places(three, True, 1, new=True) == ((layouts.NEW,), False)
-    assert layouts.best_places(three, True, 1, new=False) == (("dc0",), True)
-    assert layouts.best_places(three, True, 2, new=False) == (("dc0", "dc1"), False)
+    assert layouts.choose_best_datacenters(three, True, 1, new=True) == ((layouts.NEW,), False)
+    assert layouts.choose_best_datacenters(three, True, 1, new=False) == (("dc0",), True)
+    assert layouts.choose_best_datacenters(three, True, 2, new=False) == (("dc0", "dc1"), False)

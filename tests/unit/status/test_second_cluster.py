@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.second_cluster import beside
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.second_cluster import find_second_cluster
 
 OLD, NEW, DRILL = "5" * 64, "7" * 64, "9" * 64
 ADDRESSES = {"a": "192.0.2.1", "b": "192.0.2.2", "c": "192.0.2.3", "dr1": "203.0.113.11"}
@@ -32,21 +32,23 @@ GROWN = ("observed_members", "x", {"fingerprint": NEW, "members": nodes("dr1", "
 def log(*events: tuple[str, str, dict[str, Any]]) -> EventLog:
     head, chained = None, []
     for kind, subject, data in events:
-        head = ledger_state.make(head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data)
+        head = ledger_state.build_event(
+            head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data
+        )
         chained.append(head)
-    return EventLog(ledger_state.fold(chained).as_dict())
+    return EventLog(ledger_state.fold_events(chained).as_dict())
 
 
 def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> str:
     """What is said when these hosts respond, and when they report these fingerprints."""
-    endpoints = beside(events, {"rack-a": ["a"]}, (), ())["clusters"]
+    endpoints = find_second_cluster(events, {"rack-a": ["a"]}, (), ())["clusters"]
     found = [dict(one, state=states.get(one["name"], "unreachable")) for one in endpoints]
     read = [
         {"__dsm_endpoint": one, "membership": "member", "fingerprint": holds[one["name"]]}
-        for one in beside(events, {}, found, ())["unidentified"]
+        for one in find_second_cluster(events, {}, found, ())["unidentified"]
         if one["name"] in holds
     ]
-    return " ".join(beside(events, {}, found, read)["told"])
+    return " ".join(find_second_cluster(events, {}, found, read)["told"])
 
 
 REPLACED = (FIRST, RESTORED, ACCEPTED)

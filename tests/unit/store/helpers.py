@@ -8,8 +8,8 @@ import json
 from pathlib import Path
 from typing import Any, Callable
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import digest
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import Event, Record, make
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import hash_json
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import Event, Record, build_event
 
 NOW = "2026-11-22T00:53:00Z"
 
@@ -18,7 +18,9 @@ def chain(*events: Record) -> list[Event]:
     """Events in a valid hash chain."""
     made: list[Event] = []
     for kind, subject, data in events:
-        made.append(make(made[-1] if made else None, time=NOW, run_id="run-1", kind=kind, subject=subject, data=data))
+        made.append(
+            build_event(made[-1] if made else None, time=NOW, run_id="run-1", kind=kind, subject=subject, data=data)
+        )
     return made
 
 
@@ -31,7 +33,7 @@ def changed(document: bytes, change: Callable[[dict[str, Any]], object]) -> byte
     value = json.loads(document)
     del value["checksum"]
     change(value)
-    return json.dumps({**value, "checksum": digest(value)}).encode()
+    return json.dumps({**value, "checksum": hash_json(value)}).encode()
 
 
 def files(store: Path) -> dict[str, bytes]:

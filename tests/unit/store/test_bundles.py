@@ -17,8 +17,11 @@ from store_runs import prune, verify
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundle_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put, states
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import (
+    read_bundle_states,
+    store_bundle_file,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_store_info
 
 ROOT = Path(__file__).resolve().parents[3]
 BOTH = ["config", "secrets"]
@@ -36,11 +39,11 @@ def filler(tmp_path: Path) -> Filler:
 def escrow(filler: Filler, part: str, content: bytes = PEM, write: bool = True) -> Any:
     source = filler.path.parent.parent / part
     source.write_bytes(content)
-    return put(store_of(filler), part, str(source), FINGERPRINT, "run-1", write)
+    return store_bundle_file(store_of(filler), part, str(source), FINGERPRINT, "run-1", write)
 
 
 def listed(filler: Filler, require: list[str]) -> list[tuple[bool, list[str]]]:
-    backups = info(str(filler.path.parent), "", "", False, require)["backups"]
+    backups = read_store_info(str(filler.path.parent), "", "", False, require)["backups"]
     return [(item["complete"], [reason["code"] for reason in item["reasons"]]) for item in backups]
 
 
@@ -78,7 +81,7 @@ def test_each_part_missing_in_turn_is_incomplete(
     assert verified(filler, BOTH) == ["INCOMPLETE"] and verified(filler, [one for one in BOTH if one != part]) == []
     if seen_when == "listed":
         assert listed(filler, BOTH) == [(False, ["INCOMPLETE"])] * 4
-        assert "  incomplete  " in info(str(filler.path.parent), "", "", False, BOTH)["table"][1]
+        assert "  incomplete  " in read_store_info(str(filler.path.parent), "", "", False, BOTH)["table"][1]
     assert listed(filler, []) == [(True, [])] * 4
 
 
@@ -91,18 +94,18 @@ def test_what_is_incomplete_does_not_count(filler: Filler) -> None:
 
 def test_the_same_again_is_no_news_and_another_one_counts(filler: Filler) -> None:
     before, predicted = escrow(filler, "config", write=False)
-    assert before is None and states(store_of(filler))[FINGERPRINT]["config"] == "missing"
+    assert before is None and read_bundle_states(store_of(filler))[FINGERPRINT]["config"] == "missing"
     _before, first = escrow(filler, "config")
-    assert first.sha256 == predicted.sha256 and states(store_of(filler))[FINGERPRINT]["config"] == "ok"
+    assert first.sha256 == predicted.sha256 and read_bundle_states(store_of(filler))[FINGERPRINT]["config"] == "ok"
     before, again = escrow(filler, "config")
     assert before == again == first
     _before, second = escrow(filler, "config", PEM + b"\n")
     assert second.id > first.id
     shutil.rmtree(filler.path / "config" / first.id)
-    assert states(store_of(filler))[FINGERPRINT] == {"config": "ok", "secrets": "missing"}
+    assert read_bundle_states(store_of(filler))[FINGERPRINT] == {"config": "ok", "secrets": "missing"}
     flip(filler.path / "config" / second.id)
     _before, third = escrow(filler, "config", PEM + b"\n")
-    assert third.id > second.id and states(store_of(filler))[FINGERPRINT]["config"] == "ok"
+    assert third.id > second.id and read_bundle_states(store_of(filler))[FINGERPRINT]["config"] == "ok"
 
 
 @pytest.mark.parametrize(
@@ -123,13 +126,13 @@ def test_what_is_no_bundle_of_this_cluster_does_not_come_in(
     make(tmp_path / "source")
     fingerprint = "ab" * 32 if code == "UNKNOWN_GENERATION" else FINGERPRINT
     with pytest.raises(DsmError) as caught:
-        put(store_of(filler), "secrets", str(tmp_path / "source"), fingerprint, "", True)
+        store_bundle_file(store_of(filler), "secrets", str(tmp_path / "source"), fingerprint, "", True)
     assert caught.value.code == code and caught.value.remedy and not (filler.path / "secrets").exists()
 
 
 def test_a_file_where_the_bundles_belong_holds_none_and_is_in_the_way(filler: Filler) -> None:
     (filler.path / "config").write_bytes(b"")
-    assert states(store_of(filler))[FINGERPRINT] == {"config": "missing", "secrets": "missing"}
+    assert read_bundle_states(store_of(filler))[FINGERPRINT] == {"config": "missing", "secrets": "missing"}
     assert all(not complete for complete, _codes in listed(filler, ["config"]))
     assert verified(filler, ["config"]) == ["INCOMPLETE"]
     with pytest.raises(DsmError) as caught:
@@ -138,7 +141,7 @@ def test_a_file_where_the_bundles_belong_holds_none_and_is_in_the_way(filler: Fi
         caught.value
     )
     escrow(filler, "secrets")
-    assert states(store_of(filler))[FINGERPRINT]["secrets"] == "ok"
+    assert read_bundle_states(store_of(filler))[FINGERPRINT]["secrets"] == "ok"
 
 
 @pytest.mark.parametrize("form", ["PEM", "DER"])
@@ -181,13 +184,13 @@ def test_each_person_opens_a_bundle_with_every_command_that_is_printed(tmp_path:
 )
 def test_a_bundle_that_is_not_understood_or_of_another_generation_is_missing(filler: Filler, change: Any) -> None:
     resealed(filler.path / "config" / escrow(filler, "config")[1].id / "part.json", **change)
-    assert states(store_of(filler))[FINGERPRINT]["config"] == "missing"
+    assert read_bundle_states(store_of(filler))[FINGERPRINT]["config"] == "missing"
 
 
 def test_the_data_that_failed_are_a_part_that_is_missing(filler: Filler) -> None:
     shutil.rmtree(filler.backups / filler.ids[0] / "data")
     verify(filler)
-    said = info(str(filler.path.parent), "", "")
+    said = read_store_info(str(filler.path.parent), "", "")
     told = said["backups"][0]
     assert (told["verdict"], told["complete"], told["parts"]["data"]) == ("failed", False, "failed")
     assert " incomplete " not in said["table"][1]

@@ -83,7 +83,7 @@ def arrived(filler: Filler) -> Manifest:
     """A backup that was transferred completely into a store without backups, and is not published yet."""
     name = filler.publish(files=FILES, sealed=())
     filler.close()
-    manifest = store_of(filler).published(name)
+    manifest = store_of(filler).require_manifest(name)
     incoming = filler.path / "incoming" / name
     incoming.mkdir(parents=True)
     (filler.backups / name / "data").rename(incoming / "data")
@@ -116,20 +116,20 @@ def test_what_is_published_is_on_the_disk_before_its_manifest_is(
     assert calls.made.index(written) < second < calls.made.index(calls.first_removal(incoming))
     assert calls.flushed[f"{target}/manifest.json.new"] == (filler.path / target / "manifest.json").stat().st_size
     assert calls.made.count(moved) == calls.made.count(written) == 1
-    assert store.published(manifest.id) == manifest and not (filler.path / incoming).exists()
+    assert store.require_manifest(manifest.id) == manifest and not (filler.path / incoming).exists()
 
 
 def test_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     name = filler.publish(files=FILES, sealed=())
     filler.close()
     store = store_of(filler)
-    manifest = store.published(name)
+    manifest = store.require_manifest(name)
     landed, target = f"repair/{name}", f"backups/{name}"
     for path, content in FILES:
         (filler.path / landed / "data" / path).parent.mkdir(parents=True, exist_ok=True)
         (filler.path / landed / "data" / path).write_bytes(content)
     calls = Calls(filler.path, monkeypatch)
-    store.exchange(manifest)
+    store.replace_backup(manifest)
     monkeypatch.undo()
     bad = f"move {target}/manifest.json {target}/bad/manifest.json"
     aside = f"move {target}/data {target}/bad/data"
@@ -157,7 +157,7 @@ def test_nothing_is_published_that_the_strict_reader_refuses(filler: Filler, how
     assert refusal.value.code == "LEASE_LOST"
     (filler.path / "lock").unlink()
     getattr(store_of(filler), how)(manifest)
-    assert store_of(filler).published(manifest.id) == manifest
+    assert store_of(filler).require_manifest(manifest.id) == manifest
 
 
 def test_what_is_published_again_stays_so(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -213,7 +213,7 @@ def test_what_the_ledger_says_is_on_the_disk(tmp_path: Path, monkeypatch: pytest
     calls.made.clear()
     ledger.append(run_id="2", kind="verified", subject="four", data=data)
     assert calls.made == ["flush ledger.jsonl"] and calls.flushed["ledger.jsonl"] == path.stat().st_size
-    assert [event.subject for event in ledger.trusted().events] == ["one", "two", "three", "four"]
+    assert [event.subject for event in ledger.require_intact().events] == ["one", "two", "three", "four"]
     # An event that is repeated or only predicted is not written.
     calls.made.clear()
     ledger.append(run_id="2", kind="verified", subject="four", data=data)

@@ -53,7 +53,7 @@ def test_the_setup_tries_what_the_store_needs(
     runpy.run_path(str(LOOK))
     seen = json.loads(capsys.readouterr().out)
     assert seen["file_system"].get("operation") == operation
-    assert [one.code for one in store_setup._file_system_reasons(seen)] == ["STORE_FILE_SYSTEM"] * bool(operation)
+    assert [one.code for one in store_setup._check_file_system(seen)] == ["STORE_FILE_SYSTEM"] * bool(operation)
     assert list(tmp_path.iterdir()) == []
 
 
@@ -62,7 +62,7 @@ def test_without_locks_nothing_is_deleted_and_a_recovery_reads(filled: Filler, m
     assert prune(filled, keep=1, max_copies=1, fails=True).error_code == "STORE_FILE_SYSTEM"
     store = store_of(filled)
     with store.reading(filled.ids[0]), store.staging(filled.ids[0], "dr1"):
-        assert store.published(filled.ids[0]).id == filled.ids[0]
+        assert store.require_manifest(filled.ids[0]).id == filled.ids[0]
 
 
 def test_a_manifest_of_gigabytes_fails_its_backup_only(filled: Filler) -> None:
@@ -101,5 +101,5 @@ def test_a_second_store_gets_a_checksum_file_that_it_has_missed(filled: Filler, 
 def test_a_timer_that_never_comes_is_refused() -> None:
     timers = [{"job": "verify", "calendar": "*-02-30"}]
     wish = {"timers": timers, "second": False, "leave_timers": True, "sources": []}
-    (reason,) = store_setup._timer_reasons(wish, {"calendars": [{"rc": 0, "stdout": "  Next elapse: never"}]}, [])
+    (reason,) = store_setup._check_timers(wish, {"calendars": [{"rc": 0, "stdout": "  Next elapse: never"}]}, [])
     assert "never come" in reason.message

@@ -13,8 +13,17 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import choose, follow, taken_over
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.site_lag import Copy, Site, lag_problems, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import (
+    check_other_event_log,
+    choose_cluster_to_replicate,
+    select_events_to_replicate,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.site_lag import (
+    SiteBackup,
+    SiteStatus,
+    build_site_status,
+    check_replication_lag,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import StoreIdentity
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain, lines
 
@@ -37,7 +46,7 @@ def known(*identities: StoreIdentity) -> dict[str, StoreIdentity]:
 
 def meant(mine: Any, theirs: Any, **options: Any) -> str:
     usual = {"cluster_id": None, "fingerprint": None, "new_cluster": False, "state": "replicated"}
-    return choose(mine, theirs, {**usual, **options}).cluster_id
+    return choose_cluster_to_replicate(mine, theirs, {**usual, **options}).cluster_id
 
 
 def test_which_cluster_is_meant() -> None:
@@ -71,7 +80,7 @@ ALL = [
 
 def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says() -> None:
     def codes(seen: list[Any], now: list[Any]) -> list[str]:
-        return [problem.code for problem in follow(lines(chain(*seen)), lines(chain(*now)))[1]]
+        return [problem.code for problem in check_other_event_log(lines(chain(*seen)), lines(chain(*now)))[1]]
 
     def says(lost: Any) -> tuple[str, str, dict[str, Any]]:
         return ("verified", replica_rules.REPAIRED, {"verdict": "failed", "lost": lost})
@@ -79,7 +88,7 @@ def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says(
     rolled_back = ["OTHER_LEDGER_ROLLED_BACK"]
     shipped_again = ("shipped", "x", {replica_rules.COPIED_FROM: "ledger.jsonl.damaged-1"})
     assert codes(ALL, [shipped_again, *ALL[2:], says(1)]) == []
-    assert codes(ALL, [*ALL[2:], says(2)]) == follow(b"", lines(chain(*ALL)) + b'{"torn')[1] == []
+    assert codes(ALL, [*ALL[2:], says(2)]) == check_other_event_log(b"", lines(chain(*ALL)) + b'{"torn')[1] == []
     assert codes(ALL, [*ALL[2:], says(1)]) == codes(ALL, [*ALL[2:], says("2")]) == codes(ALL, ALL[2:]) == rolled_back
     # The report of an earlier repair does not excuse events that were lost after it.
     once = [*ALL[2:], says(2)]
@@ -88,27 +97,31 @@ def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says(
 
 def test_between_a_repaired_ledger_and_another_nothing_is_told_twice_or_made_worse() -> None:
     before = chain(*ALL, ("set_aside", "dr1", {}))  # type: ignore[arg-type]
-    taken = taken_over([], before)
+    taken = select_events_to_replicate([], before)
     says = ("verified", replica_rules.REPAIRED, {"lost": 1})
     guess = ("joined", "dr1", {replica_rules.READ_FROM: "ledger.jsonl.damaged-1"})
     now = chain(guess, *ALL[1:], ("set_aside", "dr1", {}), says)  # type: ignore[arg-type]
-    assert taken_over(chain(*taken), now) == []
-    assert taken_over(now, chain(*taken)) == taken[:1], "what was lost comes home"
-    assert [kind for kind, _subject, _data in taken_over([], now)] == ["removed", "set_aside"]
+    assert select_events_to_replicate(chain(*taken), now) == []
+    assert select_events_to_replicate(now, chain(*taken)) == taken[:1], "what was lost comes home"
+    assert [kind for kind, _subject, _data in select_events_to_replicate([], now)] == ["removed", "set_aside"]
     # A recovery is replicated only if the other store does not know it.
     data = {"fingerprint": "f" * 64, "backup": "x", "drill": False}
     recovery = ("restored", "dr1", {**data, replica_rules.READ_FROM: "ledger.jsonl.damaged-1"})
-    assert [kind for kind, _subject, _data in taken_over([], chain(recovery, says))] == ["restored"]
+    assert [kind for kind, _subject, _data in select_events_to_replicate([], chain(recovery, says))] == ["restored"]
     known = chain(("restored", "dr1", {**data, "canary": 7}))
-    assert taken_over(known, chain(recovery, says)) == taken_over(chain(recovery, says), known) == []
+    assert (
+        select_events_to_replicate(known, chain(recovery, says))
+        == select_events_to_replicate(chain(recovery, says), known)
+        == []
+    )
 
 
 @pytest.mark.parametrize("origin", ["A", {}, {"hash": None}, None])
 def test_an_event_whose_origin_says_nothing_began_where_it_is(origin: Any) -> None:
     (event,) = chain(("joined", "dr1", {"replicated_from": origin}))
-    (taken,) = taken_over([], [event])
+    (taken,) = select_events_to_replicate([], [event])
     assert taken[2]["replicated_from"]["hash"] == event.hash
-    assert taken_over([event], [event]) == taken_over(chain(taken), [event]) == []
+    assert select_events_to_replicate([event], [event]) == select_events_to_replicate(chain(taken), [event]) == []
 
 
 SITES = st.integers(0, 2)
@@ -128,7 +141,7 @@ def test_between_three_sites_nothing_is_told_twice_and_nothing_is_lost_that_one_
     ledgers: list[list[tuple[str, str, dict[str, Any]]]] = [[], [], []]
 
     def replicate(here: int, there: int) -> int:
-        taken = taken_over(chain(*ledgers[here]), chain(*ledgers[there]))
+        taken = select_events_to_replicate(chain(*ledgers[here]), chain(*ledgers[there]))
         ledgers[here] += taken
         return len(taken)
 
@@ -151,28 +164,31 @@ def test_between_three_sites_nothing_is_told_twice_and_nothing_is_lost_that_one_
 
 def test_how_new_a_site_is() -> None:
     copies = [
-        Copy("2", "2026-11-21T02:00:00Z", "ok"), Copy("3", None, "unverified"), Copy("1", "2026-11-21T01:00:00Z", "ok"),
-        Copy("4", "2026-11-21T04:00:00Z", "failed"), Copy("0", "2026-11-21T00:30:00Z", "ok"),
-    ]  # fmt: skip
-    found = site("oor", "2026-11-22T00:00:00Z", sorted(copies), copies[:3])
-    assert found == Site(
+        SiteBackup("2", "2026-11-21T02:00:00Z", "ok"),
+        SiteBackup("3", None, "unverified"),
+        SiteBackup("1", "2026-11-21T01:00:00Z", "ok"),
+        SiteBackup("4", "2026-11-21T04:00:00Z", "failed"),
+        SiteBackup("0", "2026-11-21T00:30:00Z", "ok"),
+    ]
+    found = build_site_status("oor", "2026-11-22T00:00:00Z", sorted(copies), copies[:3])
+    assert found == SiteStatus(
         "oor", "2026-11-22T00:00:00Z", 5, 3, "4", "2026-11-21T04:00:00Z", "2", "2026-11-21T02:00:00Z", 3,
         "2026-11-21T01:00:00Z",
     )  # fmt: skip
-    assert site("oor", "t", []) == Site("oor", "t", 0, 0, None, None, None, None, 0, None)
+    assert build_site_status("oor", "t", []) == SiteStatus("oor", "t", 0, 0, None, None, None, None, 0, None)
 
 
 def test_lag() -> None:
-    fresh = site("oor", "2026-11-22T00:00:00Z", [])
-    assert lag_problems(fresh, NOW, 0.5) == []
-    assert lag_problems(fresh, NOW + 60, 60) == []
-    assert [problem.code for problem in lag_problems(fresh, NOW + 61, 60)] == ["UNSEEN"]
-    assert [problem.code for problem in lag_problems(None, NOW, 60)] == ["NOT_REPLICATED"]
+    fresh = build_site_status("oor", "2026-11-22T00:00:00Z", [])
+    assert check_replication_lag(fresh, NOW, 0.5) == []
+    assert check_replication_lag(fresh, NOW + 60, 60) == []
+    assert [problem.code for problem in check_replication_lag(fresh, NOW + 61, 60)] == ["UNSEEN"]
+    assert [problem.code for problem in check_replication_lag(None, NOW, 60)] == ["NOT_REPLICATED"]
     behind = fresh._replace(missing=2, missing_since="2026-11-21T23:59:00Z")
-    assert lag_problems(behind, NOW, 60) == []
-    assert [problem.code for problem in lag_problems(behind, NOW + 1, 60)] == ["BEHIND"]
-    assert [problem.code for problem in lag_problems(behind, NOW + 61, 60)] == ["UNSEEN", "BEHIND"]
-    (unknown,) = lag_problems(behind._replace(missing_since=None), NOW, 60)
+    assert check_replication_lag(behind, NOW, 60) == []
+    assert [problem.code for problem in check_replication_lag(behind, NOW + 1, 60)] == ["BEHIND"]
+    assert [problem.code for problem in check_replication_lag(behind, NOW + 61, 60)] == ["UNSEEN", "BEHIND"]
+    (unknown,) = check_replication_lag(behind._replace(missing_since=None), NOW, 60)
     assert unknown.code == "BEHIND" and "it is unknown since when" in unknown.message
 
 
@@ -194,7 +210,7 @@ def test_a_report_tells_what_was_done_then_how_new_each_site_is() -> None:
         "sites": [here, there],
         "notes": ["look there"],
     }
-    assert replica_rules.report(result) == [
+    assert replica_rules.format_replication_report(result) == [
         "bring 1, 7 bytes, verified and stored",
         "repair 2, 0 bytes, not stored; a; b",
         "bundle config",

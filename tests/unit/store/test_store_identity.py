@@ -12,7 +12,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 from module_run import run
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Invalid
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    InvalidDocumentError,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store_identity as c
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import changed
 
@@ -52,7 +54,7 @@ resealed = functools.partial(changed, c.dump_identity(STORE))
     ],
 )
 def test_a_store_that_is_not_understood_is_refused(data: bytes, code: str) -> None:
-    with pytest.raises(Invalid) as caught:
+    with pytest.raises(InvalidDocumentError) as caught:
         c.parse_identity(data, "aa" * 8)
     assert code in [problem.code for problem in caught.value.problems]
 
@@ -63,12 +65,12 @@ def test_what_is_no_fingerprint_names_no_cluster(fingerprint: str, tmp_path: Any
     assert run("ledger", {**options, "fingerprint": fingerprint}).result["error_code"] == "BAD_FINGERPRINT"
 
 
-ids = st.builds(c.next_id, st.just(()), st.integers(0, 1 << 34))
+ids = st.builds(c.build_next_id, st.just(()), st.integers(0, 1 << 34))
 
 
 @given(st.lists(ids | st.text(max_size=30)), st.integers(-(1 << 40), 1 << 40))
 def test_a_new_id_is_higher_than_every_id_ever_seen_whatever_the_clock_says(seen: list[str], mtime: int) -> None:
-    new = c.next_id(seen, mtime)
+    new = c.build_next_id(seen, mtime)
     assert c.BACKUP_ID.match(new)
     assert all(new > old for old in seen if c.BACKUP_ID.match(old))
 

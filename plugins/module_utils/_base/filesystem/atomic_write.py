@@ -70,7 +70,7 @@ def write_json(path: str, value: dict[str, Any]) -> None:
     write_atomic(path, (json.dumps(value, indent=1, sort_keys=True) + "\n").encode())
 
 
-def remove(path: str) -> None:
+def delete_file(path: str) -> None:
     """Remove a file durably, if it exists."""
     with contextlib.suppress(FileNotFoundError):
         os.unlink(path)

@@ -31,7 +31,7 @@ PIECE = 4 << 20
 AHEAD = 32 << 20
 
 
-def store_full(path: str, error: BaseException) -> Refused:
+def build_store_full_error(path: str, error: BaseException) -> Refused:
     """Return the error for a store without space or quota (code STORE_FULL)."""
     return Refused(
         f"The store is full: {path} cannot be written ({error}).",
@@ -41,7 +41,7 @@ def store_full(path: str, error: BaseException) -> Refused:
     )
 
 
-def store_unwritable(path: str, error: OSError) -> Refused:
+def build_unwritable_error(path: str, error: OSError) -> Refused:
     """Return the error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
     directory = shlex.quote(os.path.dirname(path))
     return Refused(
@@ -53,16 +53,16 @@ def store_unwritable(path: str, error: OSError) -> Refused:
     )
 
 
-def unsupported(path: str, operation: str, error: OSError) -> Refused:
+def build_file_system_error(path: str, operation: str, error: OSError) -> Refused:
     """Return the error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
     return Refused(
-        f"The file system of {path} ({_file_system(path)}) cannot {operation}: {error.strerror or error}.",
+        f"The file system of {path} ({_read_file_system_type(path)}) cannot {operation}: {error.strerror or error}.",
         "STORE_FILE_SYSTEM",
         "Put the store on a local file system, or on NFS with locking. SMB and mounted buckets do not work.",
     )
 
 
-def _file_system(path: str) -> str:
+def _read_file_system_type(path: str) -> str:
     """Return the type of the file system of a path."""
     real = os.path.join(os.path.realpath(path), "")
     found = ("", "of an unknown type")
@@ -74,23 +74,23 @@ def _file_system(path: str) -> str:
     return found[1]
 
 
-def not_written(path: str, error: OSError) -> Exception:
+def explain_write_error(path: str, error: OSError) -> Exception:
     """Return the error that explains why a file was not written, or the original one if it has another cause."""
     if error.errno in FULL:
-        return store_full(path, error)
+        return build_store_full_error(path, error)
     if error.errno in UNSUPPORTED:
-        return unsupported(path, "set the mode of a file, rename it, or flush its directory", error)
-    return store_unwritable(path, error) if error.errno in UNWRITABLE else error
+        return build_file_system_error(path, "set the mode of a file, rename it, or flush its directory", error)
+    return build_unwritable_error(path, error) if error.errno in UNWRITABLE else error
 
 
-def unwritable(directory: str) -> str:
+def check_directory_writable(directory: str) -> str:
     """Return why nothing can be written in a directory, or an empty text. A few kilobytes are no space."""
     if not os.access(directory, os.W_OK):
         return "it is read-only"
-    return "its disk is full" if (free_bytes(directory) or 0) < 1 << 20 else ""
+    return "its disk is full" if (read_free_space(directory) or 0) < 1 << 20 else ""
 
 
-def free_bytes(directory: str) -> int | None:
+def read_free_space(directory: str) -> int | None:
     """Return the free space for a directory, which may not exist yet. None if it cannot be read."""
     while not os.path.isdir(directory) and directory != os.path.dirname(directory):
         directory = os.path.dirname(directory)
@@ -120,7 +120,7 @@ def read_bytes(path: str) -> bytes:
         raise Unreadable(f"{path} cannot be read: {error.strerror}.", "UNREADABLE", "Check the disk.") from None
 
 
-def pieces(path: str) -> t.Iterator[memoryview]:
+def read_in_chunks(path: str) -> t.Iterator[memoryview]:
     """Read a file piece by piece. The next piece is read while the caller works on the current one, which is valid
     until the next one is requested. Raises OSError."""
     with open(path, "rb", buffering=0) as file:
@@ -162,10 +162,10 @@ def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
     try:
         write_atomic(path, data, mode)
     except OSError as error:
-        raise not_written(path, error) from None
+        raise explain_write_error(path, error) from None
 
 
-def aside_of(path: str, data: bytes, why: str) -> str:
+def build_side_copy_path(path: str, data: bytes, why: str) -> str:
     """Return the path for a copy of ``data`` next to its file. The same data always gets the same path."""
     return f"{path}.{why}-{hashlib.sha256(data).hexdigest()[:12]}"
 
@@ -185,7 +185,7 @@ def make_directory(path: str) -> None:
             "This collection does not create such a file: find out what did, move it away, then run this again.",
         ) from None
     except OSError as error:
-        raise not_written(path, error) from None
+        raise explain_write_error(path, error) from None
 
 
 def sync_tree(path: str) -> None:
@@ -209,7 +209,7 @@ def remove_tree(path: str) -> None:
         ) from None
 
 
-def landed_bytes(path: str) -> int:
+def count_written_bytes(path: str) -> int:
     """Return the bytes that were written to files below a directory. Unfinished files have holes."""
     total = 0
     for directory, _directories, files in os.walk(path):
@@ -220,7 +220,7 @@ def landed_bytes(path: str) -> int:
     return total
 
 
-def remove_strangers(data: str, wanted: set[str]) -> None:
+def delete_unwanted_files(data: str, wanted: set[str]) -> None:
     """Delete the files of an unfinished transfer that are not ``wanted`` (relative paths)."""
     for directory, _directories, files in os.walk(data):
         for name in files:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads files that somebody else may have put there: no pipe or device holds the reader, and no size fills it."""
+"""Reads the beginning of an untrusted file, without blocking on a pipe or a device, and up to a size limit."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ import typing as t
 LARGEST = 1 << 20
 
 
-class Beginning(t.NamedTuple):
+class FileBeginning(t.NamedTuple):
     """The first bytes of a file. ``status`` is that of the file that was read, whatever has its name now."""
 
     data: bytes
@@ -23,7 +23,7 @@ class Beginning(t.NamedTuple):
     status: os.stat_result
 
 
-def beginning_of(path: str) -> Beginning:
+def read_file_beginning(path: str) -> FileBeginning:
     """Read up to :data:`LARGEST` bytes. Raises :class:`OSError`, also for all that is no regular file."""
     # To open a device can have an effect, so the kind is checked before. It is checked again, in case of a swap.
     _require_regular(os.stat(path), path)
@@ -36,7 +36,7 @@ def beginning_of(path: str) -> Beginning:
             data += more
     finally:
         os.close(descriptor)
-    return Beginning(data[:LARGEST], len(data) <= LARGEST, status)
+    return FileBeginning(data[:LARGEST], len(data) <= LARGEST, status)
 
 
 def _require_regular(status: os.stat_result, path: str) -> None:

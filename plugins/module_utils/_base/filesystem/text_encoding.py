@@ -19,7 +19,7 @@ _MARKS = (
 )
 
 
-def encoding(data: bytes) -> str:
+def detect_encoding(data: bytes) -> str:
     """Detect an encoding by its byte-order mark, or UTF-16 by its zero bytes next to ASCII letters. The default is
     ``utf-8``, or ``latin-1`` for invalid UTF-8."""
     for mark, name in _MARKS:
@@ -35,24 +35,24 @@ def encoding(data: bytes) -> str:
     return "utf-8"
 
 
-def decode(data: bytes) -> str:
+def decode_text(data: bytes) -> str:
     """Decode a text without its byte-order mark. In other 8-bit encodings, only ASCII characters are reliable."""
-    return data.decode(encoding(data), "replace").lstrip("\ufeff")
+    return data.decode(detect_encoding(data), "replace").lstrip("\ufeff")
 
 
-def lines(text: str) -> list[str]:
+def split_lines(text: str) -> list[str]:
     """Split a text at the line ends of Unix, Windows and classic Mac OS only, unlike ``splitlines``."""
     return text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
 
 
-def is_unseen(character: str) -> bool:
+def is_invisible(character: str) -> bool:
     """Whether a character is invisible or looks like a blank, except for blanks and tabs."""
     return character not in " \t" and unicodedata.category(character) in ("Cc", "Cf", "Zl", "Zp", "Zs")
 
 
-def unseen(text: str) -> str:
+def find_invisible_character(text: str) -> str:
     """Return the name of the first invisible character; '' if there is none."""
     for character in text:
-        if is_unseen(character):
+        if is_invisible(character):
             return f"{unicodedata.name(character, 'control character').lower()} (U+{ord(character):04X})"
     return ""

@@ -13,7 +13,7 @@ import json
 import typing as t
 
 from ..parsers.host_keys import CHANGED
-from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, command, text_of
+from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, format_command, format_value
 
 Values = t.Mapping[str, t.Any]
 
@@ -37,7 +37,7 @@ _USUAL_PREFIX = "DSM "
 _OF_BOTH_SURVEYS = ("dsm_accept", "dsm_control_host", "dsm_store_group")
 
 
-class Workflow(t.NamedTuple):
+class AwxWorkflow(t.NamedTuple):
     """A workflow, which takes nothing but the answers to its questions."""
 
     name: str
@@ -51,14 +51,14 @@ class Workflow(t.NamedTuple):
 
 
 WORKFLOWS = (
-    Workflow(
+    AwxWorkflow(
         name="fail over",
         playbook="fail_over",
         required={"dsm_accepted_by": YOUR_NAME},
         optional=("dsm_backup_id", "dsm_disaster_at", *_OF_BOTH_SURVEYS),
         sets=("dsm_confirm", "dsm_open_service"),
     ),
-    Workflow(
+    AwxWorkflow(
         name="fail back",
         playbook="fail_back",
         required={"dsm_attested_by": YOUR_NAME, "dsm_confirm": HOST},
@@ -68,7 +68,7 @@ WORKFLOWS = (
 )
 
 
-class Job(t.NamedTuple):
+class AwxJob(t.NamedTuple):
     """The job in AWX that is running."""
 
     template: str
@@ -83,18 +83,18 @@ class Job(t.NamedTuple):
         return next((self.template[: -len(name)] for name in names if self.template.endswith(name)), _USUAL_PREFIX)
 
     @property
-    def workflow(self) -> Workflow | None:
+    def workflow(self) -> AwxWorkflow | None:
         """The workflow that it is a step of."""
         name = self.variables.get("awx_workflow_job_name")
         return next((workflow for workflow in WORKFLOWS if name == self.prefix + workflow.name), None)
 
 
-def has_template(playbook: str) -> bool:
+def has_job_template(playbook: str) -> bool:
     """Return whether AWX can run a playbook."""
     return playbook == THIS_RUN or playbook in TEMPLATES
 
 
-def launch(job: Job, playbook: str, values: Values, check: bool) -> str:
+def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool) -> str:
     """Return what to launch: a workflow if one can do it, because not everybody may pass its approvals by.
 
     :param playbook: :data:`THIS_RUN` for what this job does
@@ -102,26 +102,27 @@ def launch(job: Job, playbook: str, values: Values, check: bool) -> str:
     """
     preset = job.variables.get(PRESET) or {}
     values = {name: value for name, value in values.items() if name not in preset or preset[name] != value}
-    workflow = _workflow_for(job, playbook, check)
-    if workflow and _takes(workflow, job, values):
-        return f'launch the workflow "{job.prefix}{workflow.name}"{_with(_answers(workflow, job, values))}'
+    workflow = _find_workflow(job, playbook, check)
+    if workflow and _accepts_variables(workflow, job, values):
+        answers = _build_survey_answers(workflow, job, values)
+        return f'launch the workflow "{job.prefix}{workflow.name}"{_format_extra_vars(answers)}'
     name = job.template if playbook == THIS_RUN else job.prefix + TEMPLATES[playbook]
     mode = " with the job type Check" if check else ""
     # Whoever reads this in a workflow may have no role for anything else.
     who = "have an administrator " if job.workflow else ""
-    return f'{who}launch "{name}"{mode}{"," if check and values else ""}{_with(values)}'
+    return f'{who}launch "{name}"{mode}{"," if check and values else ""}{_format_extra_vars(values)}'
 
 
-def how_to_trust(hosts: t.Iterable[str]) -> str:
+def format_host_key_remedy(hosts: t.Iterable[str]) -> str:
     """Return how a job goes on with hosts whose SSH host key it does not know. Git may be lost, too."""
-    again = command(THIS_RUN, dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
+    again = format_command(THIS_RUN, dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
     return (
         "What to do: if nobody has replaced or reinstalled these hosts, another machine may respond. Otherwise add "
         f"their keys to the project (docs/awx.md), or trust those that they show to one launch: {again}"
     )
 
 
-def _workflow_for(job: Job, playbook: str, check: bool) -> Workflow | None:
+def _find_workflow(job: AwxJob, playbook: str, check: bool) -> AwxWorkflow | None:
     """Return the workflow that runs a playbook. It has no check mode, but its step that plans is repeated with it."""
     if playbook == THIS_RUN:
         return job.workflow
@@ -130,7 +131,7 @@ def _workflow_for(job: Job, playbook: str, check: bool) -> Workflow | None:
     return next((workflow for workflow in WORKFLOWS if workflow.playbook == playbook), None)
 
 
-def _takes(workflow: Workflow, job: Job, values: Values) -> bool:
+def _accepts_variables(workflow: AwxWorkflow, job: AwxJob, values: Values) -> bool:
     """Return whether the steps of a workflow would get all of these variables."""
     known = (*workflow.required, *workflow.optional, *workflow.sets)
     # What a step has got without a question, it gets again.
@@ -138,23 +139,23 @@ def _takes(workflow: Workflow, job: Job, values: Values) -> bool:
     return all(name in known or of_the_step.get(name) == value for name, value in values.items())
 
 
-def _answers(workflow: Workflow, job: Job, values: Values) -> dict[str, str]:
+def _build_survey_answers(workflow: AwxWorkflow, job: AwxJob, values: Values) -> dict[str, str]:
     """Return the answers to the questions of a workflow, which are texts. Within it, earlier answers stay."""
     earlier = job.variables if job.workflow == workflow else {}
     answers = {}
     for name in (*workflow.required, *workflow.optional):
-        given = [_text(values.get(name))]
+        given = [_format_answer(values.get(name))]
         if name in workflow.required:
-            given.append(_text(earlier.get(name)))
+            given.append(_format_answer(earlier.get(name)))
         named = [text for text in given if text not in ("", YOUR_NAME)]
         answers[name] = named[0] if named else workflow.required.get(name, "")
     return {name: answer for name, answer in answers.items() if answer}
 
 
-def _text(value: t.Any) -> str:
-    return ",".join(map(text_of, value)) if isinstance(value, list) else text_of(value)
+def _format_answer(value: t.Any) -> str:
+    return ",".join(map(format_value, value)) if isinstance(value, list) else format_value(value)
 
 
-def _with(values: Values) -> str:
+def _format_extra_vars(values: Values) -> str:
     """Return variables as the field of a launch takes them, and ``awx/launch -e``."""
     return f" with {json.dumps(values, ensure_ascii=False)}" if values else ""

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the command lines in a message, as ``playbooks.command`` writes them. Pure.
+"""Finds and parses the ``ansible-playbook`` and ``ansible`` command lines in a message. Pure.
 
 Results, reports and logs have them as text, for people who never see a summary. Only the syntax of a command line
 counts here, and no word around it.
@@ -15,7 +15,7 @@ import re
 import shlex
 import typing as t
 
-from .playbook_commands import TEMPLATE, text_of
+from .playbook_commands import TEMPLATE, format_value
 
 #: A text in single quotes, and one word for a shell, as ``shlex.quote`` writes them
 _QUOTED = r"""'[^']*'(?:"'"'[^']*')*"""
@@ -31,7 +31,7 @@ COMMAND = re.compile(
 )
 
 
-class Command(t.NamedTuple):
+class AnsibleCommand(t.NamedTuple):
     """A run of a playbook, or of ``ansible``."""
 
     playbook: str
@@ -45,17 +45,17 @@ class Command(t.NamedTuple):
 
 
 #: A line of a summary is a sequence of these.
-Piece = t.Union[str, Command]
+Piece = t.Union[str, AnsibleCommand]
 
 
-def pieces(text: str) -> list[Piece]:
+def split_at_commands(text: str) -> list[Piece]:
     """Return the commands of a text, with the words before, between and after them."""
     found: list[Piece] = []
     rest = text
     while line := COMMAND.search(rest):
-        command = Command(
+        command = AnsibleCommand(
             playbook=line["playbook"] or "",
-            variables=harmless(_variables(line["options"])),
+            variables=drop_unsafe_variables(_parse_extra_vars(line["options"])),
             check=" --check" in line["options"],
             inventory=line["inventory"],
             ad_hoc=line["ad_hoc"] or "",
@@ -66,14 +66,16 @@ def pieces(text: str) -> list[Piece]:
     return [*found, rest]
 
 
-def harmless(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return variables without those that a shell or Ansible would run. A host may have written them."""
     return {
-        name: value for name, value in variables.items() if name.isidentifier() and not TEMPLATE.search(text_of(value))
+        name: value
+        for name, value in variables.items()
+        if name.isidentifier() and not TEMPLATE.search(format_value(value))
     }
 
 
-def _variables(options: str) -> dict[str, t.Any]:
+def _parse_extra_vars(options: str) -> dict[str, t.Any]:
     """Return the variables that options set, as ``playbooks.option`` writes them."""
     found: dict[str, t.Any] = {}
     for written in re.findall(OPTION, options):

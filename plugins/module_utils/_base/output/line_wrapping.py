@@ -10,8 +10,8 @@ import re
 import textwrap
 import typing as t
 
-from .command_lines import OPTION, Command, Piece
-from .pasteable_commands import Start, adapted, left_out
+from .command_lines import OPTION, AnsibleCommand, Piece
+from .pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
 from .playbook_commands import THIS_RUN
 
 #: Width of a line, unless the terminal is narrower. Commands and addresses are never broken.
@@ -24,18 +24,18 @@ _COPIED = re.compile(
 _COPIED_STOP = re.compile(r"(https://\S+|-e \S+)\.$")
 
 
-def for_the_screen(start: Start, lines: t.Iterable[t.Sequence[Piece]], columns: int) -> list[str]:
+def wrap_summary_lines(start: RunInvocation, lines: t.Iterable[t.Sequence[Piece]], columns: int) -> list[str]:
     """Return the lines wrapped. If they have commands, a note on the options that those omit follows."""
-    screen = _Screen(start, columns)
+    screen = _LineWrapper(start, columns)
     for line in lines:
         screen.add(line)
     if screen.commands:
-        screen.add([left_out(start)])
+        screen.add([describe_omitted_options(start)])
     return screen.lines
 
 
-class _Screen:
-    def __init__(self, start: Start, columns: int) -> None:
+class _LineWrapper:
+    def __init__(self, start: RunInvocation, columns: int) -> None:
         self._start = start
         self._columns = columns
         self.lines: list[str] = []
@@ -49,14 +49,14 @@ class _Screen:
             if isinstance(piece, str):
                 words += piece
                 continue
-            whole = adapted(self._start, piece)
+            whole = format_pasteable_command(self._start, piece)
             if self._is_new(whole):
-                self.lines += [*_wrapped(words, indent, self._columns), f"    {whole}"]
+                self.lines += [*_wrap_text(words, indent, self._columns), f"    {whole}"]
                 words = ""
                 indent = "  "
             else:
                 words = f"{words.rstrip()} (see {self._name(piece)} above){piece.end}"
-        self.lines += _wrapped(words, indent, self._columns)
+        self.lines += _wrap_text(words, indent, self._columns)
 
     def _is_new(self, whole: str) -> bool:
         words = " ".join(sorted(whole.split()))
@@ -64,11 +64,11 @@ class _Screen:
         self.commands.add(words)
         return is_new
 
-    def _name(self, command: Command) -> str:
+    def _name(self, command: AnsibleCommand) -> str:
         return self._start.playbook if command.playbook == THIS_RUN else command.playbook or "ansible"
 
 
-def _wrapped(words: str, indent: str, columns: int) -> list[str]:
+def _wrap_text(words: str, indent: str, columns: int) -> list[str]:
     """Return text broken into lines. A row of a table would lose its columns."""
     if words.count("  ") > 2 and not indent:
         return [words.rstrip()]

@@ -16,21 +16,24 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .. import names
-from ..reasons import codes
+from ..reasons import parse_accepted_codes
 from ..settings import variables
-from ..settings.variables import Repeated
+from ..settings.variables import RepeatRule
 from . import awx_launch
-from .command_lines import Command
-from .playbook_commands import HOST, TEMPLATE, THIS_RUN, YOUR_NAME, is_placeholder, option, text_of
+from .command_lines import AnsibleCommand
+from .playbook_commands import HOST, TEMPLATE, THIS_RUN, YOUR_NAME, format_extra_var, format_value, is_name_placeholder
 
 #: A template, a line break, or the password in a URL
 _NOT_PLAIN = re.compile(rf"{TEMPLATE.pattern}|[\x00-\x1f]|://\S*@")
 #: Lists that grow when an option adds to them
-_GROWING: dict[str, t.Callable[[t.Any], t.Iterable[str]]] = {"dsm_accept": codes, "dsm_also_dead": names.several}
+_GROWING: dict[str, t.Callable[[t.Any], t.Iterable[str]]] = {
+    "dsm_accept": parse_accepted_codes,
+    "dsm_also_dead": names.parse_name_list,
+}
 
 
 @dataclass
-class Start:
+class RunInvocation:
     """How a run was started."""
 
     playbook: str
@@ -57,7 +60,7 @@ class Start:
     @property
     def has_started_over(self) -> bool:
         """Whether ``dsm_start_over`` is used up. It was about the former recovery, and must not wipe the new one."""
-        asked = text_of({**self.from_files, **self.typed}.get("dsm_start_over"))
+        asked = format_value({**self.from_files, **self.typed}.get("dsm_start_over"))
         return self.created and asked.lower() not in ("", "0", "false", "no", "off")
 
     def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
@@ -70,15 +73,15 @@ class Start:
             self.typed.update(given)
 
 
-def _repeated_as(name: str) -> Repeated:
+def _find_repeat_rule(name: str) -> RepeatRule:
     """Return what the table says of a variable. One that it does not know may be a secret."""
     known = variables.BY_NAME.get(name)
-    return known.repeated if known else Repeated.HIDDEN
+    return known.repeated if known else RepeatRule.HIDDEN
 
 
-def is_decision(name: str) -> bool:
+def is_decision_variable(name: str) -> bool:
     """Whether a variable decides something for one run, and does not describe the site."""
-    return _repeated_as(name) is Repeated.DECISION
+    return _find_repeat_rule(name) is RepeatRule.DECISION
 
 
 def may_be_shown(name: str, value: t.Any) -> bool:
@@ -87,7 +90,7 @@ def may_be_shown(name: str, value: t.Any) -> bool:
     is_a_variable = name in variables.BY_NAME or name.startswith("vault_")
     if is_a_variable and value in (None, ""):
         return True
-    if _repeated_as(name) is Repeated.HIDDEN:
+    if _find_repeat_rule(name) is RepeatRule.HIDDEN:
         return False
     if isinstance(value, dict):
         return variables.BY_NAME[name].type == "dict" and all(map(_is_plain, [*value, *value.values()]))
@@ -98,7 +101,7 @@ def _is_plain(value: t.Any) -> bool:
     return isinstance(value, (int, float)) or (isinstance(value, str) and not _NOT_PLAIN.search(value))
 
 
-def left_out(start: Start) -> str:
+def describe_omitted_options(start: RunInvocation) -> str:
     """Return a line about the options that commands do not repeat, or nothing. In AWX, templates have the secrets."""
     hidden = [name for name, value in start.typed.items() if not may_be_shown(name, value)]
     if not hidden or start.template:
@@ -111,7 +114,7 @@ def left_out(start: Start) -> str:
     return f"Add these -e options again, which commands omit because they may be secret: {listed}."
 
 
-def adapted(start: Start, command: Command) -> str:
+def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> str:
     """Return a command of a message as it is started where this run was: in a shell, in a recovery kit or in AWX."""
     inventory = start.inventory if command.inventory == "inventory" else command.inventory
     files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
@@ -123,18 +126,18 @@ def adapted(start: Start, command: Command) -> str:
         if named.get(name) == HOST:
             named[name] = start.dr_node
     again = playbook == THIS_RUN
-    values = _repeated(start, named) if again else _carried_on(start, playbook, named)
+    values = _build_rerun_variables(start, named) if again else _build_next_run_variables(start, playbook, named)
     check = " --check" if command.check or (again and start.check) else ""
-    if start.template and awx_launch.has_template(playbook):
-        job = awx_launch.Job(start.template, start.playbook, start.typed)
-        return awx_launch.launch(job, playbook, _answered(start, values), bool(check))
-    begin = _program(start, inventory, playbook)
+    if start.template and awx_launch.has_job_template(playbook):
+        job = awx_launch.AwxJob(start.template, start.playbook, start.typed)
+        return awx_launch.describe_awx_launch(job, playbook, _drop_unanswered_questions(start, values), bool(check))
+    begin = _format_playbook_call(start, inventory, playbook)
     # The files come first, so that the options after them win.
-    options = "".join(f" {option(name, value)}" for name, value in values.items())
+    options = "".join(f" {format_extra_var(name, value)}" for name, value in values.items())
     return f"{begin}{files}{options}{check}{start.own_options if again else ''}{start.options}"
 
 
-def _program(start: Start, inventory: str, playbook: str) -> str:
+def _format_playbook_call(start: RunInvocation, inventory: str, playbook: str) -> str:
     """Return the words that start a playbook in a shell or in a recovery kit, without its options."""
     if playbook == THIS_RUN and start.own_file:
         return f"ansible-playbook -i {inventory} {start.own_file}"
@@ -144,7 +147,7 @@ def _program(start: Start, inventory: str, playbook: str) -> str:
     return f"ansible-playbook -i {inventory} kmsops.fortanix_dsm.{name}"
 
 
-def grown(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def merge_variables(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return variables with more of them. Accepted reasons and lost nodes add up, other values are replaced."""
     found = {**values, **more}
     for name, read in _GROWING.items():
@@ -153,13 +156,13 @@ def grown(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[st
     return found
 
 
-def _shown(start: Start) -> dict[str, t.Any]:
+def _select_showable_variables(start: RunInvocation) -> dict[str, t.Any]:
     return {name: value for name, value in start.typed.items() if may_be_shown(name, value)}
 
 
-def _repeated(start: Start, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _build_rerun_variables(start: RunInvocation, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables of this run, with additions."""
-    values = _shown(start)
+    values = _select_showable_variables(start)
     for name, value in start.from_files.items():
         if name in _GROWING and name in added and may_be_shown(name, value):
             values.setdefault(name, value)
@@ -168,31 +171,39 @@ def _repeated(start: Start, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
             values.pop(name, None)
             if name in start.from_files:
                 values[name] = ""
-    is_named = {name: not is_placeholder(str(value or YOUR_NAME)) for name, value in values.items()}
-    return grown(values, {name: value for name, value in added.items() if value != YOUR_NAME or not is_named.get(name)})
+    is_named = {name: not is_name_placeholder(str(value or YOUR_NAME)) for name, value in values.items()}
+    return merge_variables(
+        values, {name: value for name, value in added.items() if value != YOUR_NAME or not is_named.get(name)}
+    )
 
 
-def _carried_on(start: Start, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables of another command: its own, then those of this run that describe the site."""
-    for_this_run = (Repeated.DECISION, Repeated.ADJUSTMENT)
-    carried = {name: value for name, value in _shown(start).items() if _repeated_as(name) not in for_this_run}
+    for_this_run = (RepeatRule.DECISION, RepeatRule.ADJUSTMENT)
+    carried = {
+        name: value
+        for name, value in _select_showable_variables(start).items()
+        if _find_repeat_rule(name) not in for_this_run
+    }
     # An empty value takes back what a file has decided.
-    carried.update({name: "" for name, value in start.from_files.items() if is_decision(name) and value})
+    carried.update({name: "" for name, value in start.from_files.items() if is_decision_variable(name) and value})
     backup = {**start.from_files, **start.typed}.get("dsm_backup_id")
     if playbook == "fail_over" and backup:
         # What was chosen stays chosen.
         carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
     if playbook == start.playbook:
         # So does what was accepted, as from one stage of a move to the next.
-        carried.update({name: value for name, value in _shown(start).items() if name in _GROWING and value})
+        carried.update(
+            {name: value for name, value in _select_showable_variables(start).items() if name in _GROWING and value}
+        )
     host = named.get("dsm_confirm") or named.get("dsm_rehearsal_host")
     if host and carried.get("dsm_dr_host", host) != host:
         del carried["dsm_dr_host"]
     return {**named, **{name: value for name, value in carried.items() if name not in named}}
 
 
-def _answered(start: Start, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _drop_unanswered_questions(start: RunInvocation, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return variables without the questions of a survey that were left empty. A secret that was taken back stays."""
     empty = [name for name, value in values.items() if value == "" and start.typed.get(name) == ""]
-    unanswered = [name for name in empty if _repeated_as(name) is not Repeated.HIDDEN]
+    unanswered = [name for name in empty if _find_repeat_rule(name) is not RepeatRule.HIDDEN]
     return {name: value for name, value in values.items() if name not in unanswered}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The commands that messages name. The summary of a run adapts them to how that run was started. Pure."""
+"""Formats the ``ansible-playbook`` commands in messages. The summary adapts them to how a run was started. Pure."""
 
 from __future__ import annotations
 
@@ -30,27 +30,27 @@ def reads_like_a_command(name: str) -> bool:
     return bool(_COMMAND.search(name))
 
 
-def defused(text: str) -> str:
+def escape_command_lookalikes(text: str) -> str:
     """Return a text with such a name, in which nothing looks like that any more."""
     return _COMMAND.sub(lambda found: found[0].replace(" ", "\\x20"), text)
 
 
-def text_of(value: t.Any) -> str:
+def format_value(value: t.Any) -> str:
     """Return a value as people type it."""
     if value is None:
         return ""
     return str(value) if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
 
 
-def option(variable: str, value: t.Any) -> str:
+def format_extra_var(variable: str, value: t.Any) -> str:
     """Return the option that sets a variable.
 
     The name of a person is quoted twice, because both the shell and Ansible split a value at its blanks.
     """
-    text = text_of(value)
+    text = format_value(value)
     is_name = variable.endswith("_by") and bool(text)
     if isinstance(value, (list, dict)) or re.search(r'["\\$`!]', text):
-        return f"-e {shlex.quote(text_of({variable: value}))}"
+        return f"-e {shlex.quote(format_value({variable: value}))}"
     if "'" in text:
         return f'-e "{variable}=\\"{text}\\""'
     if is_name or not re.fullmatch(r"[\w@%+=:,./-]*", text):
@@ -59,33 +59,33 @@ def option(variable: str, value: t.Any) -> str:
 
 
 #: Options with which a person confirms a wipe, or accepts a cluster as production
-ATTESTED = option("dsm_attested_by", YOUR_NAME)
-ACCEPTED = option("dsm_accepted_by", YOUR_NAME)
+ATTESTED = format_extra_var("dsm_attested_by", YOUR_NAME)
+ACCEPTED = format_extra_var("dsm_accepted_by", YOUR_NAME)
 
 
-def is_placeholder(name: str) -> bool:
+def is_name_placeholder(name: str) -> bool:
     """Whether a command was pasted without replacing :data:`YOUR_NAME`."""
     return bool(_PLACEHOLDER.fullmatch(name))
 
 
-def command(playbook: str, *options: str, **variables: str) -> str:
+def format_command(playbook: str, *options: str, **variables: str) -> str:
     """Return the command that runs a playbook of the collection."""
-    given = [option(name, value) for name, value in variables.items()]
+    given = [format_extra_var(name, value) for name, value in variables.items()]
     return " ".join([f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}", *given, *options])
 
 
-def prepare(host: str = HOST) -> str:
+def format_prepare_command(host: str = HOST) -> str:
     """Return the command that prepares a DR node."""
-    return command("prepare_dr_node", dsm_confirm=host)
+    return format_command("prepare_dr_node", dsm_confirm=host)
 
 
-def rehearse(host: str = HOST) -> str:
+def format_rehearse_command(host: str = HOST) -> str:
     """Return the command that rehearses the recovery on a DR node."""
-    return command("rehearse", dsm_rehearsal_host=host)
+    return format_command("rehearse", dsm_rehearsal_host=host)
 
 
 #: What helps if backups are late
 CHECK_BACKUP_JOB = (
     "Check the backup job of DSM, and its password and free space on the delivery host. Then start a backup: "
-    + command("ship_backups", dsm_backup_now="true")
+    + format_command("ship_backups", dsm_backup_now="true")
 )

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ways to go on by repeating the present run, perhaps with more options. Pure.
+"""Offers in a refusal: ways to go on by repeating the present run, perhaps with more options. Pure.
 
 A module does not know how the run was started, so its message can only name the options. An offer travels beside that
 message, and the summary makes the whole command of it.
@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .playbook_commands import option
+from .playbook_commands import format_extra_var
 
 Data = t.Mapping[str, t.Any]
 
@@ -38,22 +38,22 @@ class Offer(t.NamedTuple):
         return {"text": self.text, "variables": dict(self.variables), "is_needed": self.is_needed}
 
 
-def adding(words: str, **variables: str) -> Offer:
+def build_offer(words: str, **variables: str) -> Offer:
     """Return an offer whose text is the words with the options after them, as in "to wipe it, add -e ..."."""
-    options = [option(name, value) for name, value in variables.items()]
+    options = [format_extra_var(name, value) for name, value in variables.items()]
     return Offer(" ".join([words, *options]).strip(), tuple(variables.items()))
 
 
-def offers_in(data: Data) -> tuple[Offer, ...]:
+def read_offers(data: Data) -> tuple[Offer, ...]:
     """Return the ``offers`` of a result or of a reason."""
-    return tuple(map(_from_dict, data.get("offers") or ()))
+    return tuple(map(_read_offer, data.get("offers") or ()))
 
 
-def _from_dict(fields: Data) -> Offer:
+def _read_offer(fields: Data) -> Offer:
     variables = tuple((str(name), str(value)) for name, value in (fields.get("variables") or {}).items())
     return Offer(str(fields["text"]), variables, bool(fields.get("is_needed")))
 
 
-def beside(offers: t.Sequence[Offer]) -> dict[str, t.Any]:
+def build_offers_field(offers: t.Sequence[Offer]) -> dict[str, t.Any]:
     """Return what a result or a reason gets for its offers: nothing, if there are none."""
     return {"offers": [offer.as_dict() for offer in offers]} if offers else {}

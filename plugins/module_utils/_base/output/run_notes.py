@@ -11,11 +11,11 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .line_wrapping import COLUMNS
-from .pasteable_commands import Start
+from .pasteable_commands import RunInvocation
 from .rerun_offers import Offer
 
 
-class Part(enum.Enum):
+class MessagePart(enum.Enum):
     """The options of module ``show``, in the order in which it prints them. They say where a summary has a message."""
 
     STANDING = "standing"  # first
@@ -27,14 +27,14 @@ class Part(enum.Enum):
     DETAILS = "details"  # nowhere
 
 
-class Message(t.NamedTuple):
+class MessageKey(t.NamedTuple):
     """A part of what a task shows. Tasks in different files may have the same name, so this has its place."""
 
-    part: Part
+    part: MessagePart
     place: str
 
 
-class Planned(t.NamedTuple):
+class PlanDigest(t.NamedTuple):
     """What a plan gives to the summary, as the result ``summary`` of module ``plan``."""
 
     #: The state that the run leaves: who serves clients in a disaster or a move, and who is a guest in a preparation
@@ -59,7 +59,7 @@ class Planned(t.NamedTuple):
     goes_on: bool = False
 
 
-class Outlook(t.NamedTuple):
+class SiteOutlook(t.NamedTuple):
     """What a run has seen when it looked at the whole site after its work. Role ``carry_out`` sets it as a fact."""
 
     standing: t.Sequence[str] = ()
@@ -67,7 +67,7 @@ class Outlook(t.NamedTuple):
 
 
 @dataclass
-class Run(Start):
+class RunNotes(RunInvocation):
     """The results of a playbook run so far."""
 
     #: the width of the terminal
@@ -79,9 +79,9 @@ class Run(Start):
     #: whether the last plan has a step, and nothing has refused it
     is_in_a_step: bool = False
     #: its plans in their order, each with its host
-    plans: list[tuple[str, Planned]] = field(default_factory=list)
+    plans: list[tuple[str, PlanDigest]] = field(default_factory=list)
     #: what it has seen since its last plan
-    outlook: Outlook = field(default_factory=Outlook)
+    outlook: SiteOutlook = field(default_factory=SiteOutlook)
     #: host that does not respond -> reason
     silent: dict[str, str] = field(default_factory=dict)
     #: hosts that have responded at least once
@@ -93,34 +93,34 @@ class Run(Start):
     #: host -> names of the tasks that changed something
     changes: dict[str, list[str]] = field(default_factory=dict)
     #: message -> host -> the lines that it had last
-    shown: dict[Message, dict[str, list[str]]] = field(default_factory=dict)
+    shown: dict[MessageKey, dict[str, list[str]]] = field(default_factory=dict)
     #: where the HTML pages of this run are
     pages: list[str] = field(default_factory=list)
     #: a line for each copy of a wiped database that was kept or deleted
     copies: list[str] = field(default_factory=list)
 
     @property
-    def last_plan(self) -> Planned:
-        return self.plans[-1][1] if self.plans else Planned()
+    def last_plan(self) -> PlanDigest:
+        return self.plans[-1][1] if self.plans else PlanDigest()
 
-    def messages(self, *parts: Part) -> list[list[str]]:
+    def messages(self, *parts: MessagePart) -> list[list[str]]:
         """Return what tasks have shown as one of these parts on each host."""
         return [texts for message, on in self.shown.items() if message.part in parts for texts in on.values()]
 
-    def answers(self, *parts: Part) -> list[list[str]]:
+    def answers(self, *parts: MessagePart) -> list[list[str]]:
         """Return the same, beginning with the task that ran last. That one has the answer of the whole run."""
         messages = [message for message in reversed(self.shown) if message.part in parts]
         return [texts for message in messages for texts in self.shown[message].values()]
 
-    def offers_of(self, failure: str) -> list[Offer]:
+    def list_failure_offers(self, failure: str) -> list[Offer]:
         """Return the offers of all messages that a failure repeats."""
         repeated = [text for text in self.offers if all(line in failure for line in text.split("\n"))]
         return [offer for text in repeated for offer in self.offers[text]]
 
-    def note_plan(self, host: str, planned: Planned) -> None:
+    def note_plan(self, host: str, planned: PlanDigest) -> None:
         # A check leaves nothing half done.
         self.plans.append((host, planned._replace(alarm="") if self.check else planned))
-        self.outlook = Outlook()
+        self.outlook = SiteOutlook()
         self.is_in_a_step = planned.goes_on and not self.check
 
     def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:

@@ -14,7 +14,7 @@ FEW = 3
 Key = TypeVar("Key")
 
 
-class Row(NamedTuple):
+class BackupTableRow(NamedTuple):
     """A backup with its size and the text of the other columns. ``alone``: never merge this row."""
 
     id: str
@@ -23,7 +23,7 @@ class Row(NamedTuple):
     alone: bool = False
 
 
-def grouped(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
+def group_by_key(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
     """Return each key once with all its texts, such as a message with the hosts that it is about."""
     found: dict[Key, list[str]] = {}
     for key, text in pairs:
@@ -31,7 +31,7 @@ def grouped(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
     return found
 
 
-def lines(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:
+def format_table(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:
     """Return the lines of a table, with columns aligned under their headings. The last column is not padded."""
     cells = [tuple(heading), *map(tuple, rows)]
     widths = [max(map(len, column)) for column in zip(*cells)][:-1]
@@ -42,7 +42,7 @@ def lines(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:
     return aligned
 
 
-def condensed(rows: Iterable[Row]) -> list[tuple[str, ...]]:
+def merge_similar_rows(rows: Iterable[BackupTableRow]) -> list[tuple[str, ...]]:
     """Return the cells of a table: ID, size and text. Successive rows with the same text are merged into one, with the
     first and the last ID, the number of backups and their total size."""
     found: list[tuple[str, ...]] = []

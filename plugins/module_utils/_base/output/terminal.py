@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Text for the terminal while a playbook runs. Pure."""
+"""Makes messages and task names fit to print on the terminal while a playbook runs. Pure."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 _TIME_LIMIT = re.compile(r" \(at most [^()]+\)$")
 
 
-def as_text(message: t.Any) -> str:
+def format_terminal_text(message: t.Any) -> str:
     """Return a text or a list of lines as one text, with control characters spelled out."""
     lines = message if isinstance(message, (list, tuple)) else [message]
     text = "\n".join(str(line) for line in lines)
     return _CONTROL.sub(lambda found: f"\\x{ord(found[0]):02x}", text)
 
 
-def without_time_limit(task: str) -> str:
+def strip_time_limit(task: str) -> str:
     """Return the name of a task without the time limit at its end."""
     return _TIME_LIMIT.sub("", task)

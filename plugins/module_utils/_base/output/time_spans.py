@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""A length of time, as people say it. Pure."""
+"""Formats a length of time for people, such as ``1 h 5 min``. Pure."""
 
 from __future__ import annotations
 
 _DAY = 86400
 
 
-def span(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """Return at most two units: ``52 min``, ``1 h 5 min``, ``1 day 3 h``, ``20 days``."""
     if 0 < seconds < 1:
         return "less than 1 s"

@@ -22,21 +22,21 @@ _RATE = re.compile(r"(?P<number>[0-9]{1,15}(\.[0-9]+)?) *(?P<prefix>([kKmMgG]i?)
 _REMEDY = "write it like 100Mbit/s or 12.5MB/s, or 0 for no limit"
 
 
-def bytes_per_second(value: t.Any) -> int:
+def parse_bandwidth_limit(value: t.Any) -> int:
     """Return a limit in the unit of the option ``rate_limit``: 0 for none, and :data:`INVALID` for a wrong one."""
-    rate = _parse(value)
+    rate = _parse_rate(value)
     return INVALID if rate is None or 0 < rate < LOWEST else round(rate)
 
 
-def problems(value: t.Any) -> list[Reason]:
+def check_bandwidth_limit(value: t.Any) -> list[Reason]:
     """Return why a limit cannot be used."""
-    if bytes_per_second(value) != INVALID:
+    if parse_bandwidth_limit(value) != INVALID:
         return []
-    why = "is no number with a unit that tells bits from bytes" if _parse(value) is None else "is less than 1kB/s"
+    why = "is no number with a unit that tells bits from bytes" if _parse_rate(value) is None else "is less than 1kB/s"
     return [Reason("VARIABLE_TYPE", f"{VARIABLE} {why}", _REMEDY)]
 
 
-def _parse(value: t.Any) -> float | None:
+def _parse_rate(value: t.Any) -> float | None:
     """Return the bytes per second of a value, or None if its form is not clear."""
     text = "" if value is None else str(value).strip()
     if text in ("", "0"):

@@ -28,7 +28,7 @@ _NO_AUTHORITY = (2, 7, 18, 19, 20, 21)
 _OTHER_NAME = (62, 64)
 
 
-class Element(NamedTuple):
+class DerElement(NamedTuple):
     """One DER element. ``end`` is its end in the data, ``whole`` are its bytes including tag and length."""
 
     tag: int
@@ -46,7 +46,7 @@ class Certificate(NamedTuple):
     not_after: datetime
 
 
-def element(data: bytes, start: int = 0) -> Element:
+def parse_der_element(data: bytes, start: int = 0) -> DerElement:
     """Return the DER element at ``start``. Raises :class:`ValueError` if it is truncated."""
     if start + 2 > len(data):
         raise ValueError("the certificate is cut off")
@@ -62,14 +62,14 @@ def element(data: bytes, start: int = 0) -> Element:
     end = body + length
     if end > len(data):
         raise ValueError("the certificate is cut off")
-    return Element(tag, data[body:end], end, data[start:end])
+    return DerElement(tag, data[body:end], end, data[start:end])
 
 
-def fields(der: bytes) -> list[Element]:
+def parse_certificate_fields(der: bytes) -> list[DerElement]:
     """Return the signed fields of a certificate: serial number, algorithm, issuer, validity, subject, public key, and
     optional ones. Raises :class:`ValueError` if the data is not a certificate."""
-    signed = element(element(der).value)
-    found = list(_elements(signed.value))
+    signed = parse_der_element(parse_der_element(der).value)
+    found = list(_parse_elements(signed.value))
     if found and found[0].tag == _EXPLICIT_VERSION:
         del found[0]
     if signed.tag != _SEQUENCE or len(found) < 6 or found[5].tag != _SEQUENCE:
@@ -77,15 +77,17 @@ def fields(der: bytes) -> list[Element]:
     return found
 
 
-def read(der: bytes) -> Certificate:
+def parse_certificate(der: bytes) -> Certificate:
     """Return issuer, names and dates of a DER certificate. Raises :class:`ValueError`."""
-    _serial, _algorithm, issuer, validity, subject, _key, *rest = fields(der)
-    not_before, not_after = (_moment(moment) for moment in _elements(validity.value))
-    names = [name for field in rest if field.tag == _EXPLICIT_EXTENSIONS for name in _alternative_names(field)]
-    return Certificate(_common_name(issuer), tuple(names or [_common_name(subject)]), not_before, not_after)
+    _serial, _algorithm, issuer, validity, subject, _key, *rest = parse_certificate_fields(der)
+    not_before, not_after = (_parse_time(moment) for moment in _parse_elements(validity.value))
+    names = [name for field in rest if field.tag == _EXPLICIT_EXTENSIONS for name in _parse_alternative_names(field)]
+    return Certificate(_parse_common_name(issuer), tuple(names or [_parse_common_name(subject)]), not_before, not_after)
 
 
-def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail: str, now: datetime) -> list[Reason]:
+def check_untrusted_certificate(
+    found: Certificate | None, of: str, wanted: str, code: int, detail: str, now: datetime
+) -> list[Reason]:
     """Return everything that is wrong with the certificate of a server.
 
     :param found: the certificate, None when it could not be read
@@ -95,7 +97,7 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     :param now: the time by the clock of this host
     """
     its = f"the certificate of {of}"
-    clock = f"the clock of this host shows {_readable(now)}"
+    clock = f"the clock of this host shows {_format_time(now)}"
     if found is None:
         remedy = "If its CA has changed, set dsm_api_ca to the new one. To inspect it, use openssl s_client -connect."
         return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
@@ -103,25 +105,25 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     if now > found.not_after:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} expired on {_readable(found.not_after)}; {clock}",
+            f"{its} expired on {_format_time(found.not_after)}; {clock}",
             "Install a new certificate for the DSM API. If the clock is wrong, correct that instead.",
         )
     if now < found.not_before:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} is not valid before {_readable(found.not_before)}, and {clock}",
+            f"{its} is not valid before {_format_time(found.not_before)}, and {clock}",
             "Correct the clock of this host (NTP). If it is right, install a certificate that is valid now.",
         )
     if code in _OTHER_NAME:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} is not for the name {wanted}, but for {_listed(found.names)}",
+            f"{its} is not for the name {wanted}, but for {_format_names(found.names)}",
             "Check that this is the right host. If it is, ask for a name that the certificate has (host or api_host).",
         )
     if code in _NO_AUTHORITY:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} (for {_listed(found.names)}) is signed by {found.issuer}, which is not trusted here",
+            f"{its} (for {_format_names(found.names)}) is signed by {found.issuer}, which is not trusted here",
             "Check that this is the right host. If it is, set dsm_api_ca to a file with the certificate of that "
             "authority (ca_path or ca_pem of a module).",
         )
@@ -132,55 +134,55 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
             f"{its} is valid, but that of its authority {found.issuer} {state}; {clock}",
             "Renew the certificate of the authority, and set dsm_api_ca to it (ca_path or ca_pem of a module).",
         )
-    return reasons or distrust(None, of, wanted, code, detail, now)
+    return reasons or check_untrusted_certificate(None, of, wanted, code, detail, now)
 
 
-def _elements(data: bytes) -> Iterator[Element]:
+def _parse_elements(data: bytes) -> Iterator[DerElement]:
     start = 0
     while start < len(data):
-        found = element(data, start)
+        found = parse_der_element(data, start)
         yield found
         start = found.end
 
 
-def _common_name(name: Element) -> str:
-    for attribute in _elements(name.value):
-        kind, text = list(_elements(element(attribute.value).value))[:2]
+def _parse_common_name(name: DerElement) -> str:
+    for attribute in _parse_elements(name.value):
+        kind, text = list(_parse_elements(parse_der_element(attribute.value).value))[:2]
         if kind.value == _COMMON_NAME:
-            return _text(text.value, "utf-16-be" if text.tag == _BMP_STRING else "utf-8")
+            return _decode_printable(text.value, "utf-16-be" if text.tag == _BMP_STRING else "utf-8")
     return "(no name)"
 
 
-def _alternative_names(extensions: Element) -> Iterator[str]:
-    for extension in _elements(element(extensions.value).value):
-        kind, *_critical, value = _elements(extension.value)
+def _parse_alternative_names(extensions: DerElement) -> Iterator[str]:
+    for extension in _parse_elements(parse_der_element(extensions.value).value):
+        kind, *_critical, value = _parse_elements(extension.value)
         if kind.value != _SUBJECT_ALT_NAME:
             continue
-        for name in _elements(element(value.value).value):
+        for name in _parse_elements(parse_der_element(value.value).value):
             if name.tag == _DNS_NAME:
-                yield _text(name.value)
+                yield _decode_printable(name.value)
             elif name.tag == _IP_ADDRESS:
                 yield str(ipaddress.ip_address(name.value))
 
 
-def _moment(time: Element) -> datetime:
+def _parse_time(time: DerElement) -> datetime:
     text = time.value.decode("ascii")
     if time.tag == _UTC_TIME:  # two digits for the year: 1950 to 2049
         text = ("19" if text >= "50" else "20") + text
     return datetime.strptime(text, "%Y%m%d%H%M%SZ").replace(tzinfo=timezone.utc)
 
 
-def _text(data: bytes, encoding: str = "utf-8") -> str:
+def _decode_printable(data: bytes, encoding: str = "utf-8") -> str:
     """Decode text for a terminal. Control characters are replaced, because the server is not trusted."""
     return "".join(character if character.isprintable() else "?" for character in data.decode(encoding, "replace"))[
         :253
     ]
 
 
-def _listed(names: tuple[str, ...], most: int = 5) -> str:
+def _format_names(names: tuple[str, ...], most: int = 5) -> str:
     more = [f"{len(names) - most} more"] if len(names) > most else []
     return ", ".join([*names[:most], *more])
 
 
-def _readable(moment: datetime) -> str:
+def _format_time(moment: datetime) -> str:
     return moment.strftime("%Y-%m-%d %H:%M UTC")

@@ -42,7 +42,7 @@ class CronError(ValueError):
     """An invalid schedule. The text names the field and the reason."""
 
 
-class Schedule(NamedTuple):
+class CronSchedule(NamedTuple):
     """The allowed values of each field. ``any_day`` and ``any_weekday``: the field matches every day.
 
     A schedule with ``every`` has no fields. It fires that long after the last time, which only the cluster knows.
@@ -66,7 +66,7 @@ class Schedule(NamedTuple):
         in_week = day.isoweekday() % 7 in self.weekdays
         return (in_month and in_week) if self.any_day or self.any_weekday else (in_month or in_week)
 
-    def next_after(self, moment: datetime) -> datetime:
+    def find_next_firing(self, moment: datetime) -> datetime:
         """Return the first firing after ``moment``, in UTC. Raises :class:`CronError` if there is none in 8 years (30
         February), or if only the cluster knows it."""
         if self.every is not None:
@@ -78,7 +78,7 @@ class Schedule(NamedTuple):
                     return firing
         raise CronError("this schedule never fires")
 
-    def last_until(self, moment: datetime) -> datetime | None:
+    def find_last_firing(self, moment: datetime) -> datetime | None:
         """Return the last firing up to ``moment``, in UTC, or with ``every`` the earliest time that this can be."""
         if self.every is not None:
             return moment - self.every
@@ -89,7 +89,7 @@ class Schedule(NamedTuple):
                 return past[-1]
         return None
 
-    def firings_between(self, start: datetime, end: datetime, enough: int) -> int:
+    def count_firings(self, start: datetime, end: datetime, enough: int) -> int:
         """Return the number of firings after ``start`` and up to ``end``, or ``enough`` if there are more."""
         if self.every is not None:
             return max(0, min(enough, (end - start) // self.every + 1))
@@ -116,13 +116,13 @@ class Schedule(NamedTuple):
         )
 
 
-def parse(text: str) -> Schedule:
+def parse_cron_schedule(text: str) -> CronSchedule:
     """Parse a schedule. Raises :class:`CronError` if it is invalid."""
     prefix = _ZONE.match(text)
-    zone = _zone(prefix.group(1)) if prefix else timezone.utc
+    zone = _parse_time_zone(prefix.group(1)) if prefix else timezone.utc
     text = text[prefix.end() :].strip() if prefix else text
     if text.startswith("@every "):
-        return Schedule(zone=zone, every=_distance(text))
+        return CronSchedule(zone=zone, every=_parse_interval(text))
     if text.startswith("@") and text not in _NAMED:
         raise CronError(f"{text!r} is unknown; use @every 6h or one of {', '.join(_NAMED)}")
     words = _NAMED.get(text, text).split()
@@ -130,20 +130,20 @@ def parse(text: str) -> Schedule:
         raise CronError(
             f"a schedule has five fields in UTC (minute hour day-of-month month day-of-week), this one has {len(words)}"
         )
-    fields = [_field(word, *limits) for word, limits in zip(words, _FIELDS)]
+    fields = [_parse_field(word, *limits) for word, limits in zip(words, _FIELDS)]
     any_day = any(map(_OPEN.match, words[2].split(",")))
     any_weekday = any(map(_OPEN.match, words[4].split(",")))
-    schedule = Schedule(fields[0], fields[1], fields[2], fields[3], fields[4], any_day, any_weekday, zone)
-    schedule.next_after(datetime(2024, 1, 1, tzinfo=timezone.utc))
+    schedule = CronSchedule(fields[0], fields[1], fields[2], fields[3], fields[4], any_day, any_weekday, zone)
+    schedule.find_next_firing(datetime(2024, 1, 1, tzinfo=timezone.utc))
     return schedule
 
 
-def has_zone(text: str) -> bool:
+def has_time_zone(text: str) -> bool:
     """Whether a schedule names a time zone, which Kubernetes refuses in new cron jobs since 1.29."""
     return "TZ=" in text
 
 
-def _zone(name: str) -> tzinfo:
+def _parse_time_zone(name: str) -> tzinfo:
     if name in ("", "UTC"):
         return timezone.utc
     try:
@@ -154,7 +154,7 @@ def _zone(name: str) -> tzinfo:
         raise CronError(f"the time zone {name!r} is not known on this host; write the schedule in UTC") from None
 
 
-def _distance(text: str) -> timedelta:
+def _parse_interval(text: str) -> timedelta:
     match = _EVERY.match(text)
     try:
         distance = (
@@ -167,7 +167,7 @@ def _distance(text: str) -> timedelta:
     return distance
 
 
-def _field(word: str, name: str, low: int, high: int, names: tuple[str, ...]) -> frozenset[int]:
+def _parse_field(word: str, name: str, low: int, high: int, names: tuple[str, ...]) -> frozenset[int]:
     values: set[int] = set()
     for part in filter(None, word.split(",")):
         span, *steps = part.split("/")
@@ -178,17 +178,17 @@ def _field(word: str, name: str, low: int, high: int, names: tuple[str, ...]) ->
             first = low
             last = high
         else:
-            first = _number(begin, name, low, high, names)
+            first = _parse_number(begin, name, low, high, names)
             last = high if steps else first
             if ends:
-                last = _number(ends[0], name, low, high, names)
+                last = _parse_number(ends[0], name, low, high, names)
         if last < first:
             raise CronError(f"{name}: the range {span} runs backwards")
-        values.update(range(first, last + 1, _number(steps[0], name, 1, None, ()) if steps else 1))
+        values.update(range(first, last + 1, _parse_number(steps[0], name, 1, None, ()) if steps else 1))
     return frozenset(values)
 
 
-def _number(text: str, name: str, low: int, high: int | None, names: tuple[str, ...]) -> int:
+def _parse_number(text: str, name: str, low: int, high: int | None, names: tuple[str, ...]) -> int:
     if text.lower() in names:
         return names.index(text.lower()) + low
     if not (text.isascii() and text.isdigit()) or int(text) < low or (high is not None and int(text) > high):

@@ -21,7 +21,7 @@ _QUOTABLE = r"[-+0-9.,: ]{1,12}(?:[A-Za-z]{1,7}[0-9., ]{0,4}){0,2}"
 _REMEDY = "write a number of seconds, or a number with s, m (minutes), h, d or w in lower case, such as 90m or 30d"
 
 
-def seconds(value: t.Any) -> int | float | None:
+def parse_duration(value: t.Any) -> int | float | None:
     """Return a duration in seconds, or None if it is unclear. ``false`` is 0, which switches limits off."""
     if isinstance(value, bool):
         return None if value else 0
@@ -30,13 +30,13 @@ def seconds(value: t.Any) -> int | float | None:
     try:
         total = float(value)
     except ValueError:
-        total = _sum_of_units(str(value).strip())
+        total = _parse_with_units(str(value).strip())
     if not math.isfinite(total):
         return None
     return int(total) if total.is_integer() else total
 
 
-def _sum_of_units(text: str) -> float:
+def _parse_with_units(text: str) -> float:
     """Return the seconds in a text that has each unit at most once, the longest first. NaN for any other text."""
     amounts = re.fullmatch(_WITH_UNITS, text)
     if not text or not amounts:
@@ -45,13 +45,13 @@ def _sum_of_units(text: str) -> float:
     return round(total, 6)  # 1.1h is a whole number of seconds
 
 
-def is_unclear(value: t.Any) -> bool:
+def is_invalid_duration(value: t.Any) -> bool:
     """Return whether a value is set, but is no duration."""
     is_blank = value is None or (isinstance(value, str) and not value.strip())
-    return not is_blank and seconds(value) is None
+    return not is_blank and parse_duration(value) is None
 
 
-def refusal(name: str, value: t.Any) -> Reason:
+def build_duration_refusal(name: str, value: t.Any) -> Reason:
     """Return why the unclear value of a variable or an option is refused."""
     text = str(value).strip()
     if re.fullmatch(r"[0-9.]+ *M", text):

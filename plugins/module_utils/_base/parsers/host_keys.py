@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps SSH host keys in the format of ``known_hosts``. A key that is known only changes on a person's word. Pure."""
+"""Updates the lines of a ``known_hosts`` file. A known key only changes if a person accepts that. Pure."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _ENTRY = re.compile(r"\s*(?P<hosts>[^\s#@]\S*)\s+(?P<type>\S+)\s+(?P<content>\S+
 _AUTHORITY = re.compile(r"\s*@cert-authority\s+(?P<hosts>\S+)\s.*")
 
 
-class Shown(t.NamedTuple):
+class ReportedHostKeys(t.NamedTuple):
     """The keys that a host says it has."""
 
     name: str  # in the inventory
@@ -29,7 +29,7 @@ class Shown(t.NamedTuple):
     keys: t.Sequence[str]
 
 
-class Change(t.NamedTuple):
+class HostKeyChange(t.NamedTuple):
     """A host that has none of its known keys any more, with the fingerprints."""
 
     name: str
@@ -48,27 +48,27 @@ class Change(t.NamedTuple):
         )
 
 
-def public_keys(text: str) -> list[str]:
+def parse_public_keys(text: str) -> list[str]:
     """Return the type and content of the keys in the text of ``.pub`` files, each once."""
     return list(dict.fromkeys(f"{kind} {content}" for kind, content in _KEY.findall(text)))
 
 
-def fingerprint(key: str) -> str:
+def format_key_fingerprint(key: str) -> str:
     """Return the fingerprint as ``ssh-keygen -l`` prints it."""
     content = key.split()[1]
-    blob = _decoded(content) or content.encode()
+    blob = _decode_base64(content) or content.encode()
     return "SHA256:" + base64.b64encode(hashlib.sha256(blob).digest()).decode().rstrip("=")
 
 
-def knows(lines: t.Iterable[str], pattern: str) -> bool:
+def is_known_host(lines: t.Iterable[str], pattern: str) -> bool:
     """Return whether the lines have a key for a host, or an authority that signs its keys."""
     entries = (_ENTRY.fullmatch(line) or _AUTHORITY.fullmatch(line) for line in lines)
-    return any(entry and _names(entry["hosts"], pattern) for entry in entries)
+    return any(entry and _covers_host(entry["hosts"], pattern) for entry in entries)
 
 
-def followed(
-    lines: t.Iterable[str], hosts: t.Iterable[Shown], accepted: t.Container[str]
-) -> tuple[list[str], list[Change]]:
+def merge_host_keys(
+    lines: t.Iterable[str], hosts: t.Iterable[ReportedHostKeys], accepted: t.Container[str]
+) -> tuple[list[str], list[HostKeyChange]]:
     """Return the lines with the keys of new hosts and with the accepted keys, and the changes that nobody accepted.
 
     Anybody can list a public key. So a new key does not count because it is shown beside a known one.
@@ -80,72 +80,76 @@ def followed(
     for host in hosts:
         if not host.keys:
             continue
-        known = _known_keys(lines, host.pattern)
-        is_new = not knows(lines, host.pattern)
+        known = _list_known_keys(lines, host.pattern)
+        is_new = not is_known_host(lines, host.pattern)
         trusted = [key for key in host.keys if is_new or key in known or _is_accepted(host, key, accepted)]
         if trusted:
-            lines = _with_keys(lines, host.pattern, trusted)
+            lines = _replace_host_keys(lines, host.pattern, trusted)
         elif known:
-            changes.append(Change(host.name, list(map(fingerprint, known)), list(map(fingerprint, host.keys))))
+            changes.append(
+                HostKeyChange(
+                    host.name, list(map(format_key_fingerprint, known)), list(map(format_key_fingerprint, host.keys))
+                )
+            )
     return lines, changes
 
 
-def _is_accepted(host: Shown, key: str, accepted: t.Container[str]) -> bool:
-    return f"{CHANGED}:{fingerprint(key)}" in accepted or f"{CHANGED}:{host.name}" in accepted
+def _is_accepted(host: ReportedHostKeys, key: str, accepted: t.Container[str]) -> bool:
+    return f"{CHANGED}:{format_key_fingerprint(key)}" in accepted or f"{CHANGED}:{host.name}" in accepted
 
 
-def _key_for(line: str, pattern: str) -> str:
+def _find_key_in_line(line: str, pattern: str) -> str:
     """Return the key in a line if it is for this host, else an empty text."""
     entry = _ENTRY.fullmatch(line)
-    return f"{entry['type']} {entry['content']}" if entry and _names(entry["hosts"], pattern) else ""
+    return f"{entry['type']} {entry['content']}" if entry and _covers_host(entry["hosts"], pattern) else ""
 
 
-def _known_keys(lines: t.Iterable[str], pattern: str) -> list[str]:
-    return list(dict.fromkeys(filter(None, (_key_for(line, pattern) for line in lines))))
+def _list_known_keys(lines: t.Iterable[str], pattern: str) -> list[str]:
+    return list(dict.fromkeys(filter(None, (_find_key_in_line(line, pattern) for line in lines))))
 
 
-def _with_keys(lines: t.Sequence[str], pattern: str, keys: t.Sequence[str]) -> list[str]:
+def _replace_host_keys(lines: t.Sequence[str], pattern: str, keys: t.Sequence[str]) -> list[str]:
     """Return the lines in which a host has these keys, and no other."""
-    known = _known_keys(lines, pattern)
+    known = _list_known_keys(lines, pattern)
     kept = []
     for line in lines:
-        key = _key_for(line, pattern)
+        key = _find_key_in_line(line, pattern)
         is_outdated = bool(key) and key not in keys
-        kept += _for_the_others(line, pattern) if is_outdated else [line]
+        kept += _remove_host_from_line(line, pattern) if is_outdated else [line]
     return kept + [f"{pattern} {key}" for key in keys if key not in known]
 
 
-def _for_the_others(line: str, pattern: str) -> list[str]:
+def _remove_host_from_line(line: str, pattern: str) -> list[str]:
     """Return what is left of a line without this host: nothing, unless it is for other hosts as well."""
     hosts, rest = line.split(maxsplit=1)
-    others = [name for name in hosts.split(",") if _has_wildcard(name) or not _matches(name, pattern)]
-    if _names(",".join(others), pattern):
+    others = [name for name in hosts.split(",") if _has_wildcard(name) or not _matches_host(name, pattern)]
+    if _covers_host(",".join(others), pattern):
         others.append(f"!{pattern}")
     return [f"{','.join(others)} {rest}"] if others else []
 
 
-def _names(hosts: str, pattern: str) -> bool:
+def _covers_host(hosts: str, pattern: str) -> bool:
     """Return whether the first word of a line is about a host."""
     listed = hosts.split(",")
-    is_excluded = any(_matches(name[1:], pattern) for name in listed if name.startswith("!"))
-    return not is_excluded and any(_matches(name, pattern) for name in listed)
+    is_excluded = any(_matches_host(name[1:], pattern) for name in listed if name.startswith("!"))
+    return not is_excluded and any(_matches_host(name, pattern) for name in listed)
 
 
 def _has_wildcard(name: str) -> bool:
     return "*" in name or "?" in name
 
 
-def _matches(name: str, pattern: str) -> bool:
+def _matches_host(name: str, pattern: str) -> bool:
     """Return whether a name, which may be hashed or have wildcards, is that of a host."""
     pattern = pattern.lower()
     if name.startswith("|1|"):
         salt, _bar, hashed = name[3:].partition("|")
-        return hmac.digest(_decoded(salt), pattern.encode(), "sha1") == _decoded(hashed)
+        return hmac.digest(_decode_base64(salt), pattern.encode(), "sha1") == _decode_base64(hashed)
     expression = re.escape(name.lower()).replace(r"\*", ".*").replace(r"\?", ".")
     return re.fullmatch(expression, pattern) is not None
 
 
-def _decoded(text: str) -> bytes:
+def _decode_base64(text: str) -> bytes:
     """Return the bytes in Base64; none if it is damaged."""
     try:
         return base64.b64decode(text, validate=True)

@@ -5,7 +5,7 @@
 """Reads untrusted JSON documents and UTC times strictly, and computes their checksums. Pure.
 
 Files in a store may be truncated, foreign, edited or newer than this code. A value that is not exactly understood is
-always a :class:`Problem`, never a default (safety rule "unknown is failed").
+always a :class:`DocumentProblem`, never a default (safety rule "unknown is failed").
 """
 
 from __future__ import annotations
@@ -23,22 +23,22 @@ SHA256 = re.compile(r"^[0-9a-f]{64}\Z", re.ASCII)
 _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=True, allow_nan=False)
 
 
-class Problem(NamedTuple):
+class DocumentProblem(NamedTuple):
     """One problem, with a stable ``code`` and a ``message`` for users."""
 
     code: str
     message: str
 
 
-class Invalid(ValueError):
+class InvalidDocumentError(ValueError):
     """A document is invalid. ``problems`` has all reasons."""
 
-    def __init__(self, problems: Iterable[Problem]) -> None:
-        self.problems: list[Problem] = list(problems)
+    def __init__(self, problems: Iterable[DocumentProblem]) -> None:
+        self.problems: list[DocumentProblem] = list(problems)
         super().__init__("; ".join(problem.message for problem in self.problems))
 
 
-def utc_text(seconds: float) -> str:
+def format_utc_time(seconds: float) -> str:
     """Format seconds since the epoch as ``2026-11-22T00:53:00Z``, rounded down. Times outside of the years 1 to 9999,
     which come from broken clocks, become the nearest valid time."""
     bounded = min(max(seconds, -62135596800), 253402300799)
@@ -48,7 +48,7 @@ def utc_text(seconds: float) -> str:
 
 
 @functools.lru_cache(maxsize=65536)
-def utc_seconds(text: str) -> float:
+def parse_utc_time(text: str) -> float:
     """Parse a UTC time, also with fractions of a second. Raises ValueError for other time zones and formats."""
     match = UTC_FORMAT.match(text)
     if not match:
@@ -59,17 +59,17 @@ def utc_seconds(text: str) -> float:
     return moment.timestamp() + fraction
 
 
-def canonical(value: Any) -> bytes:
+def encode_canonical_json(value: Any) -> bytes:
     """Encode a JSON value for hashing: with sorted keys, without spaces, in ASCII."""
     return _CANONICAL.encode(value).encode("ascii")
 
 
-def digest(value: Any) -> str:
+def hash_json(value: Any) -> str:
     """Return the SHA-256 (hex) of a JSON value in its canonical form."""
-    return hashlib.sha256(canonical(value)).hexdigest()
+    return hashlib.sha256(encode_canonical_json(value)).hexdigest()
 
 
-def _pairs(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _require_unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     result = dict(pairs)
     if len(result) != len(pairs):
         twice = next(key for index, (key, _value) in enumerate(pairs) if key in dict(pairs[:index]))
@@ -77,11 +77,11 @@ def _pairs(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return result
 
 
-def _constant(text: str) -> Any:
+def _refuse_constant(text: str) -> Any:
     raise ValueError(f"{text} is not a number")
 
 
-def _finite(text: str) -> float:
+def _parse_finite_float(text: str) -> float:
     """Refuses numbers such as 1e999. Python reads them as infinity, which JSON cannot write, so they could not be
     hashed."""
     value = float(text)
@@ -90,23 +90,28 @@ def _finite(text: str) -> float:
     return value
 
 
-_DECODER = json.JSONDecoder(object_pairs_hook=_pairs, parse_float=_finite, parse_constant=_constant)
+_DECODER = json.JSONDecoder(
+    object_pairs_hook=_require_unique_keys, parse_float=_parse_finite_float, parse_constant=_refuse_constant
+)
 
 
-def load(data: bytes, what: str) -> dict[str, Any]:
-    """Parse a JSON object in UTF-8. Raises :class:`Invalid` for duplicate keys, infinite numbers and other values."""
+def parse_json_object(data: bytes, what: str) -> dict[str, Any]:
+    """Parse a JSON object in UTF-8.
+
+    Raises :class:`InvalidDocumentError` for duplicate keys, infinite numbers and other values.
+    """
     if not data.strip():
-        raise Invalid([Problem("EMPTY", f"{what} is empty")])
+        raise InvalidDocumentError([DocumentProblem("EMPTY", f"{what} is empty")])
     try:
         value = _DECODER.decode(data.decode("utf-8"))
     except (UnicodeDecodeError, ValueError, RecursionError) as error:
-        raise Invalid([Problem("UNREADABLE", f"{what} is not valid JSON ({error})")]) from None
+        raise InvalidDocumentError([DocumentProblem("UNREADABLE", f"{what} is not valid JSON ({error})")]) from None
     if not isinstance(value, dict):
-        raise Invalid([Problem("UNREADABLE", f"{what} is not a JSON object")])
+        raise InvalidDocumentError([DocumentProblem("UNREADABLE", f"{what} is not a JSON object")])
     return value
 
 
-def with_checksum(value: Mapping[str, Any]) -> bytes:
+def encode_with_checksum(value: Mapping[str, Any]) -> bytes:
     """Encode a document as readable JSON with a checksum of its other values."""
-    whole = {**value, "checksum": digest(value)}
+    whole = {**value, "checksum": hash_json(value)}
     return (json.dumps(whole, indent=1, sort_keys=True, ensure_ascii=True, allow_nan=False) + "\n").encode("ascii")

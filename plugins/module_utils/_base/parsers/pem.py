@@ -26,11 +26,11 @@ _ENCRYPTED = re.compile(r"\s*Proc-Type:\s*4,\s*ENCRYPTED\s+DEK-Info:\s*([A-Z0-9-
 _CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE")
 
 
-class Damaged(ValueError):
+class DamagedPemError(ValueError):
     """A certificate or key is missing or damaged. The text gives the reason and the line, and fits after 'because'."""
 
 
-class Block(NamedTuple):
+class PemBlock(NamedTuple):
     """A PEM block that begins in ``line``. ``cipher`` is only set for keys in OpenSSL's older encrypted format."""
 
     label: str
@@ -47,52 +47,56 @@ class Block(NamedTuple):
         return "\n".join([f"-----BEGIN {self.label}-----", *head, *rows, f"-----END {self.label}-----", ""])
 
 
-def blocks(text: str, kind: str) -> Iterator[Block]:
-    """Yield all blocks whose label ends with ``kind``. Raises :class:`Damaged`, also if there is none."""
+def parse_pem_blocks(text: str, kind: str) -> Iterator[PemBlock]:
+    """Yield all blocks whose label ends with ``kind``. Raises :class:`DamagedPemError`, also if there is none."""
     # Web forms and environment variables may contain a backslash and a letter instead of each line end.
-    text = "\n".join(text_encoding.lines(text.replace("\\r", "").replace("\\n", "\n")))
+    text = "\n".join(text_encoding.split_lines(text.replace("\\r", "").replace("\\n", "\n")))
     begun = list(_BEGIN.finditer(text))
     if not any(begin[1].endswith(kind) for begin in begun):
-        raise Damaged(_nothing(text, kind, [begin[1] for begin in begun]))
+        raise DamagedPemError(_describe_missing_block(text, kind, [begin[1] for begin in begun]))
     for begin, limit in zip(begun, [*(later.start() for later in begun[1:]), len(text)]):
         if begin[1].endswith(kind):
             line = text.count("\n", 0, begin.start()) + 1
             end = _END.search(text, begin.end(), limit)
             if end is None:
-                raise Damaged(f"it is cut off: the {kind.lower()} that begins in line {line} has no line with END")
+                raise DamagedPemError(
+                    f"it is cut off: the {kind.lower()} that begins in line {line} has no line with END"
+                )
             body = text[begin.end() : end.start()]
             head = _ENCRYPTED.match(body)
             start = head.end() if head else 0
-            content = _content(body[start:], line + body.count("\n", 0, start))
-            yield Block(begin[1], head[1] if head else "", content, line)
+            content = _decode_body(body[start:], line + body.count("\n", 0, start))
+            yield PemBlock(begin[1], head[1] if head else "", content, line)
 
 
-def certificates(data: bytes | str) -> str:
-    """Return all certificates in a file, PEM or DER, as plain PEM. Raises :class:`Damaged`."""
+def normalise_certificates(data: bytes | str) -> str:
+    """Return all certificates in a file, PEM or DER, as plain PEM. Raises :class:`DamagedPemError`."""
     if isinstance(data, bytes) and data.startswith(b"\x30"):
         try:
-            certificate.fields(data)
-            return Block("CERTIFICATE", "", certificate.element(data).whole, 1).text
+            certificate.parse_certificate_fields(data)
+            return PemBlock("CERTIFICATE", "", certificate.parse_der_element(data).whole, 1).text
         except ValueError:
             pass
     found = []
-    for block in blocks(text_encoding.decode(data) if isinstance(data, bytes) else data, "CERTIFICATE"):
+    for block in parse_pem_blocks(text_encoding.decode_text(data) if isinstance(data, bytes) else data, "CERTIFICATE"):
         if block.label not in _CERTIFICATES:
             continue
         try:
-            certificate.fields(block.content)
+            certificate.parse_certificate_fields(block.content)
         except ValueError as error:
-            raise Damaged(
+            raise DamagedPemError(
                 f"lines are missing or changed in the block that begins in line {block.line}: {error}"
             ) from None
         # In a TRUSTED CERTIFICATE, data of OpenSSL follows the certificate.
-        found.append(block._replace(label="CERTIFICATE", content=certificate.element(block.content).whole).text)
+        found.append(
+            block._replace(label="CERTIFICATE", content=certificate.parse_der_element(block.content).whole).text
+        )
     if not found:
-        raise Damaged("there is no certificate in it")
+        raise DamagedPemError("there is no certificate in it")
     return "".join(found)
 
 
-def _nothing(text: str, kind: str, labels: list[str]) -> str:
+def _describe_missing_block(text: str, kind: str, labels: list[str]) -> str:
     if not text.strip():
         return "it is empty"
     end = next((found for found in _END.finditer(text) if found[1].endswith(kind)), None)
@@ -104,23 +108,25 @@ def _nothing(text: str, kind: str, labels: list[str]) -> str:
     return f"there is no {kind.lower()} in it (no line with -----BEGIN)"
 
 
-def _visible(row: str) -> str:
+def _strip_invisible(row: str) -> str:
     """Return a row without its invisible characters."""
-    return row if row.isascii() else "".join(character for character in row if not text_encoding.is_unseen(character))
+    return (
+        row if row.isascii() else "".join(character for character in row if not text_encoding.is_invisible(character))
+    )
 
 
-def _content(body: str, line: int) -> bytes:
+def _decode_body(body: str, line: int) -> bytes:
     """Decode the text between BEGIN and END. ``line`` is the number of its first line."""
     rows = ["".join(row.split()) for row in body.split("\n")]
-    rows = list(map(_visible, rows))
+    rows = list(map(_strip_invisible, rows))
     for number, row in enumerate(rows, line):
         odd = re.search(r"[^A-Za-z0-9+/=]", row)
         if odd:
-            raise Damaged(f"line {number} has the character {odd[0]!r}, which does not belong there")
+            raise DamagedPemError(f"line {number} has the character {odd[0]!r}, which does not belong there")
     try:
         content = base64.b64decode("".join(rows), validate=True)
     except binascii.Error:
         content = b""
     if not content:
-        raise Damaged(f"a part is missing between line {line} and line {line + len(rows) - 1}")
+        raise DamagedPemError(f"a part is missing between line {line} and line {line + len(rows) - 1}")
     return content

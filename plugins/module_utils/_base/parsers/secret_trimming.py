@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 
 
-def trimmed(value: t.Any) -> t.Any:
+def trim_line_break(value: t.Any) -> t.Any:
     """Return a value whose texts do not end with a line break, unless they have several lines, as a PEM key has."""
     if isinstance(value, t.Mapping):
-        return {key: trimmed(entry) for key, entry in value.items()}
+        return {key: trim_line_break(entry) for key, entry in value.items()}
     if not isinstance(value, str):
         return value
     line = value.rstrip("\r\n")
@@ -25,15 +25,15 @@ def trim_secrets(params: dict[str, t.Any], spec: t.Mapping[str, t.Any]) -> list[
     for name, option in spec.items():
         value = params.get(name)
         if option.get("no_log") and value:
-            params[name] = trimmed(value)
-            secrets += _texts(params[name])
+            params[name] = trim_line_break(value)
+            secrets += _list_texts(params[name])
         elif option.get("options") and value:
             for entry in value if isinstance(value, list) else [value]:
                 secrets += trim_secrets(entry, option["options"])
     return secrets
 
 
-def _texts(value: t.Any) -> list[str]:
+def _list_texts(value: t.Any) -> list[str]:
     if isinstance(value, t.Mapping):
-        return [text for entry in value.values() for text in _texts(entry)]
+        return [text for entry in value.values() for text in _list_texts(entry)]
     return [value] if isinstance(value, str) and value else []

@@ -23,11 +23,11 @@ import typing as t
 from dataclasses import dataclass
 
 from ..errors import CommandFailed, Refused, TemplateMissing, TimedOut
-from ..filesystem.atomic_write import remove, write_atomic
+from ..filesystem.atomic_write import delete_file, write_atomic
 from ..settings import appliance_redaction
 from . import site_commands
 from . import supervisor as _supervisor
-from .site_commands import HIDDEN, PLACEHOLDER, SiteCommand, argv_reasons, redact
+from .site_commands import HIDDEN, PLACEHOLDER, SiteCommand, check_argv_characters, redact_secrets
 
 #: Includes directories of the vendor's tools [inferred] that sudo's ``secure_path`` often lacks.
 TOOL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -38,7 +38,7 @@ _NAME = re.compile(r"^[a-z0-9][a-z0-9_.-]{0,63}\Z")
 
 
 @dataclass(frozen=True)
-class Completed:
+class CompletedCommand:
     """A command that has ended. ``argv`` has no secrets, ``seconds`` is wall time."""
 
     argv: list[str]
@@ -48,7 +48,7 @@ class Completed:
     seconds: float
 
 
-def check_argv(argv: t.Sequence[str]) -> list[str]:
+def require_valid_argv(argv: t.Sequence[str]) -> list[str]:
     """Return the arguments of a valid command. What stands for a placeholder, such as a path, need not be ASCII.
 
     :raises Refused: not a list of strings (``ARGV_INVALID``), or not plain ASCII (``ARGV_NOT_ASCII``)
@@ -60,14 +60,14 @@ def check_argv(argv: t.Sequence[str]) -> list[str]:
             "ARGV_INVALID",
             "Write it as a list with one argument per entry, the program first.",
         )
-    reasons = argv_reasons(argv.typed if isinstance(argv, SiteCommand) else words)
+    reasons = check_argv_characters(argv.typed if isinstance(argv, SiteCommand) else words)
     if reasons:
-        program = site_commands.shown_program(words[0])
+        program = site_commands.redact_program(words[0])
         raise Refused(f"The command {program!a} was not run.", "ARGV_NOT_ASCII", reasons=reasons)
     return words
 
 
-def fill_template(
+def fill_argv_template(
     argv_template: t.Sequence[str] | None,
     values: t.Mapping[str, str],
     *,
@@ -99,11 +99,11 @@ def fill_template(
             f"Known placeholders: {', '.join(sorted(values)) or 'none'}.",
         )
     command = SiteCommand(argv_template, values)
-    check_argv(command)
+    require_valid_argv(command)
     return command
 
 
-def child_environment(extra: t.Mapping[str, str] | None = None) -> dict[str, str]:
+def build_child_environment(extra: t.Mapping[str, str] | None = None) -> dict[str, str]:
     """Return a new environment for a command, with the C locale and a complete search path."""
     environ = {key: value for key, value in os.environ.items() if not key.startswith(("LC_", "LANG"))}
     environ.update(LC_ALL="C", LANG="C", PATH=f"{TOOL_PATH}:{environ.get('PATH', '')}".rstrip(":"))
@@ -118,7 +118,7 @@ def find_tool(name: str, environ: t.Mapping[str, str]) -> str:
     """
     found = shutil.which(name, path=environ.get("PATH", TOOL_PATH))
     if found is None:
-        name = site_commands.shown_program(name)
+        name = site_commands.redact_program(name)
         raise CommandFailed(
             f"The program {name} was not found on this host.",
             "TOOL_MISSING",
@@ -144,7 +144,7 @@ class Runner:
         secrets: t.Sequence[str] = (),
         environ: t.Mapping[str, str] | None = None,
         reading: bool = False,
-    ) -> Completed:
+    ) -> CompletedCommand:
         """Run one command and wait for it.
 
         :param timeout: seconds; then the whole process group is killed and :class:`TimedOut` raised
@@ -152,9 +152,9 @@ class Runner:
         :param secrets: texts that are hidden in argv and output
         :param reading: the command changes nothing, so it is left out of ``actions``
         """
-        words = check_argv(argv)
-        shown = site_commands.shown(argv, secrets)
-        env = child_environment(environ)
+        words = require_valid_argv(argv)
+        shown = site_commands.redact_command(argv, secrets)
+        env = build_child_environment(environ)
         program = find_tool(words[0], env)
         begun = time.monotonic()
         try:
@@ -174,21 +174,24 @@ class Runner:
         except subprocess.TimeoutExpired:
             late = True
             _kill_group(child.pid)
-            out, err = _drain(child)
+            out, err = _drain_output(child)
         except BaseException:
             _kill_group(child.pid)
             child.wait()
             raise
-        done = Completed(
+        done = CompletedCommand(
             shown,
             child.returncode,
-            redact(out.decode("utf-8", "replace"), secrets),
-            redact(err.decode("utf-8", "replace"), secrets),
+            redact_secrets(out.decode("utf-8", "replace"), secrets),
+            redact_secrets(err.decode("utf-8", "replace"), secrets),
             round(time.monotonic() - begun, 3),
         )
         if not reading:
             self.actions.append({"argv": done.argv, "rc": done.rc, "seconds": done.seconds})
-        stdout, stderr = (redact(text, site_commands.to_hide(argv))[-TAIL:] for text in (done.stdout, done.stderr))
+        stdout, stderr = (
+            redact_secrets(text, site_commands.list_secrets_to_hide(argv))[-TAIL:]
+            for text in (done.stdout, done.stderr)
+        )
         if late:
             raise TimedOut(
                 f"{shlex.join(shown)} did not finish within {timeout:g} s and was stopped.",
@@ -199,7 +202,7 @@ class Runner:
             )
         if check and done.rc != 0:
             raise CommandFailed(
-                f"{shlex.join(shown)} ended with exit code {done.rc}: {_last_line(stderr or stdout)}",
+                f"{shlex.join(shown)} ended with exit code {done.rc}: {_find_last_line(stderr or stdout)}",
                 argv=shown,
                 rc=done.rc,
                 stdout=stdout,
@@ -234,7 +237,7 @@ class OperationResult:
         return self.rc == 0 and not self.reported
 
 
-class Surroundings(t.NamedTuple):
+class ProcessSettings(t.NamedTuple):
     """What a detached command finds when it starts."""
 
     environment: t.Mapping[str, str] | None = None
@@ -242,7 +245,7 @@ class Surroundings(t.NamedTuple):
     directory: str = "/"
 
 
-class Operations:
+class DetachedOperations:
     """Runs commands that continue if the process that started them dies (safety rule "crash-only").
 
     Each name has at most one operation. It runs in its own session without standard input. Its output is in a file with
@@ -256,9 +259,9 @@ class Operations:
         run_id: str | None = None,
         actions: list[dict[str, t.Any]] | None = None,
         poll: float = 0.2,
-        surroundings: Surroundings | None = None,
+        surroundings: ProcessSettings | None = None,
     ) -> None:
-        self._surroundings = surroundings or Surroundings()
+        self._surroundings = surroundings or ProcessSettings()
         self.directory = runner_dir
         self.run_id = run_id
         self.actions = actions if actions is not None else []
@@ -278,7 +281,7 @@ class Operations:
         except FileNotFoundError:
             return []
         ours = [operation for operation in found if operation == name or operation.startswith(f"{name}-")]
-        return [operation for operation in ours if _runs(_read_json(self._path(operation, "record.json")) or {})]
+        return [operation for operation in ours if _is_running(_read_json(self._path(operation, "record.json")) or {})]
 
     def start_or_attach(
         self,
@@ -309,21 +312,21 @@ class Operations:
         :raises TimedOut: still running (code ``OPERATION_RUNNING``)
         :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
         """
-        words = check_argv(argv)
-        shown = site_commands.shown(argv, secrets)
-        of_environment = appliance_redaction.hidden_values(self._surroundings.environment or {})
-        hidden = site_commands.to_hide(argv, [*secrets, *of_environment])
+        words = require_valid_argv(argv)
+        shown = site_commands.redact_command(argv, secrets)
+        of_environment = appliance_redaction.list_environment_secrets(self._surroundings.environment or {})
+        hidden = site_commands.list_secrets_to_hide(argv, [*secrets, *of_environment])
         os.makedirs(self._path(name), mode=0o700, exist_ok=True)
         # All names share one lock, so that operations that exclude each other cannot start at the same time.
         lock = os.open(os.path.join(self.directory, ".lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
-            _lock(lock, time.monotonic() + max(timeout, 5.0), name)
+            _acquire_lock(lock, time.monotonic() + max(timeout, 5.0), name)
             attached = self._to_attach(name, argv, secrets, report_within)
             if not attached:
                 self._refuse_beside(excludes, name)
                 record = {
                     "argv": shown,
-                    "argv_sha256": digest(argv, secrets),
+                    "argv_sha256": hash_command(argv, secrets),
                     "run_id": self.run_id,
                     "patterns": list(patterns),
                     "has_secrets": any(hidden),
@@ -339,7 +342,7 @@ class Operations:
 
         :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
         """
-        check_argv(argv)
+        require_valid_argv(argv)
         return self._to_attach(name, argv, (), report_within)
 
     def acknowledge(self, name: str) -> OperationResult | None:
@@ -368,9 +371,9 @@ class Operations:
     def forget(self, name: str) -> None:
         """Delete the record of an operation that has ended, for example because a reset has made it obsolete."""
         record = _read_json(self._path(name, "record.json"))
-        if record is not None and not _runs(record):
+        if record is not None and not _is_running(record):
             for part in ("record.json", "exit.json", "output", "output.raw"):
-                remove(self._path(name, part))
+                delete_file(self._path(name, part))
 
     def _path(self, name: str, part: str = "") -> str:
         if not _NAME.match(name):
@@ -385,8 +388,8 @@ class Operations:
         record = _read_json(self._path(name, "record.json"))
         if record is None:
             return False
-        is_the_same = record.get("argv_sha256") == digest(argv, secrets)
-        if _runs(record):
+        is_the_same = record.get("argv_sha256") == hash_command(argv, secrets)
+        if _is_running(record):
             if not is_the_same:
                 raise Refused(
                     f"Another operation '{name}' has been running on this host since {record.get('started_at')}: "
@@ -395,7 +398,7 @@ class Operations:
                     "Wait for it to finish, then check the state again. Two operations at once would interfere with "
                     "each other.",
                     running=record.get("argv"),
-                    wanted=site_commands.shown(argv, secrets),
+                    wanted=site_commands.redact_command(argv, secrets),
                 )
             return True
         end = _read_json(self._path(name, "exit.json"))
@@ -406,7 +409,7 @@ class Operations:
     def _start(
         self, name: str, words: list[str], secrets: t.Sequence[str], sign: str, record: dict[str, t.Any], lock: int
     ) -> None:
-        env = child_environment(self._surroundings.environment)
+        env = build_child_environment(self._surroundings.environment)
         directory = self._surroundings.directory
         if not os.path.isdir(directory):
             raise CommandFailed(
@@ -464,7 +467,7 @@ class Operations:
             time.sleep(self._poll)
 
     def _result(self, name: str, record: dict[str, t.Any], attached: bool, secrets: t.Sequence[str]) -> OperationResult:
-        running = _runs(record)
+        running = _is_running(record)
         end = _read_json(self._path(name, "exit.json"))
         begun = float(record.get("started", time.time()))
         return OperationResult(
@@ -482,32 +485,32 @@ class Operations:
     def _shown_output(self, name: str, record: t.Mapping[str, t.Any], attached: bool, secrets: t.Sequence[str]) -> str:
         """Return the end of the output. The supervisor only hides secrets in it when the command ends. Until then,
         callers that cannot hide them get no output."""
-        cleaned = _tail(self._path(name, "output"))
+        cleaned = _read_tail(self._path(name, "output"))
         if cleaned:
             return cleaned
         patterns = [str(pattern) for pattern in record.get("patterns", [])]
         if attached and record.get("has_secrets") and not patterns:
             return ""
-        text = redact(_tail(self._path(name, "output.raw")), secrets)
+        text = redact_secrets(_read_tail(self._path(name, "output.raw")), secrets)
         for pattern in patterns:
             text = re.sub(pattern, HIDDEN, text)
         return text
 
 
-def digest(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> str:
+def hash_command(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> str:
     """Return what tells one command from another. It is the same with other ``secrets``, such as a new join token."""
-    return hashlib.sha256(os.fsencode("\x00".join(redact(word, secrets) for word in argv))).hexdigest()
+    return hashlib.sha256(os.fsencode("\x00".join(redact_secrets(word, secrets) for word in argv))).hexdigest()
 
 
-def _runs(record: t.Mapping[str, t.Any]) -> bool:
+def _is_running(record: t.Mapping[str, t.Any]) -> bool:
     """Whether the supervisor or the command itself is alive. The start times detect reused process IDs."""
-    if not record or record.get("boot") != _supervisor.boot_id():
+    if not record or record.get("boot") != _supervisor.read_boot_id():
         return False
     known = [record[name] for name in ("supervisor", "child") if record.get(name)]
-    return any(started and _supervisor.start_time(pid) == started for pid, started in known)
+    return any(started and _supervisor.read_process_start_time(pid) == started for pid, started in known)
 
 
-def _lock(descriptor: int, deadline: float, name: str) -> None:
+def _acquire_lock(descriptor: int, deadline: float, name: str) -> None:
     while True:
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -530,7 +533,7 @@ def _read_json(path: str) -> dict[str, t.Any] | None:
     return value if isinstance(value, dict) else None
 
 
-def _tail(path: str) -> str:
+def _read_tail(path: str) -> str:
     try:
         with open(path, "rb") as handle:
             handle.seek(0, os.SEEK_END)
@@ -540,7 +543,7 @@ def _tail(path: str) -> str:
         return ""
 
 
-def _last_line(text: str) -> str:
+def _find_last_line(text: str) -> str:
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     return lines[-1] if lines else "no output"
 
@@ -550,7 +553,7 @@ def _kill_group(pid: int) -> None:
         os.killpg(pid, signal.SIGKILL)
 
 
-def _drain(child: subprocess.Popen[bytes]) -> tuple[bytes, bytes]:
+def _drain_output(child: subprocess.Popen[bytes]) -> tuple[bytes, bytes]:
     """Return the output of a killed group. Wait only 2 s, because a process outside of it may keep the pipe open."""
     try:
         return child.communicate(timeout=2.0)

@@ -62,7 +62,7 @@ class SiteCommand(t.List[str]):
     @property
     def shown(self) -> list[str]:
         """The command as results and logs have it."""
-        return [shown_program(self[0]), *map(self._shown, self.typed[1:])]
+        return [redact_program(self[0]), *map(self._shown, self.typed[1:])]
 
     @property
     def possible_secrets(self) -> list[str]:
@@ -70,7 +70,7 @@ class SiteCommand(t.List[str]):
         arguments = [word for word in self.typed[1:] if word not in self._own]
         found = [word for before, word in zip(arguments, arguments[1:]) if _BEFORE_A_SECRET.fullmatch(before)]
         for argument in arguments:
-            found += _secrets_in(PLACEHOLDER.sub(" ", argument))
+            found += _find_secrets(PLACEHOLDER.sub(" ", argument))
         # A user may stand before a password.
         found += [text.partition(":")[2] for text in found]
         return [text for text in found if len(text) >= _SHORTEST and not _PLACE.fullmatch(text)]
@@ -91,7 +91,7 @@ class SiteCommand(t.List[str]):
         return found is not None and found[1] in self._values
 
 
-def argv_reasons(words: t.Sequence[str]) -> list[Reason]:
+def check_argv_characters(words: t.Sequence[str]) -> list[Reason]:
     """Return a reason for every argument that is not a single line of plain ASCII.
 
     Text copied from documentation may have other characters: "Introduction to Fortanix DSM Backup and Restore" prints a
@@ -110,38 +110,38 @@ def argv_reasons(words: t.Sequence[str]) -> list[Reason]:
     return reasons
 
 
-def redact(text: str, secrets: t.Iterable[str]) -> str:
+def redact_secrets(text: str, secrets: t.Iterable[str]) -> str:
     """Replace every secret, the longest first, so that no part of a longer one remains."""
     for secret in sorted({s for s in secrets if s}, key=len, reverse=True):
         text = text.replace(secret, HIDDEN)
     return text
 
 
-def shown_program(word: str) -> str:
+def redact_program(word: str) -> str:
     """Return the first word of a command, but not the arguments if a whole command line was written there."""
     program, *rest = word.split() or [""]
     return f"{program} {HIDDEN}" if rest and not _PATH_WITH_BLANKS.fullmatch(word) else word
 
 
-def shown(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
+def redact_command(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
     """Return any command as results and logs have it."""
     words = argv.shown if isinstance(argv, SiteCommand) else argv
-    return [redact(word, secrets) for word in words]
+    return [redact_secrets(word, secrets) for word in words]
 
 
-def to_hide(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
+def list_secrets_to_hide(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
     """Return the texts to hide in the output of any command."""
     return [*secrets, *(argv.possible_secrets if isinstance(argv, SiteCommand) else ())]
 
 
-def _secrets_in(argument: str) -> list[str]:
+def _find_secrets(argument: str) -> list[str]:
     """Return the parts of an argument that are secrets by their names, and those that are no ordinary words."""
     named = ["".join(spellings) for spellings in _NAMED_SECRET.findall(argument)]
     words = [word for pattern in _WORDS for word in pattern.findall(argument)]
-    return [*named, *(part for word in words for part in _unusual_parts(word))]
+    return [*named, *(part for word in words for part in _find_unusual_parts(word))]
 
 
-def _unusual_parts(word: str) -> list[str]:
+def _find_unusual_parts(word: str) -> list[str]:
     """Return the login and the path of a URL, or a word or an assigned value that is not ordinary."""
     if url := _URL.match(word):
         parts = [url["login"] or "", url["path"]]
@@ -152,5 +152,5 @@ def _unusual_parts(word: str) -> list[str]:
     assignment = _ASSIGNMENT.fullmatch(word)
     is_base64 = len(word) > _LONGEST_NAME and word.endswith("=")
     if assignment and (assignment["value"].strip("=") or not is_base64):
-        return _unusual_parts(assignment["value"])
+        return _find_unusual_parts(assignment["value"])
     return [] if _ORDINARY.fullmatch(word) else [word]

@@ -26,7 +26,7 @@ from pathlib import Path
 PRIVATE = 0o077
 
 
-def save(path: Path, value: t.Any) -> None:
+def write_json(path: Path, value: t.Any) -> None:
     """Write a JSON file atomically."""
     with open(f"{path}.new", "w", encoding="utf-8") as handle:
         json.dump(value, handle)
@@ -35,12 +35,12 @@ def save(path: Path, value: t.Any) -> None:
     os.rename(f"{path}.new", path)
 
 
-def boot_id() -> str:
+def read_boot_id() -> str:
     """Return the ID of the current boot of the host."""
     return Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip()
 
 
-def start_time(pid: int) -> int:
+def read_process_start_time(pid: int) -> int:
     """Return the start of a process in clock ticks since boot (proc(5), field 22), or 0 if it has ended. This detects
     reused process IDs."""
     try:
@@ -51,20 +51,20 @@ def start_time(pid: int) -> int:
     return 0 if fields[0] in ("Z", "X") else int(fields[19])
 
 
-def new_record(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def build_record(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the record of an operation whose command has not started yet."""
     now = time.time()
     return {
         **spec["record"],
-        "boot": boot_id(),
+        "boot": read_boot_id(),
         "started": now,
         "started_at": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now)),
-        "supervisor": [os.getpid(), start_time(os.getpid())],
+        "supervisor": [os.getpid(), read_process_start_time(os.getpid())],
         "child": None,
     }
 
 
-def start(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Popen[bytes]:
+def start_command(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Popen[bytes]:
     """Start the command. If that fails, report the reason to ``runner`` and end this program."""
     try:
         with open(directory / "output.raw", "wb") as raw:
@@ -86,7 +86,7 @@ def start(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Popen[byte
         os.umask(PRIVATE)
 
 
-def let_starter_go(lock: int) -> None:
+def detach_from_runner(lock: int) -> None:
     """Report to ``runner`` that the command runs. The operation continues even if ``runner`` has died."""
     os.close(lock)
     with contextlib.suppress(OSError):
@@ -96,7 +96,7 @@ def let_starter_go(lock: int) -> None:
         os.dup2(null, number)
 
 
-def hide(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
+def redact_output(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
     """Hide the secrets of the operation in its output."""
     hidden = spec["hidden"].encode("utf-8")
     for secret in sorted(spec["secrets"], key=len, reverse=True):
@@ -106,7 +106,7 @@ def hide(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
     return text
 
 
-def has_sign(output: bytes, spec: t.Mapping[str, t.Any]) -> bool:
+def has_expected_output(output: bytes, spec: t.Mapping[str, t.Any]) -> bool:
     """Return whether the end of the output matches what the caller looks for. Hiding secrets may change it."""
     return bool(spec["sign"] and re.search(spec["sign"], output[-spec["tail"] :].decode("utf-8", "replace")))
 
@@ -119,20 +119,21 @@ def main() -> None:
     if os.fork():
         os._exit(0)
     directory = Path(spec["directory"])
-    record = new_record(spec)
+    record = build_record(spec)
     for part in ("exit.json", "output", "output.raw"):
         (directory / part).unlink(missing_ok=True)
-    save(directory / "record.json", record)
-    child = start(spec, directory)
-    save(directory / "record.json", dict(record, child=[child.pid, start_time(child.pid)]))
-    let_starter_go(spec["lock"])
+    write_json(directory / "record.json", record)
+    child = start_command(spec, directory)
+    write_json(directory / "record.json", dict(record, child=[child.pid, read_process_start_time(child.pid)]))
+    detach_from_runner(spec["lock"])
     rc = child.wait()
     raw = directory / "output.raw"
     output = raw.read_bytes()
-    (directory / "output").write_bytes(hide(output, spec))
+    (directory / "output").write_bytes(redact_output(output, spec))
     raw.unlink(missing_ok=True)
-    save(
-        directory / "exit.json", {"rc": rc, "ended": time.time(), "reported": False, "has_sign": has_sign(output, spec)}
+    write_json(
+        directory / "exit.json",
+        {"rc": rc, "ended": time.time(), "reported": False, "has_sign": has_expected_output(output, spec)},
     )
 
 

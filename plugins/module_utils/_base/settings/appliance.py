@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The variable ``dsm_appliance``: its values with their defaults, and what is wrong with them. Pure."""
+"""Parses the variable ``dsm_appliance``, fills in its defaults, and checks its keys. Pure."""
 
 from __future__ import annotations
 
@@ -92,15 +92,17 @@ class Appliance(t.NamedTuple):
 ASSUMED = Appliance(**{key: guess.default for key, guess in appliance_guesses.KEYS.items()})
 
 
-def read(given: t.Any) -> Appliance:
+def parse_appliance(given: t.Any) -> Appliance:
     """Return the settings. Keys that are missing, or whose values have the wrong form, have their defaults."""
     if not isinstance(given, t.Mapping):
         return ASSUMED
     known = {key: value for key, value in given.items() if key in appliance_guesses.KEYS and value is not None}
-    return ASSUMED._replace(**{key: _value(key, value) for key, value in known.items() if not _mistake(key, value)})
+    return ASSUMED._replace(
+        **{key: _convert_value(key, value) for key, value in known.items() if not _check_value(key, value)}
+    )
 
 
-def problems(given: t.Any) -> list[Reason]:
+def check_appliance_keys(given: t.Any) -> list[Reason]:
     """Return what is wrong with the keys of the variable. Soft reasons are only doubts. Messages contain no values."""
     found = []
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
@@ -111,22 +113,26 @@ def problems(given: t.Any) -> list[Reason]:
                 variable = str(key) if str(key).startswith("dsm_") else f"dsm_{key}"
                 remedy = f"{variable} is a variable of its own: write it without indentation"
             found.append(Reason("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
-        elif value is not None and (mistake := _mistake(key, value)):
-            found.append(Reason("VARIABLE_TYPE", f"{named(key)} {mistake}", "correct it as docs/appliance.md shows"))
+        elif value is not None and (mistake := _check_value(key, value)):
+            found.append(
+                Reason(
+                    "VARIABLE_TYPE", f"{format_appliance_keys(key)} {mistake}", "correct it as docs/appliance.md shows"
+                )
+            )
         elif isinstance(value, t.Mapping):
-            found += unquoted_arguments.in_named(named(key), value.items())
+            found += unquoted_arguments.check_unquoted_values(format_appliance_keys(key), value.items())
         elif isinstance(value, (list, tuple)):
-            found += unquoted_arguments.in_arguments(named(key), value)
+            found += unquoted_arguments.check_unquoted_arguments(format_appliance_keys(key), value)
     return found
 
 
-def named(*keys: str) -> str:
+def format_appliance_keys(*keys: str) -> str:
     """Return keys as messages name them, such as ``dsm_appliance.umask or dsm_appliance.directory``."""
     *others, last = (f"{VARIABLE}.{key}" for key in keys)
     return f"{', '.join(others)} or {last}" if others else last
 
 
-def _value(key: str, value: t.Any) -> t.Any:
+def _convert_value(key: str, value: t.Any) -> t.Any:
     kind = appliance_guesses.KEYS[key].kind
     if kind in (appliance_guesses.PATHS, appliance_guesses.WORDS):
         return tuple(str(word) for word in value)
@@ -137,7 +143,7 @@ def _value(key: str, value: t.Any) -> t.Any:
     return value if kind == appliance_guesses.FLAG else str(value)
 
 
-def _mistake(key: str, value: t.Any) -> str:
+def _check_value(key: str, value: t.Any) -> str:
     """Return why a key cannot have a value, or an empty text."""
     guess = appliance_guesses.KEYS[key]
     if guess.kind == appliance_guesses.FLAG:
@@ -147,19 +153,19 @@ def _mistake(key: str, value: t.Any) -> str:
         is_port = is_number and (0 < int(value) < 65536 or int(value) == guess.default)
         return "" if is_port else "must be the number of a port"
     if guess.kind == appliance_guesses.MAPPING:
-        return _mistake_in_environment(value)
+        return _check_environment(value)
     if guess.kind in (appliance_guesses.PATHS, appliance_guesses.WORDS):
-        return _mistake_in_list(guess, value)
+        return _check_list(guess, value)
     if not isinstance(value, str):
         return "must be a text: put it in quotes"
     if guess.kind == appliance_guesses.PATH:
         return "" if _is_path(value) or value == guess.default else "must be an absolute path"
     if guess.kind == appliance_guesses.ADDRESS:
-        return "" if value == guess.default else _mistake_in_address(value)
-    return _mistake_in_text(key, value)
+        return "" if value == guess.default else _check_address(value)
+    return _check_text(key, value)
 
 
-def _mistake_in_address(value: str) -> str:
+def _check_address(value: str) -> str:
     no_address = "must be an IP address, such as 203.0.113.60 or 203.0.113.60/24"
     if not _ADDRESS_WITH_PREFIX.fullmatch(value):
         return no_address
@@ -176,7 +182,7 @@ def _mistake_in_address(value: str) -> str:
     return ""
 
 
-def _mistake_in_environment(value: t.Any) -> str:
+def _check_environment(value: t.Any) -> str:
     if not isinstance(value, t.Mapping) or not all(_ENVIRONMENT_NAME.fullmatch(str(name)) for name in value):
         return "must be a dictionary with the names of variables"
     if any(_SECRET_NAME.search(str(name)) or _LOGIN_IN_URL.search(str(text)) for name, text in value.items()):
@@ -184,7 +190,7 @@ def _mistake_in_environment(value: t.Any) -> str:
     return "" if all(map(_is_word, value.values())) else "must have one line of plain ASCII for each variable"
 
 
-def _mistake_in_list(guess: appliance_guesses.Guess, value: t.Any) -> str:
+def _check_list(guess: appliance_guesses.Guess, value: t.Any) -> str:
     if not isinstance(value, (list, tuple)) or not all(map(_is_word, value)):
         return "must be a list, with one line of plain ASCII in each entry"
     words = [str(word) for word in value]
@@ -204,7 +210,7 @@ def _mistake_in_list(guess: appliance_guesses.Guess, value: t.Any) -> str:
     return "" if used <= set(PLACEHOLDERS) else "knows only the placeholders {address}, {prefix} and {node}"
 
 
-def _mistake_in_text(key: str, value: str) -> str:
+def _check_text(key: str, value: str) -> str:
     if key == "umask":
         return "" if re.fullmatch(r"0?[0-7]{3}", value) else 'must have octal digits, such as "0022"'
     if key == "backend_label":

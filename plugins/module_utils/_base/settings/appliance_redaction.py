@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What may be printed or sent of ``dsm_appliance``: of variables and arguments only those that are known. Pure."""
+"""Hides the values in ``dsm_appliance`` that may be secrets, before it is printed or sent. Pure."""
 
 from __future__ import annotations
 
@@ -34,32 +34,32 @@ _BEFORE_A_USER = ("-u", "--username")
 _USER = re.compile(r"[\w.-]+")
 
 
-def of_variable(given: t.Any) -> dict[str, t.Any]:
+def redact_appliance_variable(given: t.Any) -> dict[str, t.Any]:
     """Return what may be shown of the variable as people have written it. Wrong keys are left out."""
-    return shown(appliance.read(given).changes())
+    return redact_settings(appliance.parse_appliance(given).changes())
 
 
-def shown(settings: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def redact_settings(settings: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return valid keys of the variable, with :data:`HIDDEN` in place of each value that may be a secret."""
-    return {key: shown_value(key, value) for key, value in settings.items()}
+    return {key: redact_value(key, value) for key, value in settings.items()}
 
 
-def shown_value(key: str, value: t.Any) -> t.Any:
+def redact_value(key: str, value: t.Any) -> t.Any:
     """Return the same for one key."""
     kind = appliance_guesses.KEYS[key].kind
     if kind == appliance_guesses.MAPPING:
         return {name: text if _is_known_variable(name, text) else HIDDEN for name, text in value.items()}
     if kind == appliance_guesses.WORDS:
-        return [_shown_word(word, before) for before, word in zip(("", *value), value)]
+        return [_redact_argument(word, before) for before, word in zip(("", *value), value)]
     return value
 
 
-def has_hidden(value: t.Any) -> bool:
-    """Whether a part of a value that :func:`shown_value` has returned is missing."""
+def is_redacted(value: t.Any) -> bool:
+    """Whether a part of a value that :func:`redact_value` has returned is missing."""
     return HIDDEN in str(value)
 
 
-def hidden_values(environment: t.Mapping[str, str]) -> list[str]:
+def list_environment_secrets(environment: t.Mapping[str, str]) -> list[str]:
     """Return the values of variables that must not show in the output of a command that gets them."""
     doubtful = (text for name, text in environment.items() if not _is_known_variable(name, text))
     return [text for text in doubtful if len(text) >= _SHORTEST_SEARCHED]
@@ -69,7 +69,7 @@ def _is_known_variable(name: str, text: str) -> bool:
     return any(re.fullmatch(names, name) and re.fullmatch(values, text) for names, values in _KNOWN_VARIABLES)
 
 
-def _shown_word(word: str, before: str) -> str:
+def _redact_argument(word: str, before: str) -> str:
     is_user = before in _BEFORE_A_USER and _USER.fullmatch(word)
     if is_user or _OPTION.fullmatch(word) or _KNOWN_VALUE.fullmatch(word):
         return word

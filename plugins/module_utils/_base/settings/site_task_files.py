@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The ways to isolate a node and to redirect clients that need no command: own task files, and ready ones. Pure."""
+"""Reads the settings that isolate a node and redirect clients with task files, own or ready-made. Pure."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ BY_HAND = "by_hand"
 Given = t.Mapping[str, t.Any]
 
 
-class Ready(t.NamedTuple):
+class ReadyStep(t.NamedTuple):
     """A step that comes with the collection. All but :data:`BY_HAND` are in ``roles/carry_out/tasks/redirect/``."""
 
     #: keys of the ``settings`` of its step
@@ -33,7 +33,7 @@ class Ready(t.NamedTuple):
     package: str = ""
 
 
-class Findings(t.TypedDict):
+class RedirectFindings(t.TypedDict):
     """What a step leaves open although it has not failed. The record of a rehearsal has it, so it has no secret."""
 
     #: sentences, each with what to do
@@ -47,20 +47,20 @@ class Findings(t.TypedDict):
 _AWS_LOGIN = ("access_key", "secret_key", "session_token", "endpoint_url")
 _SECRET = ("key_secret", *_AWS_LOGIN)
 READY = {
-    "nsupdate": Ready(
+    "nsupdate": ReadyStep(
         ("server", "key_name", "key_secret"),
         ("key_algorithm", "port", "zone", "record", "ttl", "addresses"),
         "dns",
         "dnspython",
     ),
-    "haproxy": Ready(("hosts", "backend"), ("socket",)),
-    "route53": Ready(
+    "haproxy": ReadyStep(("hosts", "backend"), ("socket",)),
+    "route53": ReadyStep(
         ("zone",),
         ("private_zone", "hosted_zone_id", "record", "ttl", "addresses", *_AWS_LOGIN),
         "boto3",
         "boto3",
     ),
-    BY_HAND: Ready((), ("addresses", "note")),
+    BY_HAND: ReadyStep((), ("addresses", "note")),
 }
 
 
@@ -69,28 +69,28 @@ def uses_firewall(given: Given) -> bool:
     return str(given.get(ISOLATION) or "").strip() == FIREWALL
 
 
-def isolation_file(given: Given) -> str:
+def read_isolation_file_name(given: Given) -> str:
     """Return the task file that isolates a host as people wrote it, or an empty text."""
     return "" if uses_firewall(given) else str(given.get(ISOLATION) or "").strip()
 
 
-def is_unnecessary(command: str, given: Given) -> bool:
+def is_replaced_by_isolation(command: str, given: Given) -> bool:
     """Return whether :data:`ISOLATION` does the work of a variable. What a command isolates, a command must lift."""
     if not given.get(ISOLATION):
         return False
     return command == ISOLATE_ARGV or (command == UNISOLATE_ARGV and not given.get(ISOLATE_ARGV))
 
 
-def kind_of(step: Given) -> t.Literal["command", "tasks", "hand"]:
+def classify_redirect_step(step: Given) -> t.Literal["command", "tasks", "hand"]:
     """Return by what a step redirects clients."""
     if not step.get("tasks"):
         return "command"
     return "hand" if step["tasks"] == BY_HAND else "tasks"
 
 
-def with_tasks(steps: t.Any) -> list[Given]:
+def select_task_file_steps(steps: t.Any) -> list[Given]:
     """Return those steps of a variable that name a task file."""
-    return [step for step in listed(steps) if step.get("tasks")]
+    return [step for step in list_steps(steps) if step.get("tasks")]
 
 
 def digest_steps(steps: t.Any) -> str:
@@ -99,7 +99,7 @@ def digest_steps(steps: t.Any) -> str:
     Records are shared, so it leaves out all that may be secret: commands, keys, and the values for people's own files.
     """
     outline = []
-    for step in listed(steps):
+    for step in list_steps(steps):
         name, settings = str(step.get("tasks") or ""), step.get("settings")
         given = settings if isinstance(settings, t.Mapping) else {}
         public = given.keys() - _SECRET if name in READY else ()
@@ -109,64 +109,64 @@ def digest_steps(steps: t.Any) -> str:
 
 def has_commands(steps: t.Any) -> bool:
     """Return whether any step of a variable is a command."""
-    return any(not step.get("tasks") for step in listed(steps))
+    return any(not step.get("tasks") for step in list_steps(steps))
 
 
-def automatic(steps: t.Any) -> list[Given]:
+def select_automatic_steps(steps: t.Any) -> list[Given]:
     """Return the steps whose task files change something themselves."""
-    return [step for step in with_tasks(steps) if step["tasks"] != BY_HAND]
+    return [step for step in select_task_file_steps(steps) if step["tasks"] != BY_HAND]
 
 
-def have_parts(steps: t.Any) -> bool:
+def may_redirect_partly(steps: t.Any) -> bool:
     """Return whether steps are more than one command, so that clients may have moved before the rest has run."""
-    return len(listed(steps)) > 1 or bool(with_tasks(steps))
+    return len(list_steps(steps)) > 1 or bool(select_task_file_steps(steps))
 
 
-def follow_the_nodes(steps: t.Any) -> bool:
+def can_redirect_anywhere(steps: t.Any) -> bool:
     """Return whether steps lead clients to whichever nodes a run names, so that they work in both directions."""
-    has_fixed_addresses = any(settings_of(step).get("addresses") for step in with_tasks(steps))
-    return bool(with_tasks(steps)) and not has_commands(steps) and not has_fixed_addresses
+    has_fixed_addresses = any(read_step_settings(step).get("addresses") for step in select_task_file_steps(steps))
+    return bool(select_task_file_steps(steps)) and not has_commands(steps) and not has_fixed_addresses
 
 
-def addresses(step: Given) -> list[str]:
+def list_redirect_addresses(step: Given) -> list[str]:
     """Return where ``dsm_step`` leads clients, unless that is to the nodes themselves."""
-    return names.several(step["settings"].get("addresses") or step.get("virtual_address"))
+    return names.parse_name_list(step["settings"].get("addresses") or step.get("virtual_address"))
 
 
-def request(step: Given) -> str:
+def describe_manual_redirect(step: Given) -> str:
     """Return what people have to change who redirect clients by hand, from ``dsm_step``."""
     settings, service_name, leaving = step["settings"], step["service_name"], step["leaving"]
-    target = ", ".join(addresses(step)) or _name_nodes(step["nodes"])
-    away = f", and no longer to {_name_nodes(leaving)}" if leaving else ""
+    target = ", ".join(list_redirect_addresses(step)) or _format_nodes(step["nodes"])
+    away = f", and no longer to {_format_nodes(leaving)}" if leaving else ""
     note = f" {str(settings['note']).strip().rstrip('.')}." if settings.get("note") else ""
     return f"redirect {service_name or 'clients'} to {target}{away}.{note}"
 
 
-def _name_nodes(nodes: t.Iterable[Given]) -> str:
+def _format_nodes(nodes: t.Iterable[Given]) -> str:
     return ", ".join(f"{node['address']} ({node['name']})" if node["address"] else node["name"] for node in nodes)
 
 
-def merge_findings(by_step: t.Mapping[str, Findings]) -> Findings:
+def merge_findings(by_step: t.Mapping[str, RedirectFindings]) -> RedirectFindings:
     """Return the findings of several steps as one."""
-    return Findings(
+    return RedirectFindings(
         warnings=list(dict.fromkeys(warning for found in by_step.values() for warning in found["warnings"])),
         untried=list(dict.fromkeys(claim for found in by_step.values() for claim in found["untried"])),
         ttl=max((found["ttl"] for found in by_step.values()), default=0),
     )
 
 
-def why_failed(result: Given) -> str:
+def read_task_error_line(result: Given) -> str:
     """Return the last line of what a task has said. After a traceback, that is the error."""
     said = (str(result.get(key) or "").strip() for key in ("stderr", "module_stderr", "msg"))
     line = next(filter(None, said), "no reason is known").splitlines()[-1]
     return line.replace("Task failed: ", "").replace("Module failed: ", "").rstrip(".:")
 
 
-def settings_of(step: Given) -> Given:
+def read_step_settings(step: Given) -> Given:
     settings = step.get("settings")
     return settings if isinstance(settings, t.Mapping) else {}
 
 
-def listed(value: t.Any) -> list[Given]:
+def list_steps(value: t.Any) -> list[Given]:
     """Return the steps of a variable."""
     return [step for step in value if isinstance(step, t.Mapping)] if isinstance(value, (list, tuple)) else []

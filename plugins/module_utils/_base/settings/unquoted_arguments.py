@@ -15,12 +15,12 @@ from ..reasons import Reason
 _TAKES_A_MODE = re.compile(r"(mask|mode|perms?|permissions|chmod)$", re.IGNORECASE)
 
 
-def in_arguments(place: str, words: t.Sequence[t.Any]) -> list[Reason]:
+def check_unquoted_arguments(place: str, words: t.Sequence[t.Any]) -> list[Reason]:
     """Return a reason if a list of arguments has one that is no text."""
-    return in_named(place, zip(["", *map(str, words)], words))
+    return check_unquoted_values(place, zip(["", *map(str, words)], words))
 
 
-def in_named(place: str, values: t.Iterable[tuple[str, t.Any]]) -> list[Reason]:
+def check_unquoted_values(place: str, values: t.Iterable[tuple[str, t.Any]]) -> list[Reason]:
     """Return a reason if a value is no text. Each comes with its name, or with the argument before it.
 
     What was typed is lost, and most numbers are as they were meant. So only a file mode is refused.

@@ -30,12 +30,12 @@ def is_closed_vault(error: str) -> bool:
     return bool(_CLOSED.search(error))
 
 
-def asks_for_the_vault(text: str) -> bool:
+def has_vault_remedy(text: str) -> bool:
     """Whether a text has the remedy for a closed vault."""
     return OPEN_THE_VAULT in text
 
 
-def reason(name: str, error: str) -> Reason:
+def build_unreadable_reason(name: str, error: str) -> Reason:
     """Return why a variable cannot be read. ``error``: the message of Ansible."""
     if is_closed_vault(error):
         message = f"{name} is in a vault, and this run lacks its password"

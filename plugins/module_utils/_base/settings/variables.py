@@ -26,13 +26,13 @@ class SameAs(t.NamedTuple):
     path: str
 
 
-class Derived(t.NamedTuple):
+class DerivedDefault(t.NamedTuple):
     """A default that the code works out where it needs it. ``text`` describes it for the documentation."""
 
     text: str
 
 
-class Scope(enum.Enum):
+class VariableScope(enum.Enum):
     """What counts if a task needs the value for another host than its own, besides the variable of that host."""
 
     #: The option of a role, which wins.
@@ -45,7 +45,7 @@ class Scope(enum.Enum):
     STORE = enum.auto()
 
 
-class Repeated(enum.Enum):
+class RepeatRule(enum.Enum):
     """Which commands in a summary repeat a value that was given with ``-e``."""
 
     #: All of them: the value describes the site.
@@ -58,7 +58,7 @@ class Repeated(enum.Enum):
     HIDDEN = enum.auto()
 
 
-OPEN, ADJUSTMENT, DECISION, HIDDEN = Repeated
+OPEN, ADJUSTMENT, DECISION, HIDDEN = RepeatRule
 
 
 class Variable(t.NamedTuple):
@@ -66,9 +66,9 @@ class Variable(t.NamedTuple):
 
     name: str
     type: str
-    #: a value, :class:`SameAs`, :class:`Derived`, or None if there is no default
+    #: a value, :class:`SameAs`, :class:`DerivedDefault`, or None if there is no default
     default: t.Any
-    repeated: Repeated
+    repeated: RepeatRule
     meaning: str
     #: the vendor's article about the value
     article: str = ""
@@ -76,7 +76,7 @@ class Variable(t.NamedTuple):
     placeholders: tuple[str, ...] = ()
     #: where a command runs: on ``production``, the ``dr`` node, or the ``controller``
     runs_on: str = ""
-    scope: Scope = Scope.ANY_HOST
+    scope: VariableScope = VariableScope.ANY_HOST
 
 
 _RESTORE = ("archive", "directory", "backup_id", "config", "kubeconfig", "run_id", "secrets")
@@ -90,7 +90,7 @@ SUBJECTS = {
             None,
             OPEN,
             "Host name that clients use to reach DSM. The certificates must contain it.",
-            scope=Scope.SITE,
+            scope=VariableScope.SITE,
         ),
         Variable(
             "dsm_backup",
@@ -161,7 +161,7 @@ SUBJECTS = {
             "[ready task file, your own one, or a command](redirection.md).",
             "fortanix-data-security-manager-high-availability-concepts-on-prem-only",
             runs_on="controller",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable(
             "dsm_recovery_backup",
@@ -183,10 +183,10 @@ SUBJECTS = {
         Variable(
             "dsm_address",
             "str",
-            Derived("`ansible_host`"),
+            DerivedDefault("`ansible_host`"),
             OPEN,
             "Address of the node in the cluster network.",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable(
             "dsm_datacenter",
@@ -194,7 +194,7 @@ SUBJECTS = {
             None,
             OPEN,
             "Data centre of the host. Used as data centre label of the node.",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable(
             "dsm_serial",
@@ -202,17 +202,17 @@ SUBJECTS = {
             None,
             OPEN,
             "Serial number that the host must have. Not checked when empty.",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable(
             "dsm_node_name",
             "str",
-            Derived("inventory name"),
+            DerivedDefault("inventory name"),
             OPEN,
             "Name of the node in Kubernetes.",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
-        Variable("dsm_prefix", "int", Derived("of the interface"), OPEN, "Prefix length of `dsm_address`."),
+        Variable("dsm_prefix", "int", DerivedDefault("of the interface"), OPEN, "Prefix length of `dsm_address`."),
         Variable(
             "dsm_control_host",
             "str",
@@ -225,7 +225,7 @@ SUBJECTS = {
         Variable(
             "dsm_client_host",
             "str",
-            Derived("the store"),
+            DerivedDefault("the store"),
             OPEN,
             "Host that reaches DSM as clients do. After a recovery it checks that clients reach the service. While the "
             "store does not respond, the default is `dsm_api_host`.",
@@ -255,7 +255,7 @@ SUBJECTS = {
             HIDDEN,
             "What differs on your appliances from what the collection assumes. "
             "`check_appliance` prints it. See [its keys](appliance.md#keys-of-dsm_appliance).",
-            scope=Scope.SITE,
+            scope=VariableScope.SITE,
         ),
         Variable(
             "dsm_config_path",
@@ -270,23 +270,23 @@ SUBJECTS = {
             "/etc/kubernetes/admin.conf",
             OPEN,
             "Path of the kubeconfig on the nodes.",
-            scope=Scope.SITE,
+            scope=VariableScope.SITE,
         ),
-        Variable("dsm_service_address", "str", Derived("from DNS"), OPEN, "Address of `dsm_service_name`."),
+        Variable("dsm_service_address", "str", DerivedDefault("from DNS"), OPEN, "Address of `dsm_service_name`."),
         Variable(
             "dsm_api_ca",
             "str",
-            Derived("the CAs of the system"),
+            DerivedDefault("the CAs of the system"),
             OPEN,
             "CA file for the certificates of the DSM API, on the controller.",
         ),
         Variable(
             "dsm_node_api_ca",
             "str",
-            Derived("the contents of `dsm_api_ca`"),
+            DerivedDefault("the contents of `dsm_api_ca`"),
             OPEN,
             "CA file for the certificates of the DSM API, on the nodes.",
-            scope=Scope.SITE,
+            scope=VariableScope.SITE,
         ),
         Variable("dsm_canary_name", "str", "kmsops-canary", OPEN, "Name of the canary keys."),
         Variable(
@@ -295,7 +295,7 @@ SUBJECTS = {
             None,
             HIDDEN,
             "A command that prints the DSM release of an empty host.",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable("dsm_nodetool_argv", COMMAND, None, HIDDEN, "Runs `nodetool` on a node without Kubernetes."),
         Variable(
@@ -337,7 +337,7 @@ SUBJECTS = {
         Variable(
             "dsm_backup_source",
             "dict",
-            Derived("from `dsm_backup.scp`"),
+            DerivedDefault("from `dsm_backup.scp`"),
             HIDDEN,
             "Directory on this host that DSM delivers backups to: `path`, and `name` (of this host), `address`, "
             "`port`, `user` and `layout`; also `host_key_file`, the public SSH host key, where it is not in "
@@ -374,7 +374,7 @@ SUBJECTS = {
             ADJUSTMENT,
             "[Limit](backups.md#limit-the-bandwidth) for all that a store pulls, with its unit: `100Mbit/s` or "
             "`12.5MB/s`. The copy to the DR node is never limited.",
-            scope=Scope.STORE,
+            scope=VariableScope.STORE,
         ),
         Variable(
             "dsm_backup_scheduled",
@@ -410,7 +410,7 @@ SUBJECTS = {
         Variable(
             "dsm_backup_max_age",
             DURATION,
-            Derived("`3d` without a schedule"),
+            DerivedDefault("`3d` without a schedule"),
             OPEN,
             "Maximum age of the newest backup. Not checked when 0.",
         ),
@@ -507,14 +507,14 @@ SUBJECTS = {
         ),
     ),
     "The store": (
-        Variable("dsm_store_path", "str", "/srv/dsm-store", OPEN, "Directory of the store.", scope=Scope.STORE),
+        Variable("dsm_store_path", "str", "/srv/dsm-store", OPEN, "Directory of the store.", scope=VariableScope.STORE),
         Variable(
             "dsm_cluster_id",
             "str",
             None,
             OPEN,
             "ID of the cluster in the store. Required if the store holds several clusters.",
-            scope=Scope.STORE,
+            scope=VariableScope.STORE,
         ),
         Variable(
             "dsm_store_wheelhouse",
@@ -539,7 +539,7 @@ SUBJECTS = {
             "/opt/kmsops/store-venv/bin/python3",
             OPEN,
             "Python interpreter on the store that has paramiko.",
-            scope=Scope.STORE,
+            scope=VariableScope.STORE,
         ),
         Variable(
             "dsm_store_key_file",
@@ -547,7 +547,7 @@ SUBJECTS = {
             "/etc/kmsops/pull_ed25519",
             OPEN,
             "SSH private key that the store pulls with.",
-            scope=Scope.STORE,
+            scope=VariableScope.STORE,
         ),
         Variable(
             "dsm_store_known_hosts",
@@ -555,7 +555,7 @@ SUBJECTS = {
             "/etc/kmsops/known_hosts",
             OPEN,
             "Known hosts file with the host keys of the delivery hosts.",
-            scope=Scope.STORE,
+            scope=VariableScope.STORE,
         ),
         Variable(
             "dsm_drop_user",
@@ -570,7 +570,7 @@ SUBJECTS = {
         Variable(
             "dsm_other_store",
             "dict",
-            Derived("host of `dsm_store`"),
+            DerivedDefault("host of `dsm_store`"),
             HIDDEN,
             "Store that the second store replicates from.",
         ),
@@ -614,7 +614,7 @@ SUBJECTS = {
             "needed. The controller, `dsm_control_host`, the store and the spare nodes must still reach the node.",
             _PORTS,
             runs_on="controller",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable(
             "dsm_unisolate_argv",
@@ -623,7 +623,7 @@ SUBJECTS = {
             HIDDEN,
             "Your command that lifts the isolation.",
             runs_on="controller",
-            scope=Scope.ONE_HOST,
+            scope=VariableScope.ONE_HOST,
         ),
         Variable(
             "dsm_isolate_host", "str", SameAs("dsm_control_host"), OPEN, "Host on which the isolation commands run."
@@ -676,7 +676,7 @@ SUBJECTS = {
         Variable(
             "dsm_tries",
             "int",
-            Derived("all that may decrypt"),
+            DerivedDefault("all that may decrypt"),
             ADJUSTMENT,
             "Maximum number of backups that one run tries. The last try goes to a golden backup, even with 1.",
         ),
@@ -693,7 +693,7 @@ SUBJECTS = {
         Variable(
             "dsm_target_data_loss",
             DURATION,
-            Derived("`3d`"),
+            DerivedDefault("`3d`"),
             OPEN,
             "Recovery point objective (RPO). Set it to at least the time between two backups. "
             "A failover that gives up more [asks first](failover.md#the-gate-before-clients).",
@@ -770,7 +770,7 @@ SUBJECTS = {
         Variable(
             "dsm_recovery_kit_machines",
             "list",
-            Derived("that of the controller"),
+            DerivedDefault("that of the controller"),
             OPEN,
             "Processor architectures that the recovery kit runs on, for example `x86_64` and `aarch64`.",
         ),
@@ -784,7 +784,7 @@ SUBJECTS = {
         Variable(
             "dsm_recovery_kit_days",
             "int",
-            Derived("`31` once there is a kit"),
+            DerivedDefault("`31` once there is a kit"),
             OPEN,
             "Maximum age of the recovery kit in days. An older or missing one puts the cluster at risk. `0` ignores "
             "it.",
@@ -808,7 +808,7 @@ SUBJECTS = {
         Variable(
             "dsm_watch_notify_on",
             "list",
-            Derived("all reports"),
+            DerivedDefault("all reports"),
             OPEN,
             "Reports that this command receives: `lost` (writes fail), `regained` (writes work again), `changed` "
             "(every change, including these two), `heartbeat` (once a day without a change), `test` (once for new "
@@ -820,7 +820,7 @@ SUBJECTS = {
         Variable(
             "dsm_labelled",
             "bool",
-            Derived("`true`"),
+            DerivedDefault("`true`"),
             OPEN,
             "Whether the nodes in `dsm_layout` have data centre labels.",
         ),
@@ -834,7 +834,7 @@ SUBJECTS = {
         Variable(
             "dsm_probe_port",
             "int",
-            Derived("`api_port` of `dsm_appliance`"),
+            DerivedDefault("`api_port` of `dsm_appliance`"),
             OPEN,
             "Port of the DSM API at `dsm_probe_address`.",
         ),
@@ -859,7 +859,7 @@ SUBJECTS = {
         Variable(
             "dsm_probe_state_file",
             "path",
-            Derived("`~/.kmsops/read-only-probe.json`"),
+            DerivedDefault("`~/.kmsops/read-only-probe.json`"),
             OPEN,
             "File that stores the names and IDs of the probe objects.",
         ),
@@ -887,7 +887,11 @@ SUBJECTS = {
         Variable("dsm_awx_organization", "str", "DSM", OPEN, "Organization in AWX that everything belongs to."),
         Variable("dsm_awx_prefix", "str", "DSM", OPEN, "First word of every name in AWX."),
         Variable(
-            "dsm_awx_project_path", "str", Derived("top"), OPEN, "Directory of the wrappers in `dsm_awx_project_url`."
+            "dsm_awx_project_path",
+            "str",
+            DerivedDefault("top"),
+            OPEN,
+            "Directory of the wrappers in `dsm_awx_project_url`.",
         ),
         Variable("dsm_awx_inventory_path", "str", "inventory", OPEN, "Path of the inventory in `dsm_awx_project_url`."),
         Variable("dsm_awx_variables", "dict", None, HIDDEN, "Additional variables of all job templates in AWX."),
@@ -1048,17 +1052,17 @@ BY_NAME = {variable.name: variable for variable in VARIABLES}
 DURATIONS = tuple(variable.name for variable in VARIABLES if variable.type == DURATION)
 
 
-def default_of(name: str) -> t.Any:
+def find_variable_default(name: str) -> t.Any:
     """Return the fixed default of a variable. If it has none, return an empty list, dictionary or text."""
     variable = BY_NAME[name]
-    if variable.default is not None and not isinstance(variable.default, (SameAs, Derived)):
+    if variable.default is not None and not isinstance(variable.default, (SameAs, DerivedDefault)):
         return variable.default
     if variable.type in ("list", COMMAND, STEPS):
         return []
     return {} if variable.type == "dict" else ""
 
 
-def wanted(name: str, articles: str = ARTICLES) -> str:
+def describe_variable(name: str, articles: str = ARTICLES) -> str:
     """Return in a few words what a variable has to be set to, and where to read more."""
     variable = BY_NAME[name]
     if name == "dsm_isolate_argv":

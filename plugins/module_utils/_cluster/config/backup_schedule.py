@@ -11,9 +11,9 @@ import typing as t
 from datetime import datetime, timedelta, timezone
 
 from ..._base.errors import DsmError, Refused, refuse_unless_accepted
-from ..._base.module import Shell
+from ..._base.module import ModuleContext
 from ..._base.parsers import cron
-from ..._base.parsers.json_documents import utc_text
+from ..._base.parsers.json_documents import format_utc_time
 from ..._base.reasons import Reason
 from ..cluster_reader import ClusterReader
 from . import config_yaml
@@ -22,7 +22,7 @@ from .config_file import ConfigFile
 POLL_SECONDS = 2.0
 
 
-def configured(config: str, state_dir: str) -> dict[str, bool] | None:
+def read_backup_config_state(config: str, state_dir: str) -> dict[str, bool] | None:
     """Return whether a ``config.yaml`` has a backup destination, and was applied. None if it cannot be read."""
     file = ConfigFile(config, state_dir)
     try:
@@ -32,7 +32,7 @@ def configured(config: str, state_dir: str) -> dict[str, bool] | None:
         return None
 
 
-def next_firing(params: dict[str, t.Any]) -> datetime:
+def require_next_backup_time(params: dict[str, t.Any]) -> datetime:
     """Return the time of the next scheduled backup. Raises :class:`Refused` if there is none before the time-out."""
     text = params["schedule"]
     try:
@@ -40,7 +40,7 @@ def next_firing(params: dict[str, t.Any]) -> datetime:
             block = config_yaml.read_block(ConfigFile(params["config"], "").read(), "backup") or {}
             text = str(block.get("cron_schedule") or "")
         now = datetime.now(timezone.utc)
-        firing = cron.parse(text).next_after(now)
+        firing = cron.parse_cron_schedule(text).find_next_firing(now)
     except ValueError as error:
         raise Refused(
             f"No schedule to wait for: {error}",
@@ -48,7 +48,7 @@ def next_firing(params: dict[str, t.Any]) -> datetime:
             "Set schedule, or configure the backups first (module backup_config).",
         ) from error
     if firing - now > timedelta(seconds=params["timeout"]):
-        when = utc_text(firing.timestamp())
+        when = format_utc_time(firing.timestamp())
         raise Refused(
             f"The next scheduled backup is at {when}, which is more than {params['timeout']:g} s away.",
             "TOO_FAR_AWAY",
@@ -58,21 +58,21 @@ def next_firing(params: dict[str, t.Any]) -> datetime:
     return firing
 
 
-def wait_until(moment: datetime) -> None:
+def sleep_until(moment: datetime) -> None:
     """Sleep until ``moment``. The clock is read again every few seconds, because it may be adjusted."""
     while True:
-        left = seconds_until(moment)
+        left = count_seconds_until(moment)
         if left <= 0:
             return
         time.sleep(min(left, 5.0))
 
 
-def seconds_until(moment: datetime) -> float:
+def count_seconds_until(moment: datetime) -> float:
     """Return the seconds until ``moment``, which are negative after it."""
     return (moment - datetime.now(timezone.utc)).total_seconds()
 
 
-def wait_for_running(shell: Shell, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
+def wait_for_running_backups(shell: ModuleContext, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
     """Wait until no scheduled backup is running. One that starts later is as new as ours, so it does no harm.
 
     :returns: names of the backup jobs that were running, and the soft reasons that were accepted
@@ -82,7 +82,7 @@ def wait_for_running(shell: Shell, reader: ClusterReader) -> tuple[list[str], li
     deadline = time.monotonic() + params["timeout"]
     seen: set[str] = set()
     while True:
-        running = reader.running_jobs(params["scheduled"])
+        running = reader.list_running_jobs(params["scheduled"])
         seen.update(running)
         if not running or shell.check_mode:
             return sorted(seen), []

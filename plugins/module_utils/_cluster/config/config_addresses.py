@@ -21,49 +21,49 @@ _PREFIX = r"/[0-9]{1,3}(?![\w./-])"
 _ADDRESS = re.compile(rf"(?P<in_url>//)?(?P<address>{_IPV4}|{_IPV6})(?P<prefix>(?(in_url)|{_PREFIX}))?")
 
 
-def without_comments(text: str) -> str:
+def blank_out_comments(text: str) -> str:
     """Return the text with blanks in place of its comments, so that all else keeps its position."""
     return _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or " " * len(found[0]), text)
 
 
-def in_order(text: str) -> list[str]:
+def list_address_mentions(text: str) -> list[str]:
     """Return each mention of an address in its normalised form, with the prefix length if it has one."""
-    return [f"{names.address(found['address'])}{found['prefix'] or ''}" for found in _mentions(text)]
+    return [f"{names.parse_address(found['address'])}{found['prefix'] or ''}" for found in _match_addresses(text)]
 
 
-def addresses_in(text: str) -> list[str]:
+def list_distinct_addresses(text: str) -> list[str]:
     """Return the addresses that the text mentions."""
-    return sorted({bare(mention) for mention in in_order(text)})
+    return sorted({strip_prefix_length(mention) for mention in list_address_mentions(text)})
 
 
-def bare(mention: str) -> str:
+def strip_prefix_length(mention: str) -> str:
     """Return an address without its prefix length, in its normalised form."""
-    return names.address(mention) or ""
+    return names.parse_address(mention) or ""
 
 
-def in_place_of(mention: str, new: str) -> str:
+def build_replacement_address(mention: str, new: str) -> str:
     """Return the address that replaces a mention. It has a prefix length only if that has one, by default the same."""
     old_prefix = mention.partition("/")[2]
     prefix = new.partition("/")[2] or old_prefix
-    return f"{bare(new)}/{prefix}" if old_prefix else bare(new)
+    return f"{strip_prefix_length(new)}/{prefix}" if old_prefix else strip_prefix_length(new)
 
 
-def replaced(text: str, old: str, new: str) -> str:
+def replace_address_in_text(text: str, old: str, new: str) -> str:
     """Return the text with one address in place of another, however that is spelled. All else stays as it is."""
-    for found in reversed(_mentions(text)):
-        if bare(found["address"]) == bare(old):
+    for found in reversed(_match_addresses(text)):
+        if strip_prefix_length(found["address"]) == strip_prefix_length(old):
             start = found.start("address")
-            text = text[:start] + in_place_of(text[start : found.end()], new) + text[found.end() :]
+            text = text[:start] + build_replacement_address(text[start : found.end()], new) + text[found.end() :]
     return text
 
 
-def masked(text: str) -> str:
+def mask_addresses(text: str) -> str:
     """Return the text without its comments, and with one word for all addresses."""
-    content = without_comments(text)
-    for found in reversed(_mentions(text)):
+    content = blank_out_comments(text)
+    for found in reversed(_match_addresses(text)):
         content = content[: found.start("address")] + "(address)" + content[found.end() :]
     return content
 
 
-def _mentions(text: str) -> list[re.Match[str]]:
-    return [found for found in _ADDRESS.finditer(without_comments(text)) if names.address(found["address"])]
+def _match_addresses(text: str) -> list[re.Match[str]]:
+    return [found for found in _ADDRESS.finditer(blank_out_comments(text)) if names.parse_address(found["address"])]

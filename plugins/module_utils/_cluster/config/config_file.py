@@ -11,21 +11,21 @@ import time
 
 from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem import small_files, text_encoding
-from ..._base.filesystem.atomic_write import read_json, remove, write_atomic, write_json
-from ..._base.parsers.json_documents import utc_text
+from ..._base.filesystem.atomic_write import delete_file, read_json, write_atomic, write_json
+from ..._base.parsers.json_documents import format_utc_time
 
 _JOINED = "joined.json"
 
 
-def text_of(path: str, data: bytes) -> str:
+def decode_config_text(path: str, data: bytes) -> str:
     """Decode a ``config.yaml``. Raises :class:`Unreadable` unless it is UTF-8: how DSM reads others is unknown."""
-    encoding = text_encoding.encoding(data)
+    encoding = text_encoding.detect_encoding(data)
     if encoding == "utf-8":
         return data.decode("utf-8")
     why = f"it was saved as {encoding.upper()}"
     if encoding == "latin-1":
         wrong = next(
-            number for number, line in enumerate(data.splitlines(), 1) if text_encoding.encoding(line) != "utf-8"
+            number for number, line in enumerate(data.splitlines(), 1) if text_encoding.detect_encoding(line) != "utf-8"
         )
         why = f"line {wrong} has a letter in an old code page, such as Windows-1252"
     raise Unreadable(
@@ -35,9 +35,9 @@ def text_of(path: str, data: bytes) -> str:
     )
 
 
-def note_join(state_dir: str) -> None:
+def record_join(state_dir: str) -> None:
     """Record that this node joins a cluster, which was configured with another file than that of this node."""
-    write_json(os.path.join(state_dir, _JOINED), {"at": utc_text(time.time())})
+    write_json(os.path.join(state_dir, _JOINED), {"at": format_utc_time(time.time())})
 
 
 class ConfigFile:
@@ -53,7 +53,7 @@ class ConfigFile:
     def read(self) -> str:
         """Return the text. Raises :class:`Refused` without file or permission, :class:`Unreadable` if it is no text."""
         try:
-            found = small_files.beginning_of(self.path)
+            found = small_files.read_file_beginning(self.path)
         except FileNotFoundError as error:
             raise Refused(
                 f"There is no file {self.path} on this host.",
@@ -78,7 +78,7 @@ class ConfigFile:
                 "Check that dsm_config_path names the right file. If it is damaged, restore it from escrow.",
             )
         self.mode = stat.S_IMODE(found.status.st_mode)
-        return text_of(self.path, found.data)
+        return decode_config_text(self.path, found.data)
 
     def replace(self, old: str, new: str) -> None:
         """Write ``new`` with mode 0600. If ``old`` differs, it is kept in the file ``previous``."""
@@ -99,15 +99,15 @@ class ConfigFile:
         """Record, before writing the file, that it must be applied. ``again`` updates the time of an old record."""
         note = read_json(self._note) or {}
         if again or self.path not in note:
-            note[self.path] = utc_text(time.time())
+            note[self.path] = format_utc_time(time.time())
             write_json(self._note, note)
 
     def note_applied(self) -> None:
         """Delete the records, because the file was applied."""
-        remove(self._joined)
+        delete_file(self._joined)
         note = read_json(self._note) or {}
         note.pop(self.path, None)
         if note:
             write_json(self._note, note)
         else:
-            remove(self._note)
+            delete_file(self._note)

@@ -51,7 +51,7 @@ class ConfigTextError(ValueError):
         self.problem = problem
 
 
-class Block(NamedTuple):
+class YamlBlock(NamedTuple):
     """A top-level key with its lines ``start`` to ``end`` (from 0, ``end`` excluded), without comments after it."""
 
     key: str
@@ -69,22 +69,22 @@ class _Entry(NamedTuple):
     comment: str
 
 
-def blocks(text: str) -> list[Block]:
+def parse_top_level_blocks(text: str) -> list[YamlBlock]:
     """Return the top-level blocks in file order. Raises :class:`ConfigTextError` for invalid or ambiguous text."""
-    found: list[Block] = []
+    found: list[YamlBlock] = []
     first_lines: dict[str, int] = {}
     #: the indentation of the key whose block scalar is being read
     scalar_indent: int | None = None
     has_document_start = False
-    for number, line in enumerate(_lines(text)):
+    for number, line in enumerate(_split_lines(text)):
         if "\r" in line:
             raise ConfigTextError(number + 1, "a line end of another system (CR) in the middle; save it with LF alone")
         stripped = line.strip()
-        lead = _indentation(line)
+        lead = _read_indentation(line)
         is_in_scalar = scalar_indent is not None and (not stripped or len(lead) > scalar_indent)
         if not is_in_scalar:
             scalar_indent = None
-            _refuse_unseen(lead, number)
+            _refuse_invisible(lead, number)
             if not stripped or stripped.startswith("#"):
                 continue
             if "\t" in lead:
@@ -95,10 +95,10 @@ def blocks(text: str) -> list[Block]:
                 continue
             if _BLOCK_SCALAR.search(stripped):
                 scalar_indent = len(lead)
-            key = None if lead else _top_key(line, number, first_lines)
+            key = None if lead else _parse_top_key(line, number, first_lines)
             is_directive = stripped.startswith("%")
             if key is not None:
-                found.append(Block(key, number, number + 1))
+                found.append(YamlBlock(key, number, number + 1))
                 first_lines[key] = number + 1
             elif not found and not is_directive:
                 raise ConfigTextError(number + 1, "expected a key at the beginning of the line")
@@ -107,10 +107,10 @@ def blocks(text: str) -> list[Block]:
     return found
 
 
-def _indentation(line: str) -> str:
+def _read_indentation(line: str) -> str:
     """Return the spaces and invisible characters with which a line begins."""
     return "".join(
-        itertools.takewhile(lambda character: character.isspace() or text_encoding.is_unseen(character), line)
+        itertools.takewhile(lambda character: character.isspace() or text_encoding.is_invisible(character), line)
     )
 
 
@@ -122,10 +122,10 @@ def _require_first_document_start(line: str, number: int, is_first: bool) -> Non
         raise ConfigTextError(number + 1, "something follows ---; write it on a separate line")
 
 
-def _top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | None:
+def _parse_top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | None:
     """Return the key of a line without indentation, or None. Raises :class:`ConfigTextError` if it is not new."""
     match = _TOP_KEY.match(line)
-    _refuse_unseen(match.group("key") if match else line, number)
+    _refuse_invisible(match.group("key") if match else line, number)
     if match is None:
         return None
     key = match.group("key").strip("\"'")
@@ -134,19 +134,19 @@ def _top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | No
     return key
 
 
-def settings_besides(text: str, keys: Container[str]) -> list[str]:
+def list_other_keys(text: str, keys: Container[str]) -> list[str]:
     """Return the top-level keys other than ``keys``. Raises :class:`ConfigTextError`."""
-    return [block.key for block in blocks(text) if block.key not in keys]
+    return [block.key for block in parse_top_level_blocks(text) if block.key not in keys]
 
 
-def digests_besides(text: str, keys: Container[str], secret: re.Pattern[str]) -> dict[str, str]:
+def hash_other_blocks(text: str, keys: Container[str], secret: re.Pattern[str]) -> dict[str, str]:
     """Return the SHA-256 of each top-level block other than ``keys``. Raises :class:`ConfigTextError`.
 
     Comments, blank lines and lines with a ``secret`` key are left out, so that hashes do not help to guess passwords.
     """
-    lines = _lines(text)
+    lines = _split_lines(text)
     found = {}
-    for block in blocks(text):
+    for block in parse_top_level_blocks(text):
         if block.key not in keys:
             content = [line.rstrip() for line in lines[block.start : block.end]]
             content = [line for line in content if line and not line.lstrip().startswith("#")]
@@ -157,19 +157,19 @@ def digests_besides(text: str, keys: Container[str], secret: re.Pattern[str]) ->
 
 def read_block(text: str, key: str) -> dict[str, Any] | None:
     """Return the block as nested dictionaries, or ``None`` if it is absent. Raises :class:`ConfigTextError`."""
-    for block in blocks(text):
+    for block in parse_top_level_blocks(text):
         if block.key == key:
-            return _as_dict(_block_entries(_lines(text), block))
+            return _as_dict(_parse_block_entries(_split_lines(text), block))
     return None
 
 
-def read_all(text: str) -> dict[str, dict[str, Any] | None]:
+def read_all_blocks(text: str) -> dict[str, dict[str, Any] | None]:
     """Return each top-level block, None for one that cannot be read. Raises :class:`ConfigTextError` as for all."""
-    lines = _lines(text)
+    lines = _split_lines(text)
     found: dict[str, dict[str, Any] | None] = {}
-    for block in blocks(text):
+    for block in parse_top_level_blocks(text):
         try:
-            found[block.key] = _as_dict(_block_entries(lines, block))
+            found[block.key] = _as_dict(_parse_block_entries(lines, block))
         except ConfigTextError:
             found[block.key] = None
     return found
@@ -179,7 +179,7 @@ def write_block(text: str, key: str, wanted: Mapping[str, Any] | None) -> str:
     """Return ``text`` with ``wanted`` in the block; ``None`` removes the block. Other lines and comments are kept."""
     lines = text.split("\n")
     ending = "\r" if lines[0].endswith("\r") else ""
-    block = next((candidate for candidate in blocks(text) if candidate.key == key), None)
+    block = next((candidate for candidate in parse_top_level_blocks(text) if candidate.key == key), None)
     if block is None:
         if wanted is None:
             return text
@@ -187,70 +187,70 @@ def write_block(text: str, key: str, wanted: Mapping[str, Any] | None) -> str:
         if lines[-1] == "":
             return "\n".join(lines[:-1] + addition + [""])
         return "\n".join([*lines[:-1], lines[-1] + ending, *addition, ""])
-    entries = _block_entries(_lines(text), block)
+    entries = _parse_block_entries(_split_lines(text), block)
     if wanted is None:
         new: list[str] = []
-    elif _same(_as_dict(entries), dict(wanted)):
+    elif _is_same_value(_as_dict(entries), dict(wanted)):
         return text
     else:
         indent = entries[0].indent if entries else 2
         new = [
             _NOTHING.sub("", lines[block.start], 1),
-            *_edit(lines, block.start + 1, block.end, entries, wanted, indent, ending),
+            *_edit_entries(lines, block.start + 1, block.end, entries, wanted, indent, ending),
         ]
     return "\n".join(lines[: block.start] + new + lines[block.end :])
 
 
-def _lines(text: str) -> list[str]:
+def _split_lines(text: str) -> list[str]:
     lines = [line.rstrip("\r") for line in text.split("\n")]
     lines[0] = lines[0].lstrip("\ufeff")
     return lines
 
 
-def _refuse_unseen(line: str, number: int) -> None:
+def _refuse_invisible(line: str, number: int) -> None:
     """Raise :class:`ConfigTextError` for an invisible character outside quotes and comments."""
     bare = _QUOTED_OR_COMMENT.sub("", line)
-    odd = text_encoding.unseen(bare)
+    odd = text_encoding.find_invisible_character(bare)
     if odd:
         raise ConfigTextError(number + 1, f"an invisible character: {odd}. Write the line again with usual spaces")
 
 
-def _block_entries(lines: list[str], block: Block) -> list[_Entry]:
-    _refuse_unseen(lines[block.start], block.start)
+def _parse_block_entries(lines: list[str], block: YamlBlock) -> list[_Entry]:
+    _refuse_invisible(lines[block.start], block.start)
     match = _TOP_KEY.match(lines[block.start])
     rest = _NOTHING.sub("", match.group("rest") or "").strip() if match else ""
     if rest and not rest.startswith("#"):
         raise ConfigTextError(
             block.start + 1, f"{block.key} is not written as an indented block, so it cannot be edited safely"
         )
-    first = _next_content(lines, block.start + 1, block.end)
+    first = _find_next_content(lines, block.start + 1, block.end)
     if first is None:
         return []
-    indent = _indent(lines[first])
+    indent = _count_indent(lines[first])
     if indent == 0:
         raise ConfigTextError(first + 1, f"{block.key} holds something other than indented keys")
-    entries, after = _mapping(lines, first, block.end, indent, 1)
+    entries, after = _parse_mapping(lines, first, block.end, indent, 1)
     if after != block.end:
         raise ConfigTextError(after + 1, "indented less than the lines before it, but not a key of its own")
     return entries
 
 
-def _mapping(lines: list[str], start: int, limit: int, indent: int, depth: int) -> tuple[list[_Entry], int]:
+def _parse_mapping(lines: list[str], start: int, limit: int, indent: int, depth: int) -> tuple[list[_Entry], int]:
     if depth > _DEEPEST:
         raise ConfigTextError(start + 1, f"more than {_DEEPEST} levels of keys")
     entries: list[_Entry] = []
     seen: dict[str, int] = {}
     position = start
     while True:
-        found = _next_content(lines, position, limit)
+        found = _find_next_content(lines, position, limit)
         if found is None:
             return entries, limit
         line = lines[found]
-        if _indent(line) < indent:
+        if _count_indent(line) < indent:
             return entries, found
-        if _indent(line) > indent:
+        if _count_indent(line) > indent:
             raise ConfigTextError(found + 1, "indented deeper than its neighbours")
-        _refuse_unseen(line, found)
+        _refuse_invisible(line, found)
         match = _KEY.match(line.strip())
         if not match:
             raise ConfigTextError(found + 1, "expected 'key: value'")
@@ -258,44 +258,45 @@ def _mapping(lines: list[str], start: int, limit: int, indent: int, depth: int) 
         if key in seen:
             raise ConfigTextError(found + 1, f"the key {key} appears twice (first in line {seen[key]})")
         seen[key] = found + 1
-        entry = _value(lines, found, limit, indent, key, (match.group("rest") or "").strip(), depth)
+        entry = _parse_entry(lines, found, limit, indent, key, (match.group("rest") or "").strip(), depth)
         entries.append(entry)
         position = entry.end
 
 
-def _value(lines: list[str], start: int, limit: int, indent: int, key: str, rest: str, depth: int) -> _Entry:
+def _parse_entry(lines: list[str], start: int, limit: int, indent: int, key: str, rest: str, depth: int) -> _Entry:
     literal, comment = _split_comment(rest, start + 1)
-    following = _next_content(lines, start + 1, limit)
+    following = _find_next_content(lines, start + 1, limit)
     deeper = following is not None and (
-        _indent(lines[following]) > indent or (_indent(lines[following]) == indent and _is_item(lines[following]))
+        _count_indent(lines[following]) > indent
+        or (_count_indent(lines[following]) == indent and _is_item(lines[following]))
     )
     if literal or following is None or not deeper:
-        if literal and following is not None and _indent(lines[following]) > indent:
+        if literal and following is not None and _count_indent(lines[following]) > indent:
             raise ConfigTextError(following + 1, "a value over several lines; write it on one")
-        return _Entry(key, start, start + 1, indent, _scalar(literal, start + 1), None, comment)
+        return _Entry(key, start, start + 1, indent, _parse_scalar(literal, start + 1), None, comment)
     if _is_item(lines[following]):
-        items, end = _sequence(lines, following, limit, _indent(lines[following]))
+        items, end = _parse_sequence(lines, following, limit, _count_indent(lines[following]))
         return _Entry(key, start, end, indent, items, None, comment)
-    children, _after = _mapping(lines, following, limit, _indent(lines[following]), depth + 1)
-    if _after < limit and _indent(lines[_after]) > indent:
+    children, _after = _parse_mapping(lines, following, limit, _count_indent(lines[following]), depth + 1)
+    if _after < limit and _count_indent(lines[_after]) > indent:
         raise ConfigTextError(_after + 1, "indented unlike any of its neighbours")
     return _Entry(key, start, children[-1].end, indent, _as_dict(children), children, comment)
 
 
-def _sequence(lines: list[str], start: int, limit: int, indent: int) -> tuple[list[Any], int]:
+def _parse_sequence(lines: list[str], start: int, limit: int, indent: int) -> tuple[list[Any], int]:
     items: list[Any] = []
     end = start
     while True:
-        found = _next_content(lines, end, limit)
-        if found is None or _indent(lines[found]) < indent or not _is_item(lines[found]):
-            if found is not None and _indent(lines[found]) > indent:
+        found = _find_next_content(lines, end, limit)
+        if found is None or _count_indent(lines[found]) < indent or not _is_item(lines[found]):
+            if found is not None and _count_indent(lines[found]) > indent:
                 raise ConfigTextError(found + 1, "only lists of plain values can be edited safely")
             return items, end
-        _refuse_unseen(lines[found], found)
+        _refuse_invisible(lines[found], found)
         literal, _comment = _split_comment(lines[found].strip()[1:].strip(), found + 1)
-        if not literal or _KEY.match(literal) or _indent(lines[found]) != indent:
+        if not literal or _KEY.match(literal) or _count_indent(lines[found]) != indent:
             raise ConfigTextError(found + 1, "only lists of plain values can be edited safely")
-        items.append(_scalar(literal, found + 1))
+        items.append(_parse_scalar(literal, found + 1))
         end = found + 1
 
 
@@ -317,7 +318,7 @@ def _split_comment(rest: str, line: int) -> tuple[str, str]:
     return (rest, "") if cut < 0 else (rest[:cut].rstrip(), rest[cut + 1 :])
 
 
-def _scalar(literal: str, line: int) -> Any:
+def _parse_scalar(literal: str, line: int) -> Any:
     if literal[:1] == '"':
         try:
             return json.loads(literal, strict=False)
@@ -329,10 +330,10 @@ def _scalar(literal: str, line: int) -> Any:
         raise ConfigTextError(line, "anchors, tags, flow style and values over several lines cannot be edited safely")
     if ": " in literal or literal.endswith(":") or literal.startswith("- "):
         raise ConfigTextError(line, "a plain value that would have to be quoted")
-    return _resolve(literal)
+    return _resolve_plain_scalar(literal)
 
 
-def _resolve(literal: str) -> Any:
+def _resolve_plain_scalar(literal: str) -> Any:
     lowered = literal.lower()
     if lowered in _NULL:
         return None
@@ -347,7 +348,7 @@ def _resolve(literal: str) -> Any:
     return literal
 
 
-def _edit(
+def _edit_entries(
     lines: list[str],
     start: int,
     end: int,
@@ -364,14 +365,14 @@ def _edit(
         if entry.key not in wanted:
             continue
         value = wanted[entry.key]
-        if _same(entry.value, value):
+        if _is_same_value(entry.value, value):
             out.extend(lines[entry.start : entry.end])
         elif entry.children is not None and isinstance(value, Mapping) and value:
             child_indent = entry.children[0].indent
             out.append(lines[entry.start])
-            out.extend(_edit(lines, entry.start + 1, entry.end, entry.children, value, child_indent, ending))
+            out.extend(_edit_entries(lines, entry.start + 1, entry.end, entry.children, value, child_indent, ending))
         else:
-            rendered = _render(entry.key, value, indent)
+            rendered = _render_entry(entry.key, value, indent)
             if entry.comment and len(rendered) == 1:
                 rendered[0] += "  " + entry.comment
             out.extend(line + ending for line in rendered)
@@ -379,29 +380,29 @@ def _edit(
     present = {entry.key for entry in entries}
     for key, value in wanted.items():
         if key not in present:
-            out.extend(line + ending for line in _render(key, value, indent))
+            out.extend(line + ending for line in _render_entry(key, value, indent))
     return out
 
 
 def _render_mapping(mapping: Mapping[str, Any], indent: int) -> list[str]:
-    return [line for key, value in mapping.items() for line in _render(key, value, indent)]
+    return [line for key, value in mapping.items() for line in _render_entry(key, value, indent)]
 
 
-def _render(key: str, value: Any, indent: int) -> list[str]:
+def _render_entry(key: str, value: Any, indent: int) -> list[str]:
     lead = " " * indent
     if not _KEY.match(key + ":"):
         raise ConfigTextError(0, f"{key!r} cannot be a key of config.yaml")
-    key = key if isinstance(_resolve(key), str) else json.dumps(key)
+    key = key if isinstance(_resolve_plain_scalar(key), str) else json.dumps(key)
     if isinstance(value, Mapping):
         return [lead + key + ":", *_render_mapping(value, indent + 2)]
     if isinstance(value, (list, tuple)):
         if any(isinstance(item, (Mapping, list, tuple)) for item in value) or not value:
             raise ConfigTextError(0, f"{key} may hold a list of plain values only, with at least one")
-        return [lead + key + ":", *(lead + "  - " + _literal(item) for item in value)]
-    return [lead + key + ": " + _literal(value)]
+        return [lead + key + ":", *(lead + "  - " + _render_scalar(item) for item in value)]
+    return [lead + key + ": " + _render_scalar(value)]
 
 
-def _literal(value: Any) -> str:
+def _render_scalar(value: Any) -> str:
     if value is None:
         return "null"
     if isinstance(value, bool):
@@ -410,16 +411,21 @@ def _literal(value: Any) -> str:
         return repr(value)
     text = str(value)
     # Also quote text that other YAML parsers read as a number, a date or a boolean.
-    if _PLAIN.match(text) and isinstance(_resolve(text), str) and text[0] not in "0123456789." and text not in "yYnN":
+    if (
+        _PLAIN.match(text)
+        and isinstance(_resolve_plain_scalar(text), str)
+        and text[0] not in "0123456789."
+        and text not in "yYnN"
+    ):
         return text
     return json.dumps(text, ensure_ascii=False)
 
 
-def _same(left: Any, right: Any) -> bool:
+def _is_same_value(left: Any, right: Any) -> bool:
     if isinstance(left, Mapping) and isinstance(right, Mapping):
-        return left.keys() == right.keys() and all(_same(left[key], right[key]) for key in left)
+        return left.keys() == right.keys() and all(_is_same_value(left[key], right[key]) for key in left)
     if isinstance(left, (list, tuple)) and isinstance(right, (list, tuple)):
-        return len(left) == len(right) and all(_same(first, second) for first, second in zip(left, right))
+        return len(left) == len(right) and all(_is_same_value(first, second) for first, second in zip(left, right))
     return type(left) is type(right) and bool(left == right)
 
 
@@ -427,7 +433,7 @@ def _as_dict(entries: list[_Entry]) -> dict[str, Any]:
     return {entry.key: entry.value for entry in entries}
 
 
-def _next_content(lines: list[str], start: int, limit: int) -> int | None:
+def _find_next_content(lines: list[str], start: int, limit: int) -> int | None:
     for number in range(start, limit):
         stripped = lines[number].strip()
         if stripped and not stripped.startswith("#"):
@@ -435,7 +441,7 @@ def _next_content(lines: list[str], start: int, limit: int) -> int | None:
     return None
 
 
-def _indent(line: str) -> int:
+def _count_indent(line: str) -> int:
     return len(line) - len(line.lstrip(" "))
 
 

@@ -35,7 +35,7 @@ class SchemaVersions:
         versions = {version: list(addresses) for version, addresses in self.versions.items()}
         return {"versions": versions, "unreachable": list(self.unreachable)}
 
-    def named(self, nodes: t.Mapping[str, str]) -> SchemaVersions:
+    def with_node_names(self, nodes: t.Mapping[str, str]) -> SchemaVersions:
         """Return a copy with node names. ``nodes`` maps the addresses of databases to the names of their nodes."""
 
         def by_name(addresses: t.Iterable[str]) -> tuple[str, ...]:
@@ -48,7 +48,7 @@ class SchemaVersions:
         return {address: version for version, addresses in self.versions.items() for address in addresses}
 
 
-def of_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
+def read_schema_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
     """Return the versions that :meth:`SchemaVersions.as_note` saved. None for records of older releases."""
     if not note or not note.get("versions"):
         return None
@@ -56,7 +56,7 @@ def of_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
     return SchemaVersions(versions, tuple(note.get("unreachable", ())))
 
 
-def changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool | None:
+def has_schema_changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool | None:
     """Whether the schema changed, or None when no node could be queried before or after.
 
     A new node is not a change if another node already had its version before.
@@ -70,18 +70,19 @@ def changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool
     return False
 
 
-def kept_version(before: SchemaVersions | None, after: SchemaVersions | None) -> str | None:
+def find_stable_schema_version(before: SchemaVersions | None, after: SchemaVersions | None) -> str | None:
     """Return the one version that all nodes had before and after, or None."""
-    if before is None or after is None or not before.agreed or changed(before, after):
+    if before is None or after is None or not before.agreed or has_schema_changed(before, after):
         return None
     return next(iter(before.versions))
 
 
-def split_reason(seen: SchemaVersions) -> Reason:
+def build_schema_split_reason(seen: SchemaVersions) -> Reason:
     """Return the reason against a backup while nodes have different schemas."""
     return Reason(
         "SCHEMA_SPLIT",
-        f"the database nodes have different schemas: {_described(seen)}. Their snapshots would be inconsistent.",
+        f"the database nodes have different schemas: {_describe_versions(seen)}. "
+        "Their snapshots would be inconsistent.",
         "If an upgrade or a keyspace change is in progress, wait until it has finished, then run this again. "
         "Otherwise compare nodetool describecluster in the database pods, and call the vendor about the node with "
         "the outdated schema.",
@@ -89,18 +90,19 @@ def split_reason(seen: SchemaVersions) -> Reason:
     )
 
 
-def changed_reason(before: SchemaVersions, after: SchemaVersions, started: str | None) -> Reason:
+def build_schema_change_reason(before: SchemaVersions, after: SchemaVersions, started: str | None) -> Reason:
     """Return the reason against a backup if the schema changed during its snapshots."""
     return Reason(
         "SCHEMA_CHANGED",
-        f"the database schema changed while the snapshots of {started} were being taken. Before: {_described(before)}. "
-        f"After: {_described(after)}. The parts of that backup may be inconsistent.",
+        f"the database schema changed while the snapshots of {started} were being taken. Before: "
+        f"{_describe_versions(before)}. "
+        f"After: {_describe_versions(after)}. The parts of that backup may be inconsistent.",
         "Do not rely on the backup that arrives. Wait until the upgrade or keyspace change has finished, then start "
         "another one.",
         hard=False,
     )
 
 
-def _described(seen: SchemaVersions) -> str:
+def _describe_versions(seen: SchemaVersions) -> str:
     parts = [f"{version} on {', '.join(addresses)}" for version, addresses in sorted(seen.versions.items())]
     return "; ".join(parts + ([f"no response from {', '.join(seen.unreachable)}"] if seen.unreachable else []))

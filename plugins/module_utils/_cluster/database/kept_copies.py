@@ -12,7 +12,7 @@ import typing as t
 
 from ..._base.errors import Unreadable
 from ..._base.filesystem.atomic_write import read_json
-from ..._base.parsers.json_documents import UTC_FORMAT, utc_text
+from ..._base.parsers.json_documents import UTC_FORMAT, format_utc_time
 
 #: In the directory of a copy: the files of the database, their checksums, and the manifest, which is written last
 DATABASE, CHECKSUMS, MANIFEST = "database", "SHA256SUMS", "manifest.json"
@@ -44,19 +44,19 @@ class KeptCopy(t.NamedTuple):
     last_backup: str = ""
 
     def has_expired(self, now: float) -> bool:
-        return bool(self.until) and self.until < utc_text(now)
+        return bool(self.until) and self.until < format_utc_time(now)
 
 
-def listed(place: str) -> list[KeptCopy]:
+def list_kept_copies(place: str) -> list[KeptCopy]:
     """Return the copies in a directory, the oldest first. There are none for a user who may not read it."""
     try:
         names = sorted(os.listdir(place))
     except OSError:
         return []
-    return [read(os.path.join(place, name)) for name in names if _NAME.fullmatch(name)]
+    return [read_kept_copy(os.path.join(place, name)) for name in names if _NAME.fullmatch(name)]
 
 
-def read(path: str) -> KeptCopy:
+def read_kept_copy(path: str) -> KeptCopy:
     """Return what the manifest of a copy says."""
     try:
         manifest = read_json(os.path.join(path, MANIFEST)) or {}
@@ -75,9 +75,9 @@ def read(path: str) -> KeptCopy:
     return copy._replace(last_backup=str(manifest.get("last_backup", "")))
 
 
-def new_path(place: str, fingerprint: str, now: float) -> str:
+def choose_new_copy_path(place: str, fingerprint: str, now: float) -> str:
     """Return a path that no copy has, so that none is ever replaced."""
-    moment = re.sub("[-:]", "", utc_text(now))
+    moment = re.sub("[-:]", "", format_utc_time(now))
     first = path = os.path.join(place, f"{moment}-{fingerprint[:16] or 'unknown'}")
     number = 1
     while os.path.lexists(path):
@@ -86,7 +86,7 @@ def new_path(place: str, fingerprint: str, now: float) -> str:
     return path
 
 
-def hint(place: str) -> str:
+def describe_copies_taking_space(place: str) -> str:
     """Return a sentence for a refusal that is about free space, or an empty text if the node keeps no copy."""
-    copies = ", ".join(f"{copy.path} ({copy.bytes} bytes)" for copy in listed(place))
+    copies = ", ".join(f"{copy.path} ({copy.bytes} bytes)" for copy in list_kept_copies(place))
     return f" Copies of wiped databases take space there, and you may move them away: {copies}." if copies else ""

@@ -12,7 +12,7 @@ import typing as t
 Filled = t.Optional[t.Mapping[str, bool]]
 
 
-def of_keyspaces(
+def find_keyspace_holders(
     replication: t.Mapping[str, t.Mapping[str, int]], nodes: t.Mapping[str, Filled]
 ) -> dict[str, dict[str, t.Any]]:
     """Return the ``replication`` and the ``holders`` of each keyspace, each None if it is unknown."""
@@ -20,11 +20,11 @@ def of_keyspaces(
     keyspaces = {}
     for name in sorted(listed | set(replication)):
         copies = {place or "*": number for place, number in replication.get(name, {}).items()}
-        keyspaces[name] = {"replication": copies or None, "holders": _holders(name, nodes)}
+        keyspaces[name] = {"replication": copies or None, "holders": _find_holders(name, nodes)}
     return keyspaces
 
 
-def _holders(keyspace: str, nodes: t.Mapping[str, Filled]) -> list[str] | None:
+def _find_holders(keyspace: str, nodes: t.Mapping[str, Filled]) -> list[str] | None:
     """Return the nodes with data of a keyspace. If it is empty or has no tables, every node has all of it."""
     answers = {node: filled for node, filled in nodes.items() if filled is not None}
     agree_on_tables = len({keyspace in filled for filled in answers.values()}) == 1

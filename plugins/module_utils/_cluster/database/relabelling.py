@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..._base.reasons import Reason, Reasons, split
+from ..._base.reasons import Reason, Reasons, split_by_acceptance
 
 ARTICLE = "https://support.fortanix.com/docs/fortanix-data-security-manager-data-center-labeling"
 IGNORE_DC = "-Dcassandra.ignore_dc=true"
@@ -27,7 +27,7 @@ _RING_UNKNOWN = Reason(
 )
 
 
-def plan(
+def plan_relabelling(
     before: t.Mapping[str, str | None],
     after: t.Mapping[str, str | None],
     nodes: t.Iterable[t.Mapping[str, t.Any]],
@@ -51,9 +51,9 @@ def plan(
     if change and not any(ring.values()):
         reasons.append(_RING_UNKNOWN)
     if elsewhere and not steps:
-        reasons.append(_steps_missing(elsewhere, ring, wanted))
-    standing, _accepted = split(reasons, accept)
-    moves = _moves(elsewhere, _interrupted(elsewhere, before, nodes), wanted, steps)
+        reasons.append(_build_missing_steps_reason(elsewhere, ring, wanted))
+    standing, _accepted = split_by_acceptance(reasons, accept)
+    moves = _plan_database_moves(elsewhere, _list_interrupted_moves(elsewhere, before, nodes), wanted, steps)
     moved = {move["node"] for move in moves}
     return {
         "reasons": [reason.as_dict() for reason in standing],
@@ -61,11 +61,13 @@ def plan(
         "label": {name: datacenter for name, datacenter in wanted.items() if name not in moved},
         "change": change,
         "move": moves,
-        "report": _report(change, elsewhere, sorted(set(after) - set(wanted)), by_hand=not (steps or standing)),
+        "report": _format_plan(change, elsewhere, sorted(set(after) - set(wanted)), by_hand=not (steps or standing)),
     }
 
 
-def _steps_missing(moving: t.Sequence[str], ring: t.Mapping[str, t.Any], wanted: t.Mapping[str, str]) -> Reason:
+def _build_missing_steps_reason(
+    moving: t.Sequence[str], ring: t.Mapping[str, t.Any], wanted: t.Mapping[str, str]
+) -> Reason:
     """Return the reason for databases that must move, although the vendor's steps are not set."""
     moves = ", ".join(f"{name} from {ring[name]} to {wanted[name]}" for name in moving)
     return Reason(
@@ -78,7 +80,7 @@ def _steps_missing(moving: t.Sequence[str], ring: t.Mapping[str, t.Any], wanted:
     )
 
 
-def _interrupted(
+def _list_interrupted_moves(
     moving: t.Sequence[str], labels: t.Mapping[str, str | None], nodes: t.Sequence[t.Mapping[str, t.Any]]
 ) -> list[str]:
     """Return the nodes that an interrupted run has labelled, and whose databases are down since."""
@@ -87,7 +89,7 @@ def _interrupted(
     return [name for name in moving if name in down and labels.get(name) not in (None, ring[name])]
 
 
-def _moves(
+def _plan_database_moves(
     moving: t.Sequence[str],
     interrupted: t.Sequence[str],
     wanted: t.Mapping[str, str],
@@ -104,7 +106,7 @@ def _moves(
         {
             "node": name,
             "datacenter": wanted[name],
-            "steps": _filled_steps(steps, name, wanted[name]),
+            "steps": _fill_step_placeholders(steps, name, wanted[name]),
             "wait_before": name not in interrupted,
             "wait_after": name not in interrupted[:-1],
         }
@@ -112,7 +114,7 @@ def _moves(
     ]
 
 
-def _report(change: t.Sequence[str], moving: t.Sequence[str], bare: t.Sequence[str], by_hand: bool) -> list[str]:
+def _format_plan(change: t.Sequence[str], moving: t.Sequence[str], bare: t.Sequence[str], by_hand: bool) -> list[str]:
     """Return a few lines that describe the plan."""
     lines = [
         f"Label: {', '.join(change) or 'nothing to do'}",
@@ -125,7 +127,9 @@ def _report(change: t.Sequence[str], moving: t.Sequence[str], bare: t.Sequence[s
     return lines
 
 
-def _filled_steps(steps: t.Sequence[t.Mapping[str, t.Any]], node: str, datacenter: str) -> list[dict[str, t.Any]]:
+def _fill_step_placeholders(
+    steps: t.Sequence[t.Mapping[str, t.Any]], node: str, datacenter: str
+) -> list[dict[str, t.Any]]:
     """Return the steps with their placeholders filled in for one node. Arguments are not split at spaces."""
     values = {"node": node, "datacenter": datacenter}
     filled = []

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from ..cluster_model import Cluster
+from ..cluster_model import ClusterReading
 
 _LOOK = "nodetool status KEYSPACE in a database pod must show 100 % for each node"
 REMEDIES = {
@@ -18,14 +18,14 @@ REMEDIES = {
 }
 
 
-def ring_shows_shares(cluster: Cluster) -> bool:
+def ring_shows_shares(cluster: ClusterReading) -> bool:
     """Whether ``nodetool status`` shows the data share of nodes, as it does if all keyspaces are replicated alike."""
     return any(member.ring.owns is not None for member in cluster.members if member.ring)
 
 
-def finding(cluster: Cluster) -> tuple[str, str] | None:
+def check_full_replication(cluster: ClusterReading) -> tuple[str, str] | None:
     """Return a code and a message if a node does not hold all data, or if the database did not report it."""
-    lacking = _lacking(cluster)
+    lacking = _list_missing_copies(cluster)
     if lacking:
         message = f"not every node holds all data ({', '.join(lacking)})"
         return (
@@ -37,7 +37,7 @@ def finding(cluster: Cluster) -> tuple[str, str] | None:
     return None
 
 
-def _lacking(cluster: Cluster) -> list[str]:
+def _list_missing_copies(cluster: ClusterReading) -> list[str]:
     """Return a text for each node that holds a part of the data only, and for each keyspace with too few copies."""
     settled = [(member.name, member.ring) for member in cluster.members if member.ring and not member.ring.is_changing]
     lacking = [f"{name} holds {ring.owns:g} %" for name, ring in settled if ring.owns is not None and ring.owns < 100]

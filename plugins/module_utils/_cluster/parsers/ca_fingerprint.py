@@ -12,21 +12,21 @@ from __future__ import annotations
 import hashlib
 
 from ..._base.parsers import pem as pem_text
-from ..._base.parsers.certificate import fields
+from ..._base.parsers.certificate import parse_certificate_fields
 
 
-def fingerprint(pem: str) -> str:
+def compute_ca_fingerprint(pem: str) -> str:
     """Return the fingerprint of the first certificate in a PEM text as 64 hexadecimal digits.
 
     :raises ValueError: there is no certificate, or it cannot be decoded
     """
-    public_key_info = fields(der_of(pem))[5]  # RFC 5280, section 4.1
+    public_key_info = parse_certificate_fields(convert_pem_to_der(pem))[5]  # RFC 5280, section 4.1
     return hashlib.sha256(public_key_info.whole).hexdigest()
 
 
-def der_of(pem: str) -> bytes:
+def convert_pem_to_der(pem: str) -> bytes:
     """Return the first certificate in a PEM text as DER.
 
     :raises ValueError: there is none, or it cannot be decoded
     """
-    return next(pem_text.blocks(pem, "CERTIFICATE")).content
+    return next(pem_text.parse_pem_blocks(pem, "CERTIFICATE")).content

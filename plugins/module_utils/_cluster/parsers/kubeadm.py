@@ -29,7 +29,7 @@ _TTL = re.compile(r"^(?:\d+(?:\.\d+)?(?:ns|us|ms|s|m|h|d|y))+\Z")
 
 
 @dataclass(frozen=True)
-class Token:
+class BootstrapToken:
     """A bootstrap token. ``expires`` is UTC, or None if it never expires. ``invalid``: listed as ``<invalid>``."""
 
     token: str
@@ -52,7 +52,7 @@ class Token:
         return max(0.0, (self.expires - now).total_seconds())
 
 
-def parse_token_list(text: str) -> list[Token]:
+def parse_token_list(text: str) -> list[BootstrapToken]:
     """Parse a list of tokens in JSON or text format.
 
     :raises Unreadable: a part of the output is not understood
@@ -75,10 +75,10 @@ def parse_created_token(text: str) -> str:
     raise Unreadable("kubeadm token create printed no token.", remedy="Run kubeadm token list on that member.")
 
 
-def _parse_json(text: str) -> list[Token]:
+def _parse_json(text: str) -> list[BootstrapToken]:
     decoder = json.JSONDecoder()
     position = 0
-    tokens: list[Token] = []
+    tokens: list[BootstrapToken] = []
     while True:
         while position < len(text) and text[position].isspace():
             position += 1
@@ -87,64 +87,64 @@ def _parse_json(text: str) -> list[Token]:
         try:
             value, position = decoder.raw_decode(text, position)
         except ValueError:
-            raise _unreadable("it is cut off or is not JSON") from None
-        tokens.append(_from_object(value))
+            raise _build_parse_error("it is cut off or is not JSON") from None
+        tokens.append(_read_token_object(value))
 
 
-def _from_object(value: t.Any) -> Token:
+def _read_token_object(value: t.Any) -> BootstrapToken:
     if not isinstance(value, dict) or value.get("kind", "BootstrapToken") != "BootstrapToken":
-        raise _unreadable("an object is not a BootstrapToken")
+        raise _build_parse_error("an object is not a BootstrapToken")
     token = value.get("token")
     usages = value.get("usages", [])
     if not isinstance(token, str) or not TOKEN.match(token) or not isinstance(usages, list):
-        raise _unreadable("an object has no well-formed token")
+        raise _build_parse_error("an object has no well-formed token")
     expires = value.get("expires")
-    return Token(
+    return BootstrapToken(
         token,
-        None if expires is None else _time(expires),
+        None if expires is None else _parse_expiry(expires),
         tuple(str(usage) for usage in usages),
         str(value.get("description") or ""),
     )
 
 
-def _parse_text(text: str) -> list[Token]:
+def _parse_text(text: str) -> list[BootstrapToken]:
     lines = [line for line in text.splitlines() if line.strip()]
     if not _HEADER.match(lines[0]):
-        raise _unreadable("its first line is not the known header")
-    return [_from_line(line) for line in lines[1:]]
+        raise _build_parse_error("its first line is not the known header")
+    return [_parse_token_line(line) for line in lines[1:]]
 
 
-def _from_line(line: str) -> Token:
+def _parse_token_line(line: str) -> BootstrapToken:
     words = line.split()
     if len(words) < 6 or not TOKEN.match(words[0]):
-        raise _unreadable("a line is cut off or does not start with a token")
+        raise _build_parse_error("a line is cut off or does not start with a token")
     ttl = words[1]
     expires = words[2]
     if ttl not in ("<forever>", "<invalid>") and not _TTL.match(ttl):
-        raise _unreadable("a line has an unknown time to live")
+        raise _build_parse_error("a line has an unknown time to live")
     if (expires == "<never>") != (ttl == "<forever>"):
-        raise _unreadable("a line contradicts itself about its expiry")
+        raise _build_parse_error("a line contradicts itself about its expiry")
     description = " ".join(words[4:-1])
-    return Token(
+    return BootstrapToken(
         words[0],
-        None if expires == "<never>" else _time(expires),
+        None if expires == "<never>" else _parse_expiry(expires),
         tuple(words[3].split(",")),
         "" if description == "<none>" else description,
         invalid=ttl == "<invalid>",
     )
 
 
-def _time(value: t.Any) -> datetime.datetime:
+def _parse_expiry(value: t.Any) -> datetime.datetime:
     try:
         moment = datetime.datetime.fromisoformat(str(value).replace("Z", "+00:00"))
     except ValueError:
-        raise _unreadable("an expiry is not a time") from None
+        raise _build_parse_error("an expiry is not a time") from None
     if moment.tzinfo is None:
-        raise _unreadable("an expiry has no time zone")
+        raise _build_parse_error("an expiry has no time zone")
     return moment.astimezone(datetime.timezone.utc)
 
 
-def _unreadable(problem: str) -> Unreadable:
+def _build_parse_error(problem: str) -> Unreadable:
     return Unreadable(
         f"The output of kubeadm token list cannot be understood: {problem}.",
         remedy="Run it manually on that member, and report its version with the output (tokens removed).",

@@ -23,14 +23,14 @@ _FIELD = r"""(?<![\w-])["']?%s["']?\s*:\s*["']?([^\s"',}]+)"""
 _Lines = t.List[t.Tuple[int, str]]
 
 
-class Context(t.NamedTuple):
+class KubeContext(t.NamedTuple):
     """The cluster and the user, with keys such as ``certificate-authority-data`` and ``client-certificate-data``."""
 
     cluster: t.Mapping[str, t.Any]
     user: t.Mapping[str, t.Any]
 
 
-def current(text: str) -> Context:
+def parse_current_context(text: str) -> KubeContext:
     """Return the cluster and the user of the current context, else the only ones in the file.
 
     :raises Unreadable: there are several clusters, and it is not clear which one to use
@@ -38,27 +38,27 @@ def current(text: str) -> Context:
     text = text.lstrip("\ufeff")
     unknown = ""
     try:
-        config = _load(text)
-        context = _entry(config, "contexts", "context", config.get("current-context")) or {}
-        cluster = _entry(config, "clusters", "cluster", context.get("cluster"))
-        user = _entry(config, "users", "user", context.get("user"))
+        config = _parse_document(text)
+        context = _find_entry(config, "contexts", "context", config.get("current-context")) or {}
+        cluster = _find_entry(config, "clusters", "cluster", context.get("cluster"))
+        user = _find_entry(config, "users", "user", context.get("user"))
         known = bool(config.get("clusters"))
         if config.get("current-context") not in [entry.get("name") for entry in config.get("contexts") or ()]:
             unknown = str(config.get("current-context") or "")
     except (AttributeError, IndexError, LookupError, TypeError, ValueError):
         known = False
     if not known:  # not a valid kubeconfig: use a certificate only if it is the only one
-        cluster = _only(text, "certificate-authority")
-        user = _only(text, "client-certificate")
+        cluster = _find_only_certificate(text, "certificate-authority")
+        user = _find_only_certificate(text, "client-certificate")
     if cluster is None:
-        raise _unclear(text, known, unknown)
-    return Context(cluster, user or {})
+        raise _build_unclear_error(text, known, unknown)
+    return KubeContext(cluster, user or {})
 
 
-def _unclear(text: str, known: bool, unknown: str) -> Unreadable:
+def _build_unclear_error(text: str, known: bool, unknown: str) -> Unreadable:
     """Return the error for an unclear cluster. ``unknown``: a ``current-context`` that does not exist."""
-    for number, line in enumerate(text_encoding.lines(text), 1):
-        odd = text_encoding.unseen(line) or ("tab" if re.match(" *\t", line) and not known else "")
+    for number, line in enumerate(text_encoding.split_lines(text), 1):
+        odd = text_encoding.find_invisible_character(line) or ("tab" if re.match(" *\t", line) and not known else "")
         if odd:
             return Unreadable(
                 f"The kubeconfig cannot be read: line {number} has an invisible character: {odd}.",
@@ -80,7 +80,9 @@ def _unclear(text: str, known: bool, unknown: str) -> Unreadable:
     )
 
 
-def _entry(config: t.Mapping[str, t.Any], section: str, kind: str, name: str | None) -> t.Mapping[str, t.Any] | None:
+def _find_entry(
+    config: t.Mapping[str, t.Any], section: str, kind: str, name: str | None
+) -> t.Mapping[str, t.Any] | None:
     """Return the content of the named entry of a section, else of the only entry. None if there are several."""
     entries = config.get(section) or [{kind: {}}]
     if not isinstance(entries, list):
@@ -89,24 +91,24 @@ def _entry(config: t.Mapping[str, t.Any], section: str, kind: str, name: str | N
     return dict(named[0][kind] or {}) if len(named) == 1 else None
 
 
-def _only(text: str, name: str) -> t.Mapping[str, t.Any] | None:
+def _find_only_certificate(text: str, name: str) -> t.Mapping[str, t.Any] | None:
     """Return the only certificate in a text, or the path of its file. None if there are several."""
     found = {key: set(re.findall(_FIELD % key, text)) for key in (name, f"{name}-data")}
     return {key: min(values) for key, values in found.items() if values} if sum(map(len, found.values())) < 2 else None
 
 
-def _load(text: str) -> t.Any:
+def _parse_document(text: str) -> t.Any:
     if text.lstrip().startswith("{"):
-        return _flow(_TOKEN.findall(text))
+        return _parse_flow(_TOKEN.findall(text))
     lines = [(len(line) - len(line.lstrip(" ")), line.strip()) for line in text.splitlines()]
     lines = [(indent, line) for indent, line in lines if line and not re.match(r"#|%|---(\s|$)", line)]
-    value = _block(lines)
+    value = _parse_block(lines)
     if lines:
         raise ValueError(lines[0][1])
     return value
 
 
-def _block(lines: _Lines) -> t.Any:
+def _parse_block(lines: _Lines) -> t.Any:
     """Parse the value that begins in the first line, and remove its lines from the list."""
     indent, text = lines[0]
     if _is_item(lines, indent):
@@ -114,10 +116,10 @@ def _block(lines: _Lines) -> t.Any:
         while _is_item(lines, indent):
             rest = lines[0][1][1:].lstrip()
             lines[:1] = [(indent + len(lines[0][1]) - len(rest), rest)] if rest else []
-            items.append(_block(lines))
+            items.append(_parse_block(lines))
         return items
     if not _KEY.match(text):
-        return _value(lines.pop(0)[1])
+        return _parse_value(lines.pop(0)[1])
     mapping = {}
     while lines and lines[0][0] == indent and not _is_item(lines, indent):
         key = _KEY.match(lines[0][1])
@@ -127,9 +129,9 @@ def _block(lines: _Lines) -> t.Any:
         if rest and not rest.startswith("#"):
             while lines and lines[0][0] > indent:  # a value over several lines
                 rest += " " + lines.pop(0)[1]
-            mapping[key.group("key")] = _value(rest)
+            mapping[key.group("key")] = _parse_value(rest)
         elif lines and (lines[0][0] > indent or _is_item(lines, indent)):
-            mapping[key.group("key")] = _block(lines)
+            mapping[key.group("key")] = _parse_block(lines)
         else:
             mapping[key.group("key")] = None
     return mapping
@@ -139,13 +141,13 @@ def _is_item(lines: _Lines, indent: int) -> bool:
     return bool(lines) and lines[0][0] == indent and f"{lines[0][1]} ".startswith("- ")
 
 
-def _value(text: str) -> t.Any:
+def _parse_value(text: str) -> t.Any:
     if text[0] in "{[\"'":
-        return _flow(_TOKEN.findall(text))
-    return _scalar(re.sub(r"\s+#.*|^[|>][-+]?\s+", "", text))
+        return _parse_flow(_TOKEN.findall(text))
+    return _parse_scalar(re.sub(r"\s+#.*|^[|>][-+]?\s+", "", text))
 
 
-def _scalar(text: str) -> str | None:
+def _parse_scalar(text: str) -> str | None:
     if text[0] == '"':
         return str(json.loads(text))
     if text[0] == "'":
@@ -153,18 +155,18 @@ def _scalar(text: str) -> str | None:
     return None if text in ("~", "null") else text
 
 
-def _flow(tokens: list[str]) -> t.Any:
+def _parse_flow(tokens: list[str]) -> t.Any:
     """Parse the value that begins with the first token, and remove its tokens from the list."""
     token = tokens.pop(0)
     if token not in ("{", "["):
-        return _scalar(token.strip())
+        return _parse_scalar(token.strip())
     mapping = {}
     items = []
     while tokens[0] not in ("}", "]"):
-        value = _flow(tokens)
+        value = _parse_flow(tokens)
         if tokens[0] == ":":
             tokens.pop(0)
-            mapping[value] = _flow(tokens) if tokens[0] not in (",", "}") else None
+            mapping[value] = _parse_flow(tokens) if tokens[0] not in (",", "}") else None
         else:
             items.append(value)
         if tokens[0] == ",":

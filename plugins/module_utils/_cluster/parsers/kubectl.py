@@ -61,7 +61,7 @@ _REMEDIES = {
 }
 
 
-def failure_kind(stderr: str) -> str:
+def classify_kubectl_failure(stderr: str) -> str:
     """Return the kind of an error of kubectl, whose text is always in English. Unknown errors are ``other``."""
     error = _LOG_LINE.sub("", stderr)
     for kind, pattern in _FAILURES:
@@ -70,7 +70,7 @@ def failure_kind(stderr: str) -> str:
     return OTHER
 
 
-def failure_remedy(kind: str) -> str:
+def choose_kubectl_remedy(kind: str) -> str:
     """Return what to do about this kind of failure."""
     return _REMEDIES.get(kind, _BY_HAND)
 
@@ -80,90 +80,90 @@ def parse_nodes(text: str, rc: int = 0) -> list[Member]:
 
     :raises Unreadable: an exit code other than 0, no JSON list, an object without a name, or no node at all
     """
-    return _nodes(_items(text, rc, "nodes", "Node"))
+    return _read_nodes(_parse_items(text, rc, "nodes", "Node"))
 
 
-def _nodes(items: list[dict[str, t.Any]]) -> list[Member]:
-    nodes = [_node(item) for item in items]
+def _read_nodes(items: list[dict[str, t.Any]]) -> list[Member]:
+    nodes = [_read_node(item) for item in items]
     if not nodes:
-        raise _unreadable("nodes", "the list is empty, and a cluster without nodes does not exist")
+        raise _build_parse_error("nodes", "the list is empty, and a cluster without nodes does not exist")
     return nodes
 
 
 def parse_pods(text: str, rc: int = 0) -> list[Pod]:
     """Parse Pod objects. The list may be empty."""
-    return [_pod(item) for item in _items(text, rc, "pods", "Pod")]
+    return [_read_pod(item) for item in _parse_items(text, rc, "pods", "Pod")]
 
 
-def parse_together(text: str, rc: int = 0) -> tuple[list[Member], list[Pod], str]:
+def parse_cluster_objects(text: str, rc: int = 0) -> tuple[list[Member], list[Pod], str]:
     """Parse a mixed list of nodes, pods and namespaces.
 
     :returns: nodes, pods and the uid of namespace ``kube-system``, which stays the same as long as the cluster exists
     """
     what = "nodes,pods,namespaces"
     kinds: dict[str, list[t.Any]] = {"Node": [], "Pod": [], "Namespace": []}
-    for item in _items(text, rc, what, *kinds):
+    for item in _parse_items(text, rc, what, *kinds):
         kinds[item.get("kind", "Node")].append(item)
     uid = next(
         (
-            _at(namespace, "metadata", "uid")
+            _read_nested(namespace, "metadata", "uid")
             for namespace in kinds["Namespace"]
-            if _at(namespace, "metadata", "name") == "kube-system"
+            if _read_nested(namespace, "metadata", "name") == "kube-system"
         ),
         None,
     )
     if not isinstance(uid, str) or not uid:
-        raise _unreadable(what, "there is no namespace kube-system, or it has no uid")
-    return _nodes(kinds["Node"]), [_pod(item) for item in kinds["Pod"]], uid
+        raise _build_parse_error(what, "there is no namespace kube-system, or it has no uid")
+    return _read_nodes(kinds["Node"]), [_read_pod(item) for item in kinds["Pod"]], uid
 
 
-def parse_running(text: str, rc: int = 0) -> list[str]:
+def parse_running_jobs(text: str, rc: int = 0) -> list[str]:
     """Return the names of the CronJobs and Jobs in a mixed list that are running."""
-    items = _json(text, rc, "jobs")
+    items = _parse_json(text, rc, "jobs")
     items = items.get("items") if isinstance(items, dict) and items.get("kind") == "List" else None
     if not isinstance(items, list):
-        raise _unreadable("jobs", "it is not a list of objects")
+        raise _build_parse_error("jobs", "it is not a list of objects")
     found = []
     for item in items:
-        name = _at(item, "metadata", "name")
-        if _at(item, "kind") not in ("CronJob", "Job") or not isinstance(name, str):
-            raise _unreadable("jobs", "an item is neither a CronJob nor a Job, or has no name")
+        name = _read_nested(item, "metadata", "name")
+        if _read_nested(item, "kind") not in ("CronJob", "Job") or not isinstance(name, str):
+            raise _build_parse_error("jobs", "an item is neither a CronJob nor a Job, or has no name")
         # A CronJob lists its running Jobs, a Job counts its running pods; both leave the field out when there are none.
-        if _at(item, "status", "active"):
+        if _read_nested(item, "status", "active"):
             found.append(name)
     return sorted(set(found))
 
 
-def _items(text: str, rc: int, what: str, *kinds: str) -> list[dict[str, t.Any]]:
-    value = _json(text, rc, what)
+def _parse_items(text: str, rc: int, what: str, *kinds: str) -> list[dict[str, t.Any]]:
+    value = _parse_json(text, rc, what)
     items = value.get("items") if isinstance(value, dict) else None
     if not isinstance(items, list) or value.get("kind") not in ("List", f"{kinds[0]}List"):
-        raise _unreadable(what, "it is not a list of objects")
+        raise _build_parse_error(what, "it is not a list of objects")
     for item in items:
         if not isinstance(item, dict) or item.get("kind", kinds[0]) not in kinds:
-            raise _unreadable(what, f"an item is not a {' or '.join(kinds)}")
+            raise _build_parse_error(what, f"an item is not a {' or '.join(kinds)}")
     return items
 
 
-def _json(text: str, rc: int, what: str) -> t.Any:
+def _parse_json(text: str, rc: int, what: str) -> t.Any:
     if rc != 0:
-        raise _unreadable(what, f"kubectl ended with exit code {rc}, so its output was ignored")
+        raise _build_parse_error(what, f"kubectl ended with exit code {rc}, so its output was ignored")
     try:
         return json.loads(text)
     except ValueError:
-        raise _unreadable(what, "it is empty, cut off, or not JSON") from None
+        raise _build_parse_error(what, "it is empty, cut off, or not JSON") from None
 
 
-def _node(item: dict[str, t.Any]) -> Member:
-    name = _at(item, "metadata", "name")
-    created = _at(item, "metadata", "creationTimestamp")
-    addresses = _at(item, "status", "addresses") or []
-    conditions = _at(item, "status", "conditions") or []
+def _read_node(item: dict[str, t.Any]) -> Member:
+    name = _read_nested(item, "metadata", "name")
+    created = _read_nested(item, "metadata", "creationTimestamp")
+    addresses = _read_nested(item, "status", "addresses") or []
+    conditions = _read_nested(item, "status", "conditions") or []
     if not isinstance(name, str) or not name or not isinstance(created, str):
-        raise _unreadable("nodes", "a node has no name or no creation time")
+        raise _build_parse_error("nodes", "a node has no name or no creation time")
     if not isinstance(addresses, list) or not isinstance(conditions, list):
-        raise _unreadable("nodes", f"the status of {name} has an unexpected format")
-    labels = _at(item, "metadata", "labels") or {}
+        raise _build_parse_error("nodes", f"the status of {name} has an unexpected format")
+    labels = _read_nested(item, "metadata", "labels") or {}
     label = labels.get(DATACENTER_LABEL)
     number = str(labels.get(GENERATION_LABEL))
     generation = int(number) if re.fullmatch(r"[1-9][0-9]{0,8}", number) else None
@@ -174,10 +174,10 @@ def _node(item: dict[str, t.Any]) -> Member:
             for entry in addresses
             if entry.get("type") in ("InternalIP", "ExternalIP") and entry.get("address")
         ),
-        _condition(conditions),
+        _read_ready_condition(conditions),
         str(label) if label else None,
         created,
-        kubelet=str(_at(item, "status", "nodeInfo", "kubeletVersion") or ""),
+        kubelet=str(_read_nested(item, "status", "nodeInfo", "kubeletVersion") or ""),
         generation=generation,
         guest=_is_guest(labels, generation),
     )
@@ -190,32 +190,32 @@ def _is_guest(labels: t.Mapping[str, str], generation: int | None) -> bool | Non
     return False if generation else None
 
 
-def _pod(item: dict[str, t.Any]) -> Pod:
-    name = _at(item, "metadata", "name")
-    phase = _at(item, "status", "phase")
+def _read_pod(item: dict[str, t.Any]) -> Pod:
+    name = _read_nested(item, "metadata", "name")
+    phase = _read_nested(item, "status", "phase")
     if not isinstance(name, str) or not name or not isinstance(phase, str):
-        raise _unreadable("pods", "a pod has no name or no phase")
-    node = _at(item, "spec", "nodeName")
-    address = _at(item, "status", "podIP")
-    conditions = _at(item, "status", "conditions") or []
+        raise _build_parse_error("pods", "a pod has no name or no phase")
+    node = _read_nested(item, "spec", "nodeName")
+    address = _read_nested(item, "status", "podIP")
+    conditions = _read_nested(item, "status", "conditions") or []
     if not isinstance(conditions, list):
-        raise _unreadable("pods", f"the status of {name} has an unexpected format")
+        raise _build_parse_error("pods", f"the status of {name} has an unexpected format")
     # Set when the pod is being deleted: its conditions are no longer reliable.
-    leaving = _at(item, "metadata", "deletionTimestamp") is not None
-    labels = _at(item, "metadata", "labels") or {}
+    leaving = _read_nested(item, "metadata", "deletionTimestamp") is not None
+    labels = _read_nested(item, "metadata", "labels") or {}
     return Pod(
         name,
         str(labels.get("app") or ""),
         str(node) if node else None,
         phase,
-        phase == "Running" and _condition(conditions) is True and not leaving,
+        phase == "Running" and _read_ready_condition(conditions) is True and not leaving,
         str(address) if address else None,
-        str(_at(item, "metadata", "namespace") or "default"),
+        str(_read_nested(item, "metadata", "namespace") or "default"),
         tuple(f"{key}={value}" for key, value in labels.items()),
     )
 
 
-def _condition(conditions: list[dict[str, t.Any]]) -> bool | None:
+def _read_ready_condition(conditions: list[dict[str, t.Any]]) -> bool | None:
     """Return the condition ``Ready``. None for ``Unknown``, and for a node that has not reported yet."""
     for condition in conditions:
         if condition.get("type") == "Ready":
@@ -223,7 +223,7 @@ def _condition(conditions: list[dict[str, t.Any]]) -> bool | None:
     return None
 
 
-def _at(value: t.Any, *path: str) -> t.Any:
+def _read_nested(value: t.Any, *path: str) -> t.Any:
     for key in path:
         if not isinstance(value, dict):
             return None
@@ -231,7 +231,7 @@ def _at(value: t.Any, *path: str) -> t.Any:
     return value
 
 
-def _unreadable(what: str, problem: str) -> Unreadable:
+def _build_parse_error(what: str, problem: str) -> Unreadable:
     return Unreadable(
         f"The output of kubectl get {what} cannot be understood: {problem}.",
         remedy=_BY_HAND,

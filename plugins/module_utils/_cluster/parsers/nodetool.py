@@ -18,7 +18,7 @@ import re
 from dataclasses import replace
 
 from ..._base.errors import Unreadable
-from ..._base.names import address as address_of
+from ..._base.names import parse_address as address_of
 from ..cluster_model import RingNode
 from ..database.db_schema import SchemaVersions
 
@@ -46,7 +46,7 @@ _SCHEMA = re.compile(rf"^\s+(?P<version>{_UUID}|UNREACHABLE): \[(?P<addresses>.+
 _NEXT_SECTION = re.compile(r"^[A-Z][a-z][A-Za-z ]+:\s*$")
 
 
-def parse_status(text: str) -> list[RingNode]:
+def parse_ring_status(text: str) -> list[RingNode]:
     """Return the ring nodes of all data centres. Lines without a node are ignored.
 
     :raises Unreadable: the output is cut off, has no node, or lists a node twice
@@ -55,51 +55,51 @@ def parse_status(text: str) -> list[RingNode]:
     datacenter: str | None = None
     effective = False
     if text and not text.endswith("\n"):
-        raise _unreadable("it is cut off")
+        raise _build_parse_error("it is cut off")
     for line in text.splitlines():
         block = _DATACENTER.match(line)
-        node = _ring_node(datacenter, line)
+        node = _parse_ring_node(datacenter, line)
         if block is not None:
-            _refuse_empty(datacenter, ring)
+            _refuse_empty_datacenter(datacenter, ring)
             datacenter = block.group(1)
         elif node is not None:
             ring.append(node if effective else replace(node, owns=None))
         effective = effective or bool(_EFFECTIVE.match(line))
-    _refuse_empty(datacenter, ring)
+    _refuse_empty_datacenter(datacenter, ring)
     if not ring:
-        raise _unreadable("it names no node")
+        raise _build_parse_error("it names no node")
     host_ids = [entry.host_id for entry in ring if entry.host_id]
     if len(set(host_ids)) != len(host_ids) or len({entry.address for entry in ring}) != len(ring):
-        raise _unreadable("it lists a node twice")
+        raise _build_parse_error("it lists a node twice")
     return ring
 
 
-def parse_whole_status(text: str) -> list[RingNode]:
-    """Like :func:`parse_status`, for output of ``kubectl exec``, which may be cut off and still end with exit code 0.
+def parse_complete_ring_status(text: str) -> list[RingNode]:
+    """Like :func:`parse_ring_status`, for output of ``kubectl exec``, which may be cut off despite exit code 0.
 
     :raises Unreadable: also if the empty line after the last node is missing
     """
-    ring = parse_status(text)
+    ring = parse_ring_status(text)
     lines = text.splitlines()
-    last = max(number for number, line in enumerate(lines) if _ring_node("", line))
+    last = max(number for number, line in enumerate(lines) if _parse_ring_node("", line))
     if all(line.strip() for line in lines[last:]):
-        raise _unreadable("it is cut off")
+        raise _build_parse_error("it is cut off")
     return ring
 
 
-def has_repaired(text: str) -> bool:
+def is_repair_complete(text: str) -> bool:
     """Whether the end of the output of ``nodetool repair`` says that the repair is complete."""
     return bool(_REPAIR_ENDED.search(text)) and not _REPAIR_FAILED.search(text)
 
 
-def _ring_node(datacenter: str | None, line: str) -> RingNode | None:
+def _parse_ring_node(datacenter: str | None, line: str) -> RingNode | None:
     """Parse the node in a line, or return None. A missing host id is printed as ``null`` or left blank."""
     match = _NODE.match(line)
     address = address_of(match.group("address")) if match is not None else None
     if match is None or address is None:
         return None
     if datacenter is None:
-        raise _unreadable(f"a node is listed outside of any data centre: {line.strip()[:80]!r}")
+        raise _build_parse_error(f"a node is listed outside of any data centre: {line.strip()[:80]!r}")
     host_id = _HOST_ID.search(match.group("columns"))
     rack = re.split(r"\s{2,}", line.strip())[-1]
     owns = _OWNS.search(match.group("columns"))
@@ -113,9 +113,9 @@ def _ring_node(datacenter: str | None, line: str) -> RingNode | None:
     )
 
 
-def _refuse_empty(datacenter: str | None, ring: list[RingNode]) -> None:
+def _refuse_empty_datacenter(datacenter: str | None, ring: list[RingNode]) -> None:
     if datacenter is not None and (not ring or ring[-1].datacenter != datacenter):
-        raise _unreadable(f"the block of {datacenter} is cut off")
+        raise _build_parse_error(f"the block of {datacenter} is cut off")
 
 
 def parse_schema_versions(text: str) -> SchemaVersions:
@@ -126,20 +126,20 @@ def parse_schema_versions(text: str) -> SchemaVersions:
     :raises Unreadable: the section is missing or cut off, has an unknown line or no version, or lists a node twice
     """
     found: dict[str, tuple[str, ...]] = {}
-    for line in _schema_section(text):
+    for line in _find_schema_section(text):
         match = _SCHEMA.match(line)
         if match is None:
-            raise _unreadable(f"a line is unknown: {line.strip()[:80]!r}", "describecluster")
+            raise _build_parse_error(f"a line is unknown: {line.strip()[:80]!r}", "describecluster")
         addresses = [address_of(address) for address in match.group("addresses").split(", ")]
         if None in addresses or match.group("version") in found:
-            raise _unreadable(f"a line is wrong: {line.strip()[:80]!r}", "describecluster")
+            raise _build_parse_error(f"a line is wrong: {line.strip()[:80]!r}", "describecluster")
         found[match.group("version")] = tuple(filter(None, addresses))
     unreachable = found.pop("UNREACHABLE", ())
     if not found:
-        raise _unreadable("it names no version of the schema", "describecluster")
+        raise _build_parse_error("it names no version of the schema", "describecluster")
     named = [address for addresses in (*found.values(), unreachable) for address in addresses]
     if len(set(named)) != len(named):
-        raise _unreadable("it lists a node twice", "describecluster")
+        raise _build_parse_error("it lists a node twice", "describecluster")
     return SchemaVersions(found, unreachable)
 
 
@@ -160,7 +160,7 @@ def parse_replication(text: str, also: str = "") -> dict[str, dict[str, int]]:
     return keyspaces
 
 
-def parse_filled(text: str, also: str = "") -> dict[str, bool]:
+def parse_keyspaces_with_data(text: str, also: str = "") -> dict[str, bool]:
     """Return whether a node has data of each DSM keyspace, on disk or in memtables, from ``nodetool tablestats``.
 
     A keyspace without tables is missing in that output, and so it is here.
@@ -171,28 +171,30 @@ def parse_filled(text: str, also: str = "") -> dict[str, bool]:
     parts = _STATS_KEYSPACE.split(text)
     blocks = dict(zip(parts[1::2], parts[2::2]))
     if not blocks:
-        raise _unreadable("it names no keyspace", "tablestats")
+        raise _build_parse_error("it names no keyspace", "tablestats")
     found = {}
     for name, block in blocks.items():
         if "\n--------" not in block:
-            raise _unreadable(f"it is cut off in keyspace {name}", "tablestats")
+            raise _build_parse_error(f"it is cut off in keyspace {name}", "tablestats")
         if name == also or not name.startswith("system"):
             # What comes before the first table is about the keyspace. Newer releases print sizes there, too.
-            sizes = [_size(name, table, kind) for table in _STATS_TABLE.split(block)[1:] for kind in _STATS_SIZES]
+            sizes = [
+                _parse_table_size(name, table, kind) for table in _STATS_TABLE.split(block)[1:] for kind in _STATS_SIZES
+            ]
             found[name] = any(sizes)
     return found
 
 
-def _size(keyspace: str, table: str, kind: str) -> float:
+def _parse_table_size(keyspace: str, table: str, kind: str) -> float:
     """Return a size from the lines of a table, which begin with its name. Its unit is ignored."""
     size = re.search(rf"^\s+{re.escape(kind)}: (\d+(?:[.,]\d+)?)", table, re.MULTILINE)
     if size is None:
         name = table.partition("\n")[0].strip()
-        raise _unreadable(f"table {keyspace}.{name} has no line '{kind}'", "tablestats")
+        raise _build_parse_error(f"table {keyspace}.{name} has no line '{kind}'", "tablestats")
     return float(size.group(1).replace(",", "."))
 
 
-def _schema_section(text: str) -> list[str]:
+def _find_schema_section(text: str) -> list[str]:
     """Return the lines between ``Schema versions:`` and the next heading or, in Cassandra 3.11, the end.
 
     Each line is indented and followed by an empty line. If the last empty line is missing, the output is cut off.
@@ -200,7 +202,7 @@ def _schema_section(text: str) -> list[str]:
     lines = text.splitlines()
     heads = [number for number, line in enumerate(lines) if _SCHEMA_HEADER.match(line)]
     if len(heads) != 1:
-        raise _unreadable("it has no section of schema versions, or several", "describecluster")
+        raise _build_parse_error("it has no section of schema versions, or several", "describecluster")
     section: list[str] = []
     rest = [line for line in lines[heads[0] + 1 :] if line[:1] in ("", " ", "\t") or _NEXT_SECTION.match(line)]
     for line in rest:
@@ -209,11 +211,11 @@ def _schema_section(text: str) -> list[str]:
         if line.strip():
             section.append(line)
     if rest[-1:] != [""]:
-        raise _unreadable("it is cut off", "describecluster")
+        raise _build_parse_error("it is cut off", "describecluster")
     return section
 
 
-def _unreadable(problem: str, command: str = "status") -> Unreadable:
+def _build_parse_error(problem: str, command: str = "status") -> Unreadable:
     return Unreadable(
         f"The output of nodetool {command} cannot be understood: {problem}.",
         remedy=f"Run nodetool {command} manually in a database pod. This output is ignored here.",

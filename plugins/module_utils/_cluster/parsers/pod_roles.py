@@ -21,29 +21,29 @@ _CAUSES = (
 )
 
 
-def of_members(pods: t.Iterable[Pod], settings: Appliance = ASSUMED) -> list[Pod]:
+def select_dsm_pods(pods: t.Iterable[Pod], settings: Appliance = ASSUMED) -> list[Pod]:
     """Return the pods of the back end and of the database, each with its role as ``app``."""
-    roles = ((pod, _role(pod, settings)) for pod in pods if settings.namespace in ("", pod.namespace))
+    roles = ((pod, _classify_pod(pod, settings)) for pod in pods if settings.namespace in ("", pod.namespace))
     return [replace(pod, app=role) for pod, role in roles if role]
 
 
-def _role(pod: Pod, settings: Appliance) -> str:
+def _classify_pod(pod: Pod, settings: Appliance) -> str:
     has_usual_label = pod.app == DATABASE and settings.database_pods == ASSUMED.database_pods
     if has_usual_label or re.fullmatch(settings.database_pods, pod.name):
         return DATABASE
     return BACKEND if settings.backend_label in (f"app={pod.app}", *pod.labels) else ""
 
 
-def in_container(pod: Pod, container: str) -> list[str]:
+def build_exec_arguments(pod: Pod, container: str) -> list[str]:
     """Return the arguments of kubectl that come before a command in a pod."""
     return ["exec", "-n", pod.namespace, pod.name, *(["-c", container] if container else []), "--"]
 
 
-def nodetool_in(pod: Pod, settings: Appliance) -> list[str]:
+def build_nodetool_arguments(pod: Pod, settings: Appliance) -> list[str]:
     """Return the arguments of kubectl that come before a command of nodetool."""
-    return [*in_container(pod, settings.database_container), *settings.nodetool, *settings.nodetool_login]
+    return [*build_exec_arguments(pod, settings.database_container), *settings.nodetool, *settings.nodetool_login]
 
 
-def causes(error: str) -> tuple[str, ...]:
+def find_keys_causing_error(error: str) -> tuple[str, ...]:
     """Return the keys of ``dsm_appliance`` that explain why nodetool failed. Empty if the error shows none."""
     return next((keys for pattern, keys in _CAUSES if re.search(pattern, error)), ())

@@ -17,7 +17,7 @@ _MAJOR_MINOR = re.compile(r"(\d+)\.(\d+)")
 _VERSION = re.compile(r"^(\d{1,5})\.(\d{1,5})(?:\.(\d{1,9}))?(?:\.\d{1,9})?(?:[-+][0-9A-Za-z.+-]{1,64})?\Z")
 
 
-def parse(text: str) -> tuple[int, int, int] | None:
+def parse_version(text: str) -> tuple[int, int, int] | None:
     """Return ``(major, minor, build)``, or None when the text is not a version."""
     match = _VERSION.match(text.strip())
     if match is None:
@@ -25,7 +25,7 @@ def parse(text: str) -> tuple[int, int, int] | None:
     return int(match.group(1)), int(match.group(2)), int(match.group(3) or 0)
 
 
-def printed(text: str) -> str:
+def find_version_in_output(text: str) -> str:
     """Return the release that a command printed, or "" if there is none."""
     found = _PRINTED.search(text)
     return found[0] if found else ""
@@ -33,25 +33,25 @@ def printed(text: str) -> str:
 
 def is_older(version: object, minimum: object) -> bool:
     """Return whether a version of DSM, Ansible or Python comes before another. Only their numbers count."""
-    return _numbers(version) < _numbers(minimum)
+    return _parse_numbers(version) < _parse_numbers(minimum)
 
 
-def _numbers(version: object) -> list[int]:
+def _parse_numbers(version: object) -> list[int]:
     return [int(digits) for digits in re.findall(r"\d+", str(version))]
 
 
-def older_than(text: str | None, release: tuple[int, int]) -> bool:
+def is_before_release(text: str | None, release: tuple[int, int]) -> bool:
     """Whether the text begins with a release before ``(major, minor)``. False if it begins with no release."""
     match = _MAJOR_MINOR.match(text or "")
     return match is not None and is_older(match[0], f"{release[0]}.{release[1]}")
 
 
-def too_old(text: str) -> bool:
+def is_unsupported_release(text: str) -> bool:
     """Whether this release is older than 3.15. False if the text is not a version."""
-    return parse(text) is not None and older_than(text.strip(), OLDEST)
+    return parse_version(text) is not None and is_before_release(text.strip(), OLDEST)
 
 
-def same(first: str | None, second: str | None) -> bool | None:
+def is_same_release(first: str | None, second: str | None) -> bool | None:
     """Whether two nodes run the same release, tag included; None when either is unknown.
 
     Sealing keys are derived for one exact version, so the versions must be equal.
@@ -61,6 +61,6 @@ def same(first: str | None, second: str | None) -> bool | None:
     return first.strip() == second.strip()
 
 
-def differ(first: str | None, second: str | None) -> bool:
+def releases_differ(first: str | None, second: str | None) -> bool:
     """Return whether two releases are both known, and are not the same."""
-    return same(first, second) is False
+    return is_same_release(first, second) is False

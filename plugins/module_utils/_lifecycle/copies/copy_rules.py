@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether a copy of the database is kept, in which the planner has no say, and whether it may expire. Pure."""
+"""Decides whether a database is copied before a wipe or a restore, and whether that copy may expire. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..._cluster.cluster_model import Party
+from ..._cluster.cluster_model import NodeIdentity
 from ..._cluster.own_membership import MEMBER
 from ..._cluster.peer_results import HostReport
 from ..._cluster.quorum import is_majority
@@ -32,12 +32,12 @@ def needs_a_copy(
     return not (never_had_clients or was_removed)
 
 
-def is_kept(case: ResetCase, isolated: bool) -> bool:
+def needs_copy_before_reset(case: ResetCase, isolated: bool) -> bool:
     """Return :func:`needs_a_copy` for what the module has found on its node, and what other nodes have reported."""
-    of_its_cluster = case.observations.members_of(case.fingerprint) if case.fingerprint else []
+    of_its_cluster = case.observations.list_member_reports(case.fingerprint) if case.fingerprint else []
     # A report from before the last change may also be from before the node has joined.
     reports = [report for report in of_its_cluster if not report.outdated]
-    members = _other_members(case, reports)
+    members = _list_other_members(case, reports)
     confirming = [report.party for report in reports if report.ring_known]
     return needs_a_copy(
         created_by_this_run=is_created_by_this_run(case),
@@ -49,7 +49,7 @@ def is_kept(case: ResetCase, isolated: bool) -> bool:
     )
 
 
-def may_expire(case: ResetCase, because: str) -> bool:
+def may_copy_expire(case: ResetCase, because: str) -> bool:
     """Return whether all keys of a database are known to exist elsewhere. Otherwise only a person deletes its copy."""
     if because == "planned":
         planned = case.observations.planned
@@ -57,7 +57,7 @@ def may_expire(case: ResetCase, because: str) -> bool:
     return because == "own_trial" and (case.marker or {}).get("purpose") == "drill"
 
 
-def is_kept_before_restore(marker: t.Mapping[str, t.Any], process: str) -> bool:
+def needs_copy_before_restore(marker: t.Mapping[str, t.Any], process: str) -> bool:
     """Return whether a restore puts the database aside first. Between two runs, people may have restored it by hand."""
     is_of_this_process = bool(process) and marker.get("process") == process
     return not is_of_this_process or bool(marker.get("opened"))
@@ -72,13 +72,13 @@ def is_created_by_this_run(case: ResetCase) -> bool:
     return is_of_this_process and is_the_creator and marker.get("fingerprint") in (None, case.fingerprint)
 
 
-def _other_members(case: ResetCase, reports: list[HostReport]) -> list[Party]:
+def _list_other_members(case: ResetCase, reports: list[HostReport]) -> list[NodeIdentity]:
     """Return the other nodes that members list or that the event log has, so that a remnant is no majority."""
     log = case.observations.log
     is_recorded = case.fingerprint in (log.production, log.newest)
     named = case.observations.recorded_members(case.fingerprint) if is_recorded else []
     named += [party for report in reports for party in report.listed]
-    members: list[Party] = []
+    members: list[NodeIdentity] = []
     for party in named:
         if not any(map(party.is_same_as, [case.subject, *members])):
             members.append(party)

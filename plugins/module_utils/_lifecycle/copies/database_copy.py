@@ -16,7 +16,7 @@ import stat
 import typing as t
 
 from ..._base.filesystem.atomic_write import sync_directory, write_atomic, write_json
-from ..._base.filesystem.disk import free_bytes, pieces, sync_tree
+from ..._base.filesystem.disk import read_free_space, read_in_chunks, sync_tree
 from ..._cluster.database.kept_copies import CHECKSUMS, DATABASE, INCOMPLETE, MANIFEST, SCHEMA, KeptCopy
 
 #: A file of an SSTable, such as nb-1-big-Data.db. Cassandra never changes it once it has written nb-1-big-TOC.txt.
@@ -34,7 +34,7 @@ _NEGLIGIBLE = 0.001
 UNSETTLED = "its files kept changing while they were copied"
 
 
-class File(t.NamedTuple):
+class DatabaseFile(t.NamedTuple):
     """A file of the database."""
 
     device: int
@@ -51,12 +51,12 @@ class File(t.NamedTuple):
         return self.device, self.inode, self.size, self.modified
 
 
-def files_in(top: str) -> dict[str, File]:
+def list_database_files(top: str) -> dict[str, DatabaseFile]:
     """Return the files below a directory by their relative paths. Symbolic links and mounts are followed."""
-    return dict(_walk(top, "", frozenset()))
+    return dict(_walk_directory(top, "", frozenset()))
 
 
-def _walk(top: str, below: str, above: frozenset[tuple[int, int]]) -> t.Iterator[tuple[str, File]]:
+def _walk_directory(top: str, below: str, above: frozenset[tuple[int, int]]) -> t.Iterator[tuple[str, DatabaseFile]]:
     """Yield the files of a directory. ``above`` has the directories that lead to it, to which a link may go back."""
     directory = os.path.join(top, below)
     try:
@@ -74,22 +74,22 @@ def _walk(top: str, below: str, above: frozenset[tuple[int, int]]) -> t.Iterator
         except FileNotFoundError:
             continue
         if stat.S_ISDIR(found.st_mode):
-            yield from _walk(top, os.path.join(below, name), above | {identity})
+            yield from _walk_directory(top, os.path.join(below, name), above | {identity})
         elif stat.S_ISREG(found.st_mode):
             sstable = _OF_SSTABLE.fullmatch(name)
             is_final = sstable is not None and f"{sstable[1]}-TOC.txt" in names and not os.path.islink(path)
             yield (
                 os.path.join(below, name),
-                File(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, is_final, path),
+                DatabaseFile(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, is_final, path),
             )
 
 
-def has_data(files: t.Iterable[str]) -> bool:
+def has_database_data(files: t.Iterable[str]) -> bool:
     """Return whether these are the files of a database, and not only its logs or settings."""
     return any(_WITH_DATA.fullmatch(os.path.basename(name)) for name in files)
 
 
-def check_room(files: t.Mapping[str, File], place: str, may_link: bool, may_write: bool = True) -> None:
+def require_free_space(files: t.Mapping[str, DatabaseFile], place: str, may_link: bool, may_write: bool = True) -> None:
     """Raise ENOSPC unless the files fit into a directory, which may not exist yet, and leave the kubelet enough.
 
     :param may_write: without it, links are not tried, and are assumed to work within a file system
@@ -108,37 +108,37 @@ def check_room(files: t.Mapping[str, File], place: str, may_link: bool, may_writ
     disk = os.statvfs(existing)
     capacity = disk.f_blocks * disk.f_frsize
     reserve = copied if copied < capacity * _NEGLIGIBLE else capacity * _FREE_PERCENT // 100
-    free = free_bytes(existing)
+    free = read_free_space(existing)
     if free is not None and free < copied + reserve:
         why = f"it needs {copied} bytes and must leave {reserve} for Kubernetes, but {free} are free"
         raise OSError(errno.ENOSPC, why)
 
 
-def _try_links(files: t.Iterable[File], place: str) -> tuple[bool, set[File]]:
+def _try_links(files: t.Iterable[DatabaseFile], place: str) -> tuple[bool, set[DatabaseFile]]:
     """Return whether hard links work within a place, and which files can be linked to it. A bind mount forbids that."""
     work = os.path.join(place, INCOMPLETE)
     os.makedirs(work, 0o700)
     try:
         own = os.path.join(work, "own")
         write_atomic(own, b"")
-        linked = {file for number, file in enumerate(files) if _link(file.path, f"{own}.{number}")}
-        return _link(own, f"{own}.link"), linked
+        linked = {file for number, file in enumerate(files) if _try_hard_link(file.path, f"{own}.{number}")}
+        return _try_hard_link(own, f"{own}.link"), linked
     finally:
-        delete_incomplete(place)
+        delete_incomplete_copy(place)
 
 
-def _count_bytes(files: t.Iterable[File]) -> int:
+def _count_bytes(files: t.Iterable[DatabaseFile]) -> int:
     """Return the size of files. One with several names counts once."""
     return sum({file.identity: file.size for file in files}.values())
 
 
-def make(wanted: KeptCopy, may_link: bool) -> KeptCopy:
+def copy_database(wanted: KeptCopy, may_link: bool) -> KeptCopy:
     """Copy ``wanted.source`` to ``wanted.path``, which only exists once the copy is complete and on the disk."""
     place = os.path.dirname(wanted.path)
     work = os.path.join(place, INCOMPLETE)
     try:
         os.mkdir(work, 0o700)
-        taken = _Taken(wanted.source, os.path.join(work, DATABASE), may_link)
+        taken = _CopyInProgress(wanted.source, os.path.join(work, DATABASE), may_link)
         has_settled = taken.take_all()
         made = wanted._replace(
             bytes=_count_bytes(taken.files.values()),
@@ -151,7 +151,7 @@ def make(wanted: KeptCopy, may_link: bool) -> KeptCopy:
         os.rename(work, made.path)
     except OSError:
         with contextlib.suppress(OSError):
-            delete_incomplete(place)
+            delete_incomplete_copy(place)
         raise
     sync_directory(place)
     sync_directory(os.path.dirname(place))
@@ -164,14 +164,14 @@ def write_manifest(copy: KeptCopy, directory: str) -> None:
     write_json(os.path.join(directory, MANIFEST), dict(manifest, schema=SCHEMA))
 
 
-class _Taken:
+class _CopyInProgress:
     """The files of a copy that is being made."""
 
     def __init__(self, source: str, target: str, may_link: bool) -> None:
         self._source = source
         self._target = target
         self._may_link = may_link
-        self.files: dict[str, File] = {}
+        self.files: dict[str, DatabaseFile] = {}
         self.lines: dict[str, bytes] = {}
         self.is_linked: dict[str, bool] = {}
         #: the name under which a file was taken last, by its identity
@@ -183,19 +183,19 @@ class _Taken:
         A flush or a compaction moves data to a new file and then deletes the old one. So passes are repeated until
         no file came or went during one. The first never counts: it is long, and the commit log has grown meanwhile.
         """
-        present = files_in(self._source)
+        present = list_database_files(self._source)
         for number in range(_PASSES):
             before = present
             for name, file in before.items():
                 if self.files.get(name) != file or _is_commit_log(name):
                     self._take(name, file)
-            present = files_in(self._source)
+            present = list_database_files(self._source)
             if number > 0 and set(before) == set(present):
                 self._drop(set(self.files) - set(present))
                 return True
         return False
 
-    def _take(self, name: str, file: File) -> None:
+    def _take(self, name: str, file: DatabaseFile) -> None:
         """Link or copy a file. If it has vanished, what an earlier pass took of it stays."""
         target = os.path.join(self._target, name)
         # Never written in place, because an earlier pass may have made a link to the live file.
@@ -210,19 +210,19 @@ class _Taken:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(target)
         os.rename(new, target)
-        self.files[name], self.lines[name] = file, _line(name, target)
+        self.files[name], self.lines[name] = file, _build_checksum_line(name, target)
         self.is_linked[name] = is_linked
         self._names[file.identity] = name
 
-    def _link_or_copy(self, file: File, target: str) -> bool:
+    def _link_or_copy(self, file: DatabaseFile, target: str) -> bool:
         """Take a file in the way that needs the least space. Return whether the result is a link to the live file."""
-        if self._may_link and file.is_final and _link(file.path, target):
+        if self._may_link and file.is_final and _try_hard_link(file.path, target):
             return True
         twin = self._names.get(file.identity, "")
         is_taken = bool(twin) and self.files[twin].identity == file.identity and not _is_commit_log(file.path)
-        if is_taken and _link(os.path.join(self._target, twin), target):
+        if is_taken and _try_hard_link(os.path.join(self._target, twin), target):
             return self.is_linked[twin]
-        _copy(file.path, target, file)
+        _copy_file(file.path, target, file)
         return False
 
     def _drop(self, names: t.Iterable[str]) -> None:
@@ -236,7 +236,7 @@ def _is_commit_log(path: str) -> bool:
     return bool(_COMMIT_LOG.fullmatch(os.path.basename(path)))
 
 
-def _link(source: str, target: str) -> bool:
+def _try_hard_link(source: str, target: str) -> bool:
     """Return whether a hard link was made. Its mode and owner stay, because they are also those of the live file."""
     try:
         os.link(source, target)
@@ -245,7 +245,7 @@ def _link(source: str, target: str) -> bool:
     return True
 
 
-def _copy(source: str, target: str, file: File) -> None:
+def _copy_file(source: str, target: str, file: DatabaseFile) -> None:
     with open(source, "rb") as reading, open(target, "xb") as copy:
         os.fchmod(copy.fileno(), 0o600)
         shutil.copyfileobj(reading, copy)
@@ -258,17 +258,17 @@ def _sync(path: str) -> None:
         os.fsync(file.fileno())
 
 
-def _line(name: str, path: str) -> bytes:
+def _build_checksum_line(name: str, path: str) -> bytes:
     """Return the line for a file of the database, as ``sha256sum`` writes it in the directory of a copy."""
     checksum = hashlib.sha256()
-    for piece in pieces(path):
+    for piece in read_in_chunks(path):
         checksum.update(piece)
     plain = os.fsencode(os.path.join(DATABASE, name))
     escaped = plain.replace(b"\\", b"\\\\").replace(b"\n", b"\\n")
     return b"%s%s  %s\n" % (b"" if escaped == plain else b"\\", checksum.hexdigest().encode(), escaped)
 
 
-def _checksums(copy: KeptCopy) -> set[bytes]:
+def _read_checksums(copy: KeptCopy) -> set[bytes]:
     with open(os.path.join(copy.path, CHECKSUMS), "rb") as file:
         return set(file)
 
@@ -277,28 +277,30 @@ def is_intact(copy: KeptCopy) -> bool:
     """Return whether a copy has all its files, with their checksums."""
     top = os.path.join(copy.path, DATABASE)
     try:
-        return _checksums(copy) <= {_line(name, os.path.join(top, name)) for name in files_in(top)}
+        return _read_checksums(copy) <= {
+            _build_checksum_line(name, os.path.join(top, name)) for name in list_database_files(top)
+        }
     except OSError:
         return False
 
 
-def has_all_of(copy: KeptCopy, files: t.Iterable[str]) -> bool:
+def has_current_files(copy: KeptCopy, files: t.Iterable[str]) -> bool:
     """Return whether a copy has these files of its source as they are now."""
     try:
-        checksums = _checksums(copy)
-        return all(_line(name, os.path.join(copy.source, name)) in checksums for name in files)
+        checksums = _read_checksums(copy)
+        return all(_build_checksum_line(name, os.path.join(copy.source, name)) in checksums for name in files)
     except OSError:
         return False
 
 
-def delete(copy: KeptCopy) -> None:
+def delete_copy(copy: KeptCopy) -> None:
     """Delete a copy. If that is interrupted, what is left is not listed."""
     place = os.path.dirname(copy.path)
     os.rename(copy.path, os.path.join(place, INCOMPLETE))
-    delete_incomplete(place)
+    delete_incomplete_copy(place)
 
 
-def delete_incomplete(place: str) -> None:
+def delete_incomplete_copy(place: str) -> None:
     """Delete what a killed run has left."""
     with contextlib.suppress(FileNotFoundError):
         shutil.rmtree(os.path.join(place, INCOMPLETE))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What ``cluster_reset`` and ``restore`` do so that the loss of a database is not final."""
+"""Keeps a copy of a node's database before ``cluster_reset`` wipes it or ``restore`` overwrites it."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ import typing as t
 
 from ..._base.errors import DsmError, Refused
 from ..._base.filesystem.disk import FULL
-from ..._base.module import Shell
-from ..._base.parsers.json_documents import utc_text
+from ..._base.module import ModuleContext
+from ..._base.parsers.json_documents import format_utc_time
 from ..._base.reasons import Reason
-from ..._base.settings.appliance import named
+from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster import local_node, peer_results
 from ..._cluster.cluster_model import DATABASE, Pod
-from ..._cluster.cluster_reader import reader_of
+from ..._cluster.cluster_reader import build_cluster_reader
 from ..._cluster.database import kept_copies
 from ..._cluster.database.kept_copies import KeptCopy
 from ..guards.common import ResetCase
@@ -31,7 +31,7 @@ DAY = 86400
 _FLUSH_SECONDS = 120.0
 
 
-class _Terms(t.NamedTuple):
+class _CopyTerms(t.NamedTuple):
     """How a copy is made, and how long it stays."""
 
     may_link: bool
@@ -40,15 +40,15 @@ class _Terms(t.NamedTuple):
     last_backup: str = ""
 
 
-class Keeping:
+class DatabaseKeeper:
     """Puts the database of this node aside, checks the copy after the reset, and deletes expired ones."""
 
-    def __init__(self, shell: Shell) -> None:
+    def __init__(self, shell: ModuleContext) -> None:
         self._shell = shell
         self._place = os.path.normpath(shell.appliance.kept_path)
         self._source = shell.appliance.database_path
         # A copy stays until the clocks of both the node and the controller say that its days are over.
-        controller = peer_results.read(shell.params["testimony"]) or peer_results.Observations()
+        controller = peer_results.read_peer_results(shell.params["testimony"]) or peer_results.PeerResults()
         self._earliest, self._latest = sorted((time.time(), controller.time or time.time()))
         self._kept: KeptCopy | None = None
         self._deleted: list[str] = []
@@ -61,35 +61,35 @@ class Keeping:
         """The copy that this run has made, as modules return it."""
         return self._kept._asdict() if self._kept else None
 
-    def returns(self) -> dict[str, t.Any]:
+    def build_result(self) -> dict[str, t.Any]:
         """Return the values for the result of the module."""
         return {"kept": self.kept, "expired": self._deleted, "tried": self._tried}
 
     @contextlib.contextmanager
-    def reporting(self) -> t.Iterator[None]:
+    def report_copies_on_error(self) -> t.Iterator[None]:
         """Let a failure tell what was kept and deleted before it."""
         try:
             yield
         except DsmError as error:
             if self._kept or self._deleted:
-                error.details.update(self.returns())
+                error.details.update(self.build_result())
                 error.changed = not self._shell.check_mode
             raise
 
-    def expired(self) -> list[KeptCopy]:
+    def list_expired(self) -> list[KeptCopy]:
         """Return the copies that this module may delete. It does not see the store; a playbook asks that itself."""
         if self._shell.params["because"] == "planned":
             return []
-        copies = kept_copies.listed(self._place)
+        copies = kept_copies.list_kept_copies(self._place)
         return [copy for copy in copies if copy.has_expired(self._earliest) and not copy.last_backup]
 
     def delete_expired(self) -> None:
         """Delete the copies whose days are over. One that cannot be deleted stops no wipe."""
-        for copy in self.expired():
+        for copy in self.list_expired():
             if self._shell.check_mode or self._delete(copy):
                 self._deleted.append(copy.path)
 
-    def before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
+    def copy_before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
         """Make the copy if one is needed. Return the accepted reason if it cannot be made.
 
         :param pods: those of this node
@@ -100,42 +100,46 @@ class Keeping:
         if not days:
             return []
         fingerprint = case.fingerprint or ""
-        if copy_rules.is_kept(case, isolated=bool(local_node.present_state([local_node.ISOLATED_MARKER]))):
-            terms = _Terms(may_link=self._shell.appliance.reset_unlinks)
-            if copy_rules.may_expire(case, self._shell.params["because"]):
+        if copy_rules.needs_copy_before_reset(
+            case, isolated=bool(local_node.select_paths_with_files([local_node.ISOLATED_MARKER]))
+        ):
+            terms = _CopyTerms(may_link=self._shell.appliance.reset_unlinks)
+            if copy_rules.may_copy_expire(case, self._shell.params["because"]):
                 terms = terms._replace(days=days, last_backup=case.observations.planned.last_backup)
             return self._keep(case.subject.name, fingerprint, pods, terms, "reset")
-        has_had_a_restore = (local_node.read_restore() or {}).get("fingerprint") == fingerprint
+        has_had_a_restore = (local_node.read_last_restore() or {}).get("fingerprint") == fingerprint
         if copy_rules.is_created_by_this_run(case) and not has_had_a_restore and not self._shell.check_mode:
             self._try_out(fingerprint, pods)
         return []
 
-    def before_restore(self, host: str, fingerprint: str) -> list[Reason]:
-        """Like :meth:`before_reset`. The copy has no links, because a restore may write into the files of its node."""
+    def copy_before_restore(self, host: str, fingerprint: str) -> list[Reason]:
+        """Like :meth:`copy_before_reset`, but without links, because a restore may write into the files of its node."""
         pods: t.Sequence[Pod] = ()
         with contextlib.suppress(DsmError):
-            pods = reader_of(self._shell).pods()
-        return self._keep(host, fingerprint, pods, _Terms(may_link=False), "overwritten")
+            pods = build_cluster_reader(self._shell).pods()
+        return self._keep(host, fingerprint, pods, _CopyTerms(may_link=False), "overwritten")
 
     def note(self) -> dict[str, str]:
         """Return what later runs learn from the record of this reset: its copy, and where a database was seen."""
         is_known_place = self._was_database_seen()
         with contextlib.suppress(OSError):
-            is_known_place = is_known_place or database_copy.has_data(database_copy.files_in(self._source))
+            is_known_place = is_known_place or database_copy.has_database_data(
+                database_copy.list_database_files(self._source)
+            )
         return {"kept": self._kept.path if self._kept else "", "database": self._source if is_known_place else ""}
 
     def resume(self) -> None:
         """Take up the copy that was made before the reset that is running."""
         path = self._last_note().get("kept")
-        self._kept = kept_copies.read(path) if path else None
+        self._kept = kept_copies.read_kept_copy(path) if path else None
 
-    def after_reset(self, host: str) -> None:
+    def verify_after_reset(self, host: str) -> None:
         """Raise an error if the reset has harmed the copy. That stops the run before it wipes the next node."""
         if self._sample:
-            self._tried = {"problem": "", "linked": self._sample.linked, "wrong": _wrong_guess(self._sample)}
+            self._tried = {"problem": "", "linked": self._sample.linked, "wrong": _find_wrong_setting(self._sample)}
             if os.path.lexists(self._sample.path):
                 self._delete(self._sample)
-        if self._kept and (key := _wrong_guess(self._kept)):
+        if self._kept and (key := _find_wrong_setting(self._kept)):
             lost, self._kept = self._kept, None
             if key == "reset_unlinks":
                 with contextlib.suppress(OSError):
@@ -144,7 +148,7 @@ class Keeping:
             raise DsmError(
                 f"KEPT_COPY_LOST: {host} was wiped, and the reset has also deleted or changed the copy {lost.path}.",
                 "KEPT_COPY_LOST",
-                f"Set {named(key)} {setting} before another node is wiped, then run this again.",
+                f"Set {format_appliance_keys(key)} {setting} before another node is wiped, then run this again.",
             )
 
     def _last_note(self) -> t.Mapping[str, t.Any]:
@@ -155,12 +159,14 @@ class Keeping:
         """Return whether an earlier reset has found a database in ``database_path``, which proves that setting."""
         return self._last_note().get("database") == self._source
 
-    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _Terms, fate: str) -> list[Reason]:
+    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms, fate: str) -> list[Reason]:
         try:
             self._kept = self._copy(fingerprint, pods, terms)
         except OSError as error:
             about = f"{host}:{fingerprint[:12] or 'unknown'}"
-            today, yesterday = (self._reason(error, f"{about}:{utc_text(self._latest - ago)[:10]}") for ago in (0, DAY))
+            today, yesterday = (
+                self._reason(error, f"{about}:{format_utc_time(self._latest - ago)[:10]}") for ago in (0, DAY)
+            )
             if any(reason.is_accepted(self._shell.params["accept"]) for reason in (today, yesterday)):
                 return [today]
             message = (
@@ -175,43 +181,43 @@ class Keeping:
     def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
         """Copy a database without value. If the run is killed, that copy has expired at once."""
         try:
-            self._sample = self._copy(fingerprint, pods, _Terms(self._shell.appliance.reset_unlinks, days=0))
+            self._sample = self._copy(fingerprint, pods, _CopyTerms(self._shell.appliance.reset_unlinks, days=0))
         except OSError as error:
             self._tried = {"problem": self._why(error), "linked": 0, "wrong": ""}
 
     def _delete(self, copy: KeptCopy) -> bool:
         try:
             with self._own_place():
-                database_copy.delete(copy)
+                database_copy.delete_copy(copy)
         except OSError as error:
             self._shell.warn(f"The copy {copy.path} is no longer needed, but cannot be deleted: {error.strerror}.")
             return False
         return True
 
-    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], terms: _Terms) -> KeptCopy | None:
+    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms) -> KeptCopy | None:
         """Return a copy that has all of the database, or None if there is none. In check mode, that is predicted."""
         self._check_place()
         notes = () if self._shell.check_mode else self._flush(pods)
-        until = "" if terms.days is None else utc_text(self._latest + terms.days * DAY)
+        until = "" if terms.days is None else format_utc_time(self._latest + terms.days * DAY)
         with contextlib.nullcontext() if self._shell.check_mode else self._own_place():
-            files = database_copy.files_in(self._source)
-            has_data = database_copy.has_data(files)
+            files = database_copy.list_database_files(self._source)
+            has_data = database_copy.has_database_data(files)
             if not has_data and self._may_be_elsewhere(pods):
                 raise FileNotFoundError(errno.ENOENT, "it has no database, although the node has a cluster")
             earlier = self._earlier(fingerprint)
             # A copy that is tried out gets deleted, so it must be a new one.
             reusable = [copy for copy in earlier if terms.days != 0 and (terms.may_link or not copy.linked)]
-            if sufficient := _sufficient(reusable, files):
+            if sufficient := _find_sufficient_copy(reusable, files):
                 return self._renewed(sufficient, until, terms.last_backup)
             if not has_data:
                 return None
-            database_copy.check_room(files, self._place, terms.may_link, may_write=not self._shell.check_mode)
+            database_copy.require_free_space(files, self._place, terms.may_link, may_write=not self._shell.check_mode)
             if earlier:
                 notes += (f"if a wipe was interrupted, {earlier[0].path} has more",)
-            path = kept_copies.new_path(self._place, fingerprint, self._latest)
-            wanted = KeptCopy(path, fingerprint, self._source, utc_text(self._latest), until, notes=notes)
+            path = kept_copies.choose_new_copy_path(self._place, fingerprint, self._latest)
+            wanted = KeptCopy(path, fingerprint, self._source, format_utc_time(self._latest), until, notes=notes)
             wanted = wanted._replace(last_backup=terms.last_backup)
-            return wanted if self._shell.check_mode else database_copy.make(wanted, terms.may_link)
+            return wanted if self._shell.check_mode else database_copy.copy_database(wanted, terms.may_link)
 
     def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
         """Return whether a missing database may mean a wrong setting, and not a half-done creation or reset."""
@@ -229,14 +235,16 @@ class Keeping:
     def _flush(self, pods: t.Sequence[Pod]) -> tuple[str, ...]:
         """Let the database write its memory to files. Return a note if it has not, which never stops the copy."""
         with contextlib.suppress(DsmError):
-            _output, problem = reader_of(self._shell).ask_database(pods, ["flush"], str, seconds=_FLUSH_SECONDS)
+            _output, problem = build_cluster_reader(self._shell).ask_database(
+                pods, ["flush"], str, seconds=_FLUSH_SECONDS
+            )
             if problem is None:
                 return ()
         return ("the database was not flushed, so its last writes are in the commit log",)
 
     def _earlier(self, fingerprint: str) -> list[KeptCopy]:
         """Return the copies that may be of this cluster, the newest first. A half-done reset leaves no fingerprint."""
-        copies = [copy for copy in reversed(kept_copies.listed(self._place)) if copy.source == self._source]
+        copies = [copy for copy in reversed(kept_copies.list_kept_copies(self._place)) if copy.source == self._source]
         return [copy for copy in copies if fingerprint in ("", copy.fingerprint)]
 
     def _renewed(self, copy: KeptCopy, until: str, last_backup: str) -> KeptCopy:
@@ -253,7 +261,7 @@ class Keeping:
         descriptor = os.open(self._place, os.O_RDONLY)
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX)
-            database_copy.delete_incomplete(self._place)
+            database_copy.delete_incomplete_copy(self._place)
             yield
         finally:
             os.close(descriptor)
@@ -266,22 +274,27 @@ class Keeping:
         message = self._why(error)
         if error.errno in FULL:
             remedy = (
-                f"Free space there, or set {named('kept_path')} to another directory that a reset spares. On the "
-                f"mount of {self._source}, the copy before a wipe needs little space.{kept_copies.hint(self._place)}"
+                "Free space there, "
+                f"or set {format_appliance_keys('kept_path')} to another directory that a reset spares. On the "
+                f"mount of {self._source}, "
+                f"the copy before a wipe needs little space.{kept_copies.describe_copies_taking_space(self._place)}"
             )
             return Reason("NO_SPACE", message, remedy, hard=False, about=about)
-        remedy = f"Check these directories on the node, and correct {named('database_path', 'kept_path')}."
+        remedy = (
+            f"Check these directories on the node, and correct {format_appliance_keys('database_path', 'kept_path')}."
+        )
         return Reason("NOT_KEPT", message, remedy, hard=False, about=about)
 
 
-def _sufficient(earlier: t.Iterable[KeptCopy], files: t.Collection[str]) -> KeptCopy | None:
+def _find_sufficient_copy(earlier: t.Iterable[KeptCopy], files: t.Collection[str]) -> KeptCopy | None:
     """Return an earlier copy that has all that is left of the database, as after a reset that has failed."""
     return next(
-        (copy for copy in earlier if database_copy.has_all_of(copy, files) and database_copy.is_intact(copy)), None
+        (copy for copy in earlier if database_copy.has_current_files(copy, files) and database_copy.is_intact(copy)),
+        None,
     )
 
 
-def _wrong_guess(copy: KeptCopy) -> str:
+def _find_wrong_setting(copy: KeptCopy) -> str:
     """Return the key of ``dsm_appliance`` whose guess the reset has proved wrong; empty if it has spared the copy."""
     if database_copy.is_intact(copy):
         return ""

@@ -61,27 +61,27 @@ _NOTED_BY_IPTABLES = re.compile(r"->([0-9a-f.:]+):(\d+) ")
 _PROTOCOLS = {"6": "tcp", "17": "udp"}
 
 
-class Failed(Exception):
+class FirewallCommandError(Exception):
     """A command has failed. The message has its words."""
 
 
-#: Runs a command with a text as its input, and returns its output. Raises :class:`Failed`.
+#: Runs a command with a text as its input, and returns its output. Raises :class:`FirewallCommandError`.
 Run = t.Callable[[t.Sequence[str], str], str]
 
 
-class Table(t.NamedTuple):
+class RuleTable(t.NamedTuple):
     """The rules for one program: ``nft``, or one of the programs of iptables."""
 
     program: str
     rules: str
     count_of_rules: int
 
-    def listing(self, run: Run) -> str:
+    def read_rules(self, run: Run) -> str:
         """Return the rules that the kernel has. It is empty if the table does not exist."""
         of_nft = ["nft", "-a", "-n", "list", "table", "inet", TABLE]
         # "iptables -S" would take the lock, on which the commands of others fail unless they wait for it.
         of_iptables = [f"{self.program}-save", "-t", "mangle"]
-        with contextlib.suppress(Failed):
+        with contextlib.suppress(FirewallCommandError):
             return run(of_nft if self.program == "nft" else of_iptables, "")
         return ""
 
@@ -116,31 +116,31 @@ class Table(t.NamedTuple):
 
     def _change_chains(self, run: Run, changes: t.Sequence[str]) -> None:
         """Empty our chains, delete the rules that lead there, and make these changes, all at once."""
-        deletions = [line.replace("-A", "-D", 1) for line in self.listing(run).splitlines() if line in _JUMPS]
+        deletions = [line.replace("-A", "-D", 1) for line in self.read_rules(run).splitlines() if line in _JUMPS]
         lines = ["*mangle", *(f":{chain} - [0:0]" for chain in CHAINS.values()), *deletions, *changes, "COMMIT", ""]
         run([f"{self.program}-restore", "-w", "--noflush"], "\n".join(lines))
 
 
-class Record(t.NamedTuple):
+class IsolationRecord(t.NamedTuple):
     """The isolation of this node."""
 
-    tables: list[Table]
+    tables: list[RuleTable]
     #: When the rules are removed unless a new login has confirmed them, in seconds since 1970. 0 once it has.
     confirm_by: float = 0
 
 
-def read_record() -> Record | None:
+def read_isolation_record() -> IsolationRecord | None:
     """Return the record, or None if the node is not isolated."""
     try:
         with open(RECORD, encoding="utf-8") as file:
             found = json.load(file)
     except FileNotFoundError:
         return None
-    return Record([Table(**table) for table in found["tables"]], found["confirm_by"])
+    return IsolationRecord([RuleTable(**table) for table in found["tables"]], found["confirm_by"])
 
 
 @contextlib.contextmanager
-def locked() -> t.Iterator[None]:
+def lock_rules() -> t.Iterator[None]:
     """Keep the service and a module from changing the rules at the same time."""
     descriptor = os.open(os.path.dirname(DIRECTORY), os.O_RDONLY)
     try:
@@ -150,25 +150,25 @@ def locked() -> t.Iterator[None]:
         os.close(descriptor)
 
 
-def repair(record: Record, run: Run) -> None:
+def repair_rules(record: IsolationRecord, run: Run) -> None:
     """Load the rules again unless they are whole, and note what they have blocked."""
     for table in record.tables:
-        listing = table.listing(run)
+        listing = table.read_rules(run)
         if not table.is_whole_in(listing):
             table.load(run)
-            _say(f"The rules for {table.program} were not whole, and are loaded.")
-        note_blocked(listing)
+            _print_line(f"The rules for {table.program} were not whole, and are loaded.")
+        record_blocked_destinations(listing)
 
 
-def note_blocked(listing: str) -> list[str]:
+def record_blocked_destinations(listing: str) -> list[str]:
     """Add the destinations that the kernel has noted to :data:`BLOCKED`, where no flush loses them. Return all."""
     noted = _NOTED_BY_NFT.findall(listing)
     for family in ("ipt", "ip6t"):
         for protocol in ("tcp", "udp"):
-            text = _text_of(f"/proc/net/{family}_hashlimit/{TABLE}_{protocol}")
+            text = _read_text(f"/proc/net/{family}_hashlimit/{TABLE}_{protocol}")
             noted += [(address, protocol, port) for address, port in _NOTED_BY_IPTABLES.findall(text)]
-    known = set(_text_of(BLOCKED).splitlines())
-    found = known.union(filter(None, (_destination(*entry) for entry in noted)))
+    known = set(_read_text(BLOCKED).splitlines())
+    found = known.union(filter(None, (_format_destination(*entry) for entry in noted)))
     if found != known:
         # A full disk must not end the service.
         with contextlib.suppress(OSError), open(BLOCKED, "w", encoding="utf-8") as file:
@@ -176,14 +176,14 @@ def note_blocked(listing: str) -> list[str]:
     return sorted(found)
 
 
-def _destination(address: str, protocol: str, port: str) -> str:
+def _format_destination(address: str, protocol: str, port: str) -> str:
     """Return a destination as ``192.0.2.7:443/tcp``. It is empty for multicast, which every host sends."""
     parsed = ipaddress.ip_address(address)
     host = f"[{parsed}]" if parsed.version == 6 else parsed
     return "" if parsed.is_multicast else f"{host}:{port}/{_PROTOCOLS.get(protocol, protocol)}"
 
 
-def _text_of(path: str) -> str:
+def _read_text(path: str) -> str:
     try:
         return Path(path).read_text("ascii", "replace")
     except OSError:
@@ -217,17 +217,17 @@ def _remove_saved_rules(path: str) -> None:
         Path(temporary).unlink(missing_ok=True)
 
 
-def lift(tables: t.Iterable[Table], run: Run) -> str:
+def remove_isolation(tables: t.Iterable[RuleTable], run: Run) -> str:
     """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone.
 
     Return a warning about saved rules that stay, or an empty text.
     """
     if os.path.exists(UNIT_FILE):
         # Deleting the file is enough, so these two commands may fail.
-        with contextlib.suppress(Failed):
+        with contextlib.suppress(FirewallCommandError):
             run(["systemctl", "disable", "--no-reload", UNIT], "")
         os.unlink(UNIT_FILE)
-        with contextlib.suppress(Failed):
+        with contextlib.suppress(FirewallCommandError):
             run(["systemctl", "daemon-reload"], "")
     for table in tables:
         table.remove(run)
@@ -245,32 +245,32 @@ def lift(tables: t.Iterable[Table], run: Run) -> str:
     return " ".join(warnings)
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     """Write a line to the journal of the service, or to the terminal."""
     os.write(1, f"{line}\n".encode())
 
 
-def _run(argv: t.Sequence[str], text: str) -> str:
+def _run_command(argv: t.Sequence[str], text: str) -> str:
     try:
         done = subprocess.run(argv, input=text, capture_output=True, text=True, timeout=30, check=False)
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise Failed(f"{argv[0]}: {error}") from None
+        raise FirewallCommandError(f"{argv[0]}: {error}") from None
     if done.returncode:
-        raise Failed(f"{argv[0]}: {done.stderr.strip()}")
+        raise FirewallCommandError(f"{argv[0]}: {done.stderr.strip()}")
     return done.stdout
 
 
-def _look_once(wish: str) -> bool:
+def _run_guard_once(wish: str) -> bool:
     """Do what is due, and return whether the node is still isolated."""
-    with locked():
-        record = read_record()
+    with lock_rules():
+        record = read_isolation_record()
         is_unconfirmed = record is not None and 0 < record.confirm_by < time.time()
         if wish == "lift" or is_unconfirmed:
-            warning = lift(record.tables if record else (), _run)
-            _say(f"The isolation is lifted. {warning}".strip())
+            warning = remove_isolation(record.tables if record else (), _run_command)
+            _print_line(f"The isolation is lifted. {warning}".strip())
             return False
         if record:
-            repair(record, _run)
+            repair_rules(record, _run_command)
         return record is not None
 
 
@@ -279,9 +279,9 @@ def main() -> None:
     if wish not in ("load", "watch", "lift"):
         raise SystemExit(f"Usage: {sys.argv[0]} load|watch|lift")
     try:
-        while _look_once(wish) and wish == "watch":
+        while _run_guard_once(wish) and wish == "watch":
             time.sleep(INTERVAL)
-    except (Failed, OSError) as error:
+    except (FirewallCommandError, OSError) as error:
         raise SystemExit(str(error)) from None
 
 

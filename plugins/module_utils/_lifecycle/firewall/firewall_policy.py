@@ -36,7 +36,7 @@ _VRRP_GROUPS = (ipaddress.ip_network("224.0.0.18"), ipaddress.ip_network("ff02::
 _VRRP = 112
 
 
-class Destination(t.NamedTuple):
+class AllowedDestination(t.NamedTuple):
     """An entry of :data:`VARIABLE`."""
 
     #: a name, an address or a network
@@ -44,7 +44,7 @@ class Destination(t.NamedTuple):
     port: int = 0  # 0 stands for all
 
 
-class KeptFrom(t.NamedTuple):
+class ForbiddenHost(t.NamedTuple):
     """A host that an isolated node should not reach."""
 
     what: str  # as a message calls it
@@ -57,7 +57,7 @@ class KeptFrom(t.NamedTuple):
         return has_port and self.address.network_address in allowed
 
 
-class Policy(t.NamedTuple):
+class FirewallPolicy(t.NamedTuple):
     """Who an isolated node may talk to."""
 
     #: beginnings of the names of interfaces that lead to pods
@@ -72,7 +72,7 @@ class Policy(t.NamedTuple):
     allowed: t.Sequence[tuple[Network, int]]
 
 
-class Rule(t.NamedTuple):
+class FirewallRule(t.NamedTuple):
     """Packets that pass. Empty fields match all."""
 
     interface: str = ""  # with * at its end, the beginning of a name
@@ -94,65 +94,65 @@ class Rule(t.NamedTuple):
         return self.icmp[0] if self.icmp else 0
 
 
-def incoming(policy: Policy) -> list[Rule]:
+def build_incoming_rules(policy: FirewallPolicy) -> list[FirewallRule]:
     """Return the rules for packets that arrive."""
-    errors = [Rule(icmp=(version, kind)) for version, kinds in _ERRORS.items() for kind in kinds]
-    replies = [rule._replace(is_reply=True) for rule in _connections(policy)]
-    checks = [Rule(remote=checker, protocol="tcp", local_port=policy.api_port) for checker in policy.checkers]
+    errors = [FirewallRule(icmp=(version, kind)) for version, kinds in _ERRORS.items() for kind in kinds]
+    replies = [rule._replace(is_reply=True) for rule in _build_connection_rules(policy)]
+    checks = [FirewallRule(remote=checker, protocol="tcp", local_port=policy.api_port) for checker in policy.checkers]
     # A node that does not hear the holder of a virtual address takes it, with ARP, which no rule sees.
-    of_holders = [Rule(protocol_number=_VRRP), *_vrrp_groups()]
-    return [*_both_ways(policy), *_ssh(policy), *checks, *replies, *errors, *of_holders]
+    of_holders = [FirewallRule(protocol_number=_VRRP), *_build_vrrp_rules()]
+    return [*_build_two_way_rules(policy), *_build_ssh_rules(policy), *checks, *replies, *errors, *of_holders]
 
 
-def outgoing(policy: Policy) -> list[Rule]:
+def build_outgoing_rules(policy: FirewallPolicy) -> list[FirewallRule]:
     """Return the rules for packets that leave.
 
     Answers of SSH need no tracked connection, because the session that loads these rules is older than the tracking.
     """
-    of_ssh = [rule._replace(opens_nothing=True) for rule in _ssh(policy)]
+    of_ssh = [rule._replace(opens_nothing=True) for rule in _build_ssh_rules(policy)]
     # Here, an answer of the API still has the port of its pod.
-    of_api = [Rule(remote=checker, is_reply=True) for checker in policy.checkers]
+    of_api = [FirewallRule(remote=checker, is_reply=True) for checker in policy.checkers]
     # Peers have to agree on who holds their virtual address. A node that stays alone has nobody to tell.
-    to_peers = _vrrp_groups() if policy.peers else []
-    return [*_both_ways(policy), *of_ssh, *of_api, *_connections(policy), *to_peers]
+    to_peers = _build_vrrp_rules() if policy.peers else []
+    return [*_build_two_way_rules(policy), *of_ssh, *of_api, *_build_connection_rules(policy), *to_peers]
 
 
-def _vrrp_groups() -> list[Rule]:
+def _build_vrrp_rules() -> list[FirewallRule]:
     """Return the rules for VRRP by multicast. They name no protocol, because keepalived may wrap it in IPsec's AH."""
-    return [Rule(group=group) for group in _VRRP_GROUPS]
+    return [FirewallRule(group=group) for group in _VRRP_GROUPS]
 
 
-def _both_ways(policy: Policy) -> list[Rule]:
+def _build_two_way_rules(policy: FirewallPolicy) -> list[FirewallRule]:
     return [
-        Rule(interface="lo"),
-        *(Rule(interface=f"{beginning}*") for beginning in policy.pod_interfaces),
-        *(Rule(remote=peer) for peer in policy.peers),
-        *(Rule(protocol="udp", local_port=client, remote_port=server) for client, server in _DHCP),
-        *(Rule(icmp=(6, kind)) for kind in _DISCOVERY),
+        FirewallRule(interface="lo"),
+        *(FirewallRule(interface=f"{beginning}*") for beginning in policy.pod_interfaces),
+        *(FirewallRule(remote=peer) for peer in policy.peers),
+        *(FirewallRule(protocol="udp", local_port=client, remote_port=server) for client, server in _DHCP),
+        *(FirewallRule(icmp=(6, kind)) for kind in _DISCOVERY),
     ]
 
 
-def _ssh(policy: Policy) -> list[Rule]:
+def _build_ssh_rules(policy: FirewallPolicy) -> list[FirewallRule]:
     """Return the rules for SSH. It is open to all, because no run can know each jump host."""
-    return [Rule(protocol="tcp", local_port=port) for port in policy.ssh_ports]
+    return [FirewallRule(protocol="tcp", local_port=port) for port in policy.ssh_ports]
 
 
-def _connections(policy: Policy) -> list[Rule]:
+def _build_connection_rules(policy: FirewallPolicy) -> list[FirewallRule]:
     """Return what the node may connect to."""
-    rules = [Rule(protocol="udp", remote_port=_NTP), *_to_port(None, _DNS)]
+    rules = [FirewallRule(protocol="udp", remote_port=_NTP), *_build_port_rules(None, _DNS)]
     for network, port in policy.allowed:
-        rules += _to_port(network, port) if port else [Rule(remote=network)]
+        rules += _build_port_rules(network, port) if port else [FirewallRule(remote=network)]
     return rules
 
 
-def _to_port(network: Network | None, port: int) -> list[Rule]:
+def _build_port_rules(network: Network | None, port: int) -> list[FirewallRule]:
     return [
-        Rule(remote=network, protocol="tcp", remote_port=port),
-        Rule(remote=network, protocol="udp", remote_port=port),
+        FirewallRule(remote=network, protocol="tcp", remote_port=port),
+        FirewallRule(remote=network, protocol="udp", remote_port=port),
     ]
 
 
-def network(text: str) -> Network | None:
+def parse_network(text: str) -> Network | None:
     """Return an address or a network, or None if the text is neither."""
     try:
         return ipaddress.ip_network(text.partition("%")[0], strict=False)
@@ -160,15 +160,15 @@ def network(text: str) -> Network | None:
         return None
 
 
-def destination(entry: t.Any) -> Destination | None:
+def parse_destination(entry: t.Any) -> AllowedDestination | None:
     """Return what an entry of :data:`VARIABLE` means, or None. It may be a URL, as the vendor's articles have them."""
-    host, port = _host_and_port(entry.strip()) if isinstance(entry, str) else ("", None)
+    host, port = _parse_host_and_port(entry.strip()) if isinstance(entry, str) else ("", None)
     is_port = port is None or 0 < port < 65536
-    is_host = network(host) is not None or _NAME.fullmatch(host) is not None
-    return Destination(host, port or 0) if is_host and is_port else None
+    is_host = parse_network(host) is not None or _NAME.fullmatch(host) is not None
+    return AllowedDestination(host, port or 0) if is_host and is_port else None
 
 
-def _host_and_port(text: str) -> tuple[str, int | None]:
+def _parse_host_and_port(text: str) -> tuple[str, int | None]:
     if "://" in text:
         try:
             url = urlsplit(text)
@@ -180,7 +180,7 @@ def _host_and_port(text: str) -> tuple[str, int | None]:
     return text.strip("[]"), None
 
 
-def warn_of_openings(allowed: t.Sequence[tuple[Network, int]], kept_from: t.Sequence[KeptFrom]) -> str:
+def warn_of_reachable_production(allowed: t.Sequence[tuple[Network, int]], kept_from: t.Sequence[ForbiddenHost]) -> str:
     """Return a warning if the allowed networks have production or its delivery host, or an empty text."""
     opened: dict[str, dict[str, None]] = {}
     wide: dict[str, None] = {}
@@ -198,12 +198,12 @@ def warn_of_openings(allowed: t.Sequence[tuple[Network, int]], kept_from: t.Sequ
     )
 
 
-def problems(entries: t.Iterable[t.Any]) -> list[Reason]:
+def check_allowed_destinations(entries: t.Iterable[t.Any]) -> list[Reason]:
     """Return what is wrong with the entries of :data:`VARIABLE`. None is quoted, because a URL may have a login."""
     reasons = Reasons()
     for number, entry in enumerate(entries, 1):
-        found = destination(entry)
-        addresses = network(found.host) if found else None
+        found = parse_destination(entry)
+        addresses = parse_network(found.host) if found else None
         if not found:
             remedy = "write a name, an address or a network, with a port if you like: hsm.example.com:443"
             reasons.add("VARIABLE_TYPE", f"entry {number} of {VARIABLE} is no host and no network", remedy)

@@ -18,7 +18,7 @@ from . import firewall_guard as guard
 _PATIENCE = 6
 
 
-def running_with(runner: Runner) -> guard.Run:
+def build_command_runner(runner: Runner) -> guard.Run:
     """Return how a module runs the commands of the guard."""
 
     def run(argv: t.Sequence[str], text: str) -> str:
@@ -26,23 +26,25 @@ def running_with(runner: Runner) -> guard.Run:
         try:
             return runner.run(argv, stdin=text, timeout=30, reading=is_listing).stdout
         except DsmError as error:
-            raise guard.Failed(error.details.get("stderr", "").strip() or error.message) from None
+            raise guard.FirewallCommandError(error.details.get("stderr", "").strip() or error.message) from None
 
     return run
 
 
-def state(runner: Runner) -> t.Literal["holds", "broken"] | None:
+def read_isolation_state(runner: Runner) -> t.Literal["holds", "broken"] | None:
     """Return whether the isolation is complete and its rules are in the kernel, or None if there is none."""
     try:
-        record = guard.read_record()
+        record = guard.read_isolation_record()
     except PermissionError:
         return None
     if record is None:
         return None
-    was_completed = record.tables and not record.confirm_by and local_node.present_state([local_node.ISOLATED_MARKER])
-    run = running_with(runner)
+    was_completed = (
+        record.tables and not record.confirm_by and local_node.select_paths_with_files([local_node.ISOLATED_MARKER])
+    )
+    run = build_command_runner(runner)
     for _turn in range(_PATIENCE if was_completed else 0):
-        if all(table.is_whole_in(table.listing(run)) for table in record.tables):
+        if all(table.is_whole_in(table.read_rules(run)) for table in record.tables):
             return "holds"
         time.sleep(guard.INTERVAL)
     return "broken"

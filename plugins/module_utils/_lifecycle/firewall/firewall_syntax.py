@@ -9,8 +9,8 @@ If ``records`` is set, the kernel also notes the destinations of connections tha
 
 from __future__ import annotations
 
-from .firewall_guard import CHAINS, TABLE, Table
-from .firewall_policy import Policy, Rule, incoming, outgoing
+from .firewall_guard import CHAINS, TABLE, RuleTable
+from .firewall_policy import FirewallPolicy, FirewallRule, build_incoming_rules, build_outgoing_rules
 
 #: After the tracking of connections, and before both kinds of address translation
 _PRIORITY = -160
@@ -20,7 +20,7 @@ _NFT_IP = {4: "ip", 6: "ip6"}
 _NFT_OPENING = "tcp flags & (syn | ack) == syn"
 
 
-def for_nft(policy: Policy, records: bool) -> Table:
+def build_nft_table(policy: FirewallPolicy, records: bool) -> RuleTable:
     """Return a table of its own, which replaces an earlier one at once."""
     versions = _NFT_IP if records else {}
     sets = [
@@ -34,16 +34,20 @@ def for_nft(policy: Policy, records: bool) -> Table:
         for protocol, opening in (("tcp", _NFT_OPENING), ("udp", ""))
     ]
     chains = {
-        "prerouting": [*(_nft(rule, arrives=True) for rule in incoming(policy)), "drop"],
-        "postrouting": [*(_nft(rule, arrives=False) for rule in outgoing(policy)), *noting, "drop"],
+        "prerouting": [*(_format_nft_rule(rule, arrives=True) for rule in build_incoming_rules(policy)), "drop"],
+        "postrouting": [
+            *(_format_nft_rule(rule, arrives=False) for rule in build_outgoing_rules(policy)),
+            *noting,
+            "drop",
+        ],
     }
     lines = [f"table inet {TABLE}", f"delete table inet {TABLE}", f"table inet {TABLE} {{", *sets]
     for hook, rules in chains.items():
         lines += [f"chain {hook} {{", f"type filter hook {hook} priority {_PRIORITY};", *rules, "}"]
-    return Table("nft", "\n".join([*lines, "}"]), count_of_rules=sum(map(len, chains.values())))
+    return RuleTable("nft", "\n".join([*lines, "}"]), count_of_rules=sum(map(len, chains.values())))
 
 
-def _nft(rule: Rule, arrives: bool) -> str:
+def _format_nft_rule(rule: FirewallRule, arrives: bool) -> str:
     remote, local = ("s", "d") if arrives else ("d", "s")
     words = []
     if rule.interface:
@@ -67,7 +71,7 @@ def _nft(rule: Rule, arrives: bool) -> str:
     return " ".join([*words, "accept"])
 
 
-def for_iptables(policy: Policy, records: bool, program: str, version: int) -> Table:
+def build_iptables_table(policy: FirewallPolicy, records: bool, program: str, version: int) -> RuleTable:
     """Return two chains of the table ``mangle``. What they let pass goes on to the rules of others."""
     noting = [
         f"{match} -m hashlimit --hashlimit-name {TABLE}_{protocol} --hashlimit-mode dstip,dstport "
@@ -75,16 +79,24 @@ def for_iptables(policy: Policy, records: bool, program: str, version: int) -> T
         for protocol, match in (("tcp", "-p tcp --syn"), ("udp", "-p udp"))
         if records
     ]
-    arriving = [_iptables(rule, arrives=True) for rule in incoming(policy) if rule.version in (0, version)]
-    leaving = [_iptables(rule, arrives=False) for rule in outgoing(policy) if rule.version in (0, version)]
+    arriving = [
+        _format_iptables_rule(rule, arrives=True)
+        for rule in build_incoming_rules(policy)
+        if rule.version in (0, version)
+    ]
+    leaving = [
+        _format_iptables_rule(rule, arrives=False)
+        for rule in build_outgoing_rules(policy)
+        if rule.version in (0, version)
+    ]
     lines = [
         *(f"-A {CHAINS['PREROUTING']} {rule}" for rule in (*arriving, "-j DROP")),
         *(f"-A {CHAINS['POSTROUTING']} {rule}" for rule in (*leaving, *noting, "-j DROP")),
     ]
-    return Table(program, "\n".join(lines), count_of_rules=len(lines))
+    return RuleTable(program, "\n".join(lines), count_of_rules=len(lines))
 
 
-def _iptables(rule: Rule, arrives: bool) -> str:
+def _format_iptables_rule(rule: FirewallRule, arrives: bool) -> str:
     remote, local = ("s", "d") if arrives else ("d", "s")
     words = []
     if rule.interface:

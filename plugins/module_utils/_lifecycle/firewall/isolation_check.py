@@ -11,12 +11,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ..._base import names
 from ..._base.reasons import Reason, Reasons
-from ..._base.settings.appliance import named
-from ..._cluster.local_node import resolve, try_connection
-from ..._cluster.own_membership import Probe
+from ..._base.settings.appliance import format_appliance_keys
+from ..._cluster.local_node import resolve_host_name, try_connection
+from ..._cluster.own_membership import ConnectionAttempt
 
 
-def isolation_spec() -> dict[str, t.Any]:
+def build_isolation_spec() -> dict[str, t.Any]:
     """Return the option ``isolation`` of the doc fragment of the same name."""
     endpoint = {"address": {"type": "str", "required": True}, "port": {"type": "int", "default": 443}}
     return {
@@ -44,17 +44,17 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
     seconds = float(isolation.get("timeout") or 3)
     endpoints = isolation.get("production_endpoints") or []
 
-    def connect(endpoint: t.Mapping[str, t.Any]) -> Probe:
+    def connect(endpoint: t.Mapping[str, t.Any]) -> ConnectionAttempt:
         return try_connection(endpoint["address"], int(endpoint["port"]), seconds)
 
     with ThreadPoolExecutor(max_workers=len(endpoints) or 1) as pool:
         probes = list(pool.map(connect, endpoints))
-    mine = names.spellings(own_addresses)
+    mine = names.normalise_names(own_addresses)
     # This host may have been a node of production itself.
     others = [probe for probe in probes if probe.address not in mine]
-    reached = _endpoints_with("open", others)
-    refused = _endpoints_with("refused", others)
-    unresolved = _endpoints_with("unresolved", probes)
+    reached = _list_endpoints_by_outcome("open", others)
+    refused = _list_endpoints_by_outcome("refused", others)
+    unresolved = _list_endpoints_by_outcome("unresolved", probes)
     reasons = Reasons()
     if not endpoints:
         reasons.add(
@@ -78,7 +78,7 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
             "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
             hard=False,
         )
-    reasons += _service_reasons(isolation, mine)
+    reasons += _check_service_address(isolation, mine)
     if unresolved:
         reasons.add(
             "ISOLATION_UNPROVED",
@@ -89,24 +89,24 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
     return reasons
 
 
-def _endpoints_with(outcome: str, probes: t.Iterable[Probe]) -> list[str]:
+def _list_endpoints_by_outcome(outcome: str, probes: t.Iterable[ConnectionAttempt]) -> list[str]:
     """Return ``address:port`` of the probes that had this outcome."""
     return [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == outcome]
 
 
-def _service_reasons(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> list[Reason]:
+def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> list[Reason]:
     """Return reasons if clients would reach this host, whose addresses are ``mine``, or if that cannot be checked."""
     reasons = Reasons()
     name = isolation.get("service_name") or ""
     address = isolation.get("service_address") or ""
-    declared = _addresses_of(address)
-    here = sorted(names.spellings([*_addresses_of(name), *declared]) & mine)
+    declared = _resolve_addresses(address)
+    here = sorted(names.normalise_names([*_resolve_addresses(name), *declared]) & mine)
     if here:
         reasons.add(
             "SERVICE_LEADS_HERE",
             f"the service {name or 'address'} points to this host ({', '.join(here)}).",
             "Clients would reach a test cluster. Point the name to another address first. If the new cluster has taken "
-            f"the address from its config.yaml, give it another one with {named('recovery_address')}.",
+            f"the address from its config.yaml, give it another one with {format_appliance_keys('recovery_address')}.",
         )
     if address and not declared:
         reasons.add(
@@ -117,15 +117,15 @@ def _service_reasons(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> 
     return reasons
 
 
-def service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
+def resolve_service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
     """Return the addresses that clients use, as far as this host can tell."""
-    by_name = _addresses_of(isolation.get("service_name") or "")
-    return by_name + _addresses_of(isolation.get("service_address") or "")
+    by_name = _resolve_addresses(isolation.get("service_name") or "")
+    return by_name + _resolve_addresses(isolation.get("service_address") or "")
 
 
-def _addresses_of(text: str) -> list[str]:
+def _resolve_addresses(text: str) -> list[str]:
     """Return the address itself, or the addresses that a name resolves to on this host."""
-    address = names.address(text)
+    address = names.parse_address(text)
     if address:
         return [address]
-    return resolve(text) if text else []
+    return resolve_host_name(text) if text else []

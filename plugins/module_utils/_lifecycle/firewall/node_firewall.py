@@ -19,13 +19,13 @@ from pathlib import Path
 from ..._base import names
 from ..._base.errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from ..._base.filesystem.atomic_write import write_atomic, write_json
-from ..._base.module import Outcome, Shell
-from ..._base.settings.appliance import ASSUMED, named
-from ..._cluster.local_node import resolve
+from ..._base.module import ModuleContext, ModuleOutcome
+from ..._base.settings.appliance import ASSUMED, format_appliance_keys
+from ..._cluster.local_node import resolve_host_name
 from . import firewall_guard as guard
 from . import firewall_policy, firewall_syntax
-from .firewall_policy import KeptFrom, Network, Policy
-from .firewall_state import running_with
+from .firewall_policy import FirewallPolicy, ForbiddenHost, Network
+from .firewall_state import build_command_runner
 
 SECONDS_TO_CONFIRM = 120
 _PROGRAM = f"{guard.DIRECTORY}/guard.py"
@@ -51,136 +51,146 @@ WantedBy=multi-user.target
 """
 
 
-class Session(t.NamedTuple):
+class SshSession(t.NamedTuple):
     """The SSH connection in which this module runs."""
 
     client: str = ""
     port: int = 22
 
 
-def isolate(shell: Shell) -> Outcome:
+def isolate_node(shell: ModuleContext) -> ModuleOutcome:
     """Load the rules, and start the service that keeps them there."""
     params = shell.params
-    refuse_unless_accepted(firewall_policy.problems(params["allowed"]), (), "The node was not isolated.")
-    _refuse_if_taken_for_a_pod(shell)
-    session = _session()
-    allowed, unresolved = _allowed(params["allowed"])
-    policy = Policy(
+    refuse_unless_accepted(
+        firewall_policy.check_allowed_destinations(params["allowed"]), (), "The node was not isolated."
+    )
+    _require_non_pod_interface(shell)
+    session = _find_ssh_session()
+    allowed, unresolved = _resolve_allowed(params["allowed"])
+    policy = FirewallPolicy(
         pod_interfaces=shell.appliance.pod_interfaces.split(),
-        ssh_ports=sorted({22, session.port, *_ports_of_sshd(shell)}),
+        ssh_ports=sorted({22, session.port, *_read_sshd_ports(shell)}),
         api_port=shell.appliance.api_port,
-        peers=_networks(_peers(shell)),
-        checkers=_networks(params["checkers"]),
+        peers=_resolve_networks(_list_peers(shell)),
+        checkers=_resolve_networks(params["checkers"]),
         allowed=allowed,
     )
-    before = guard.read_record()
-    choices = _choices(shell, policy)
+    before = guard.read_isolation_record()
+    choices = _build_table_choices(shell, policy)
     is_changed = before is None or before.tables not in choices
     if not shell.check_mode:
         confirm_by = time.time() + SECONDS_TO_CONFIRM if params["provisional"] else 0
-        _start(shell, choices, before, confirm_by)
-    warnings = [firewall_policy.warn_of_openings(allowed, _kept_from(params["kept_from"])) if allowed else ""]
+        _start_isolation(shell, choices, before, confirm_by)
+    warnings = [
+        firewall_policy.warn_of_reachable_production(allowed, _resolve_forbidden_hosts(params["kept_from"]))
+        if allowed
+        else ""
+    ]
     if unresolved:
         warnings.append(
             f"The node finds no address of {', '.join(unresolved)}, so its isolation blocks that (dsm_isolation_allow)."
         )
-    return Outcome(
+    return ModuleOutcome(
         is_changed,
         note=" ".join(filter(None, warnings)),
-        other_client="" if session.client in names.spellings(params["checkers"]) else session.client,
+        other_client="" if session.client in names.normalise_names(params["checkers"]) else session.client,
         ports={"ssh": session.port, "api": policy.api_port},
         seconds_to_confirm=SECONDS_TO_CONFIRM,
     )
 
 
-def _peers(shell: Shell) -> list[str]:
+def _list_peers(shell: ModuleContext) -> list[str]:
     """Return the other nodes of the recovery, and the virtual address that one of them may hold."""
     nodes: list[str] = shell.params["peers"]
-    virtual = names.host(shell.appliance.recovery_address)
+    virtual = names.normalise_host(shell.appliance.recovery_address)
     return [*nodes, virtual] if nodes and virtual else nodes
 
 
-def confirm(shell: Shell) -> Outcome:
+def confirm_isolation(shell: ModuleContext) -> ModuleOutcome:
     """Keep provisional rules for good."""
-    with guard.locked():
-        record = guard.read_record()
+    with guard.lock_rules():
+        record = guard.read_isolation_record()
         if record is None:
             message = f"The node has lifted its isolation, because no login came within {SECONDS_TO_CONFIRM} seconds."
             raise Refused(message, "NOT_ISOLATED", "Run this again.")
         if record.confirm_by and not shell.check_mode:
-            _write(record._replace(confirm_by=0))
-    return Outcome(bool(record.confirm_by))
+            _write_record(record._replace(confirm_by=0))
+    return ModuleOutcome(bool(record.confirm_by))
 
 
-def lift(shell: Shell) -> Outcome:
-    """Remove all that :func:`isolate` has made, also rules that were saved, and return what was blocked."""
-    run = running_with(shell.runner)
-    record = guard.read_record()
-    tables = record.tables if record else _tables_without_record(shell, run)
+def lift_isolation(shell: ModuleContext) -> ModuleOutcome:
+    """Remove all that :func:`isolate_node` has made, also rules that were saved, and return what was blocked."""
+    run = build_command_runner(shell.runner)
+    record = guard.read_isolation_record()
+    tables = record.tables if record else _find_unrecorded_tables(shell, run)
     is_changed = bool(tables or os.path.exists(guard.DIRECTORY) or guard.find_saved_rules())
     if shell.check_mode or not is_changed:
-        return Outcome(is_changed, blocked=[], note="")
+        return ModuleOutcome(is_changed, blocked=[], note="")
     os.makedirs(os.path.dirname(guard.DIRECTORY), mode=0o700, exist_ok=True)
-    with guard.locked():
-        blocked = guard.note_blocked("\n".join(table.listing(run) for table in tables))
+    with guard.lock_rules():
+        blocked = guard.record_blocked_destinations("\n".join(table.read_rules(run) for table in tables))
         try:
-            warning = guard.lift(tables, run)
-        except guard.Failed as error:
+            warning = guard.remove_isolation(tables, run)
+        except guard.FirewallCommandError as error:
             remedy = "Repair that on the node, then run this again."
             raise CommandFailed(f"The isolation could not be lifted: {error}", remedy=remedy) from None
-    probed = _probed(shell.params["except_for"]) if blocked else set()
-    return Outcome(True, blocked=[destination for destination in blocked if destination not in probed], note=warning)
+    probed = _list_probed_destinations(shell.params["except_for"]) if blocked else set()
+    return ModuleOutcome(
+        True, blocked=[destination for destination in blocked if destination not in probed], note=warning
+    )
 
 
-def _tables_without_record(shell: Shell, run: guard.Run) -> list[guard.Table]:
+def _find_unrecorded_tables(shell: ModuleContext, run: guard.Run) -> list[guard.RuleTable]:
     """Return the tables in the kernel that have our rules, because somebody has saved them and loaded them again."""
-    programs = ["nft", *(program for program, _version in _programs_of_iptables(shell))]
-    tables = [guard.Table(program, rules="", count_of_rules=0) for program in programs]
-    return [table for table in tables if table.has_traces_in(table.listing(run))]
+    programs = ["nft", *(program for program, _version in _list_iptables_programs(shell))]
+    tables = [guard.RuleTable(program, rules="", count_of_rules=0) for program in programs]
+    return [table for table in tables if table.has_traces_in(table.read_rules(run))]
 
 
-def _probed(endpoints: t.Iterable[t.Mapping[str, t.Any]]) -> set[str]:
+def _list_probed_destinations(endpoints: t.Iterable[t.Mapping[str, t.Any]]) -> set[str]:
     """Return the destinations that our own modules try, to check the isolation and to find the service."""
     return {
-        f"{_bracketed(str(network.network_address))}:{port}/tcp"
+        f"{_bracket_ipv6(str(network.network_address))}:{port}/tcp"
         for endpoint in endpoints
-        for network in _networks(filter(None, [endpoint["address"]]))
+        for network in _resolve_networks(filter(None, [endpoint["address"]]))
         for port in (endpoint["port"], ASSUMED.api_port)
     }
 
 
-def _bracketed(address: str) -> str:
+def _bracket_ipv6(address: str) -> str:
     return f"[{address}]" if ":" in address else address
 
 
-def _start(shell: Shell, choices: list[list[guard.Table]], before: guard.Record | None, confirm_by: float) -> None:
+def _start_isolation(
+    shell: ModuleContext, choices: list[list[guard.RuleTable]], before: guard.IsolationRecord | None, confirm_by: float
+) -> None:
     """Load the first rules that the kernel takes. The service runs before that, so that none can stay by mistake."""
-    run = running_with(shell.runner)
+    run = build_command_runner(shell.runner)
     os.makedirs(os.path.dirname(guard.DIRECTORY), mode=0o700, exist_ok=True)
     if before:
         # A change of the program would leave a gap, or rules that nothing removes.
         programs = [table.program for table in before.tables]
         choices = [tables for tables in choices if [table.program for table in tables] == programs] or choices
     try:
-        _install_service(run, before or guard.Record([], confirm_by))
-        with guard.locked():
-            _load_first(run, choices, before, confirm_by)
-    except guard.Failed as error:
+        _install_service(run, before or guard.IsolationRecord([], confirm_by))
+        with guard.lock_rules():
+            _load_first_working(run, choices, before, confirm_by)
+    except guard.FirewallCommandError as error:
         if before is None:
-            with guard.locked(), contextlib.suppress(guard.Failed):
-                guard.lift((), run)
+            with guard.lock_rules(), contextlib.suppress(guard.FirewallCommandError):
+                guard.remove_isolation((), run)
         remedy = f"The node needs systemd, and nft or iptables with ip6tables. {_OTHER_WAY}"
         raise CommandFailed(f"The firewall of this node cannot isolate it: {error}", remedy=remedy) from None
 
 
-def _install_service(run: guard.Run, record: guard.Record) -> None:
+def _install_service(run: guard.Run, record: guard.IsolationRecord) -> None:
     """Start the service. One that has loaded rules from the same files needs no reload of systemd, and no restart."""
     program = inspect.getsource(guard).encode()
     unit = _UNIT.format(python=sys.executable).encode()
-    if record.tables and _has(_PROGRAM, program) and _has(guard.UNIT_FILE, unit):
+    if record.tables and _has_content(_PROGRAM, program) and _has_content(guard.UNIT_FILE, unit):
         run(["systemctl", "start", guard.UNIT], "")
         return
-    _write(record)
+    _write_record(record)
     write_atomic(_PROGRAM, program)
     os.makedirs(os.path.dirname(guard.UNIT_FILE), exist_ok=True)
     write_atomic(guard.UNIT_FILE, unit, mode=0o644)
@@ -188,59 +198,59 @@ def _install_service(run: guard.Run, record: guard.Record) -> None:
     run(["systemctl", "restart", guard.UNIT], "")
 
 
-def _has(path: str, content: bytes) -> bool:
+def _has_content(path: str, content: bytes) -> bool:
     return os.path.exists(path) and Path(path).read_bytes() == content
 
 
-def _load_first(
-    run: guard.Run, choices: list[list[guard.Table]], before: guard.Record | None, confirm_by: float
+def _load_first_working(
+    run: guard.Run, choices: list[list[guard.RuleTable]], before: guard.IsolationRecord | None, confirm_by: float
 ) -> None:
-    failure = guard.Failed("it has neither nft nor iptables")
+    failure = guard.FirewallCommandError("it has neither nft nor iptables")
     for tables in choices:
-        _write(guard.Record(tables, confirm_by))
+        _write_record(guard.IsolationRecord(tables, confirm_by))
         try:
             for table in tables:
                 table.load(run)
-        except guard.Failed as error:
+        except guard.FirewallCommandError as error:
             failure = error
         else:
             return
         for table in () if before else tables:
-            with contextlib.suppress(guard.Failed):
+            with contextlib.suppress(guard.FirewallCommandError):
                 table.remove(run)
-    _write(before or guard.Record([], confirm_by))
+    _write_record(before or guard.IsolationRecord([], confirm_by))
     raise failure
 
 
-def _write(record: guard.Record) -> None:
+def _write_record(record: guard.IsolationRecord) -> None:
     write_json(guard.RECORD, {"tables": [table._asdict() for table in record.tables], "confirm_by": record.confirm_by})
 
 
-def _choices(shell: Shell, policy: Policy) -> list[list[guard.Table]]:
+def _build_table_choices(shell: ModuleContext, policy: FirewallPolicy) -> list[list[guard.RuleTable]]:
     """Return the rules for each program that the node has, the best first. No flush of iptables touches nft's."""
-    has_nft = bool(_output(shell, "nft", "--version"))
-    of_iptables = _programs_of_iptables(shell)
+    has_nft = bool(_read_command_output(shell, "nft", "--version"))
+    of_iptables = _list_iptables_programs(shell)
     choices = []
     for records in (True, False):
         if has_nft:
-            choices.append([firewall_syntax.for_nft(policy, records)])
+            choices.append([firewall_syntax.build_nft_table(policy, records)])
         if of_iptables:
-            choices.append([firewall_syntax.for_iptables(policy, records, *program) for program in of_iptables])
+            choices.append([firewall_syntax.build_iptables_table(policy, records, *program) for program in of_iptables])
     return choices
 
 
-def _programs_of_iptables(shell: Shell) -> list[tuple[str, int]]:
+def _list_iptables_programs(shell: ModuleContext) -> list[tuple[str, int]]:
     """Return the program for each version of IP, by the name of its back end. An installation may switch that."""
-    said = _output(shell, "iptables", "--version")
+    said = _read_command_output(shell, "iptables", "--version")
     if not said:
         return []
     back_end = "-nft" if "nf_tables" in said else "-legacy"
-    suffix = back_end if _output(shell, f"iptables{back_end}", "--version") else ""
+    suffix = back_end if _read_command_output(shell, f"iptables{back_end}", "--version") else ""
     kernel_has_ipv6 = os.path.exists("/proc/net/if_inet6")
     return [(f"iptables{suffix}", 4), *([(f"ip6tables{suffix}", 6)] if kernel_has_ipv6 else [])]
 
 
-def _output(shell: Shell, *argv: str) -> str:
+def _read_command_output(shell: ModuleContext, *argv: str) -> str:
     """Return what a command prints, or nothing if it is missing or fails."""
     try:
         return shell.runner.run(argv, timeout=10, reading=True).stdout
@@ -248,52 +258,56 @@ def _output(shell: Shell, *argv: str) -> str:
         return ""
 
 
-def _refuse_if_taken_for_a_pod(shell: Shell) -> None:
+def _require_non_pod_interface(shell: ModuleContext) -> None:
     """Refuse if the rules would not apply to the interface that has the address of the node."""
-    address = re.escape(names.spelling(shell.params["address"]))
-    found = re.search(rf"(?m)^\d+: (\S+)\s+inet6? {address}/", _output(shell, "ip", "-o", "addr", "show"))
+    address = re.escape(names.normalise_name(shell.params["address"]))
+    found = re.search(rf"(?m)^\d+: (\S+)\s+inet6? {address}/", _read_command_output(shell, "ip", "-o", "addr", "show"))
     if found and found[1].startswith(tuple(shell.appliance.pod_interfaces.split())):
         message = f"The node has its address on {found[1]}, which the isolation takes for an interface of pods."
-        raise Refused(message, "NOT_ISOLATED", f"Correct {named('pod_interfaces')}. {_OTHER_WAY}")
+        raise Refused(message, "NOT_ISOLATED", f"Correct {format_appliance_keys('pod_interfaces')}. {_OTHER_WAY}")
 
 
-def _ports_of_sshd(shell: Shell) -> list[int]:
-    settings = _output(shell, "sshd", "-T")
+def _read_sshd_ports(shell: ModuleContext) -> list[int]:
+    settings = _read_command_output(shell, "sshd", "-T")
     return [int(port) for port in re.findall(r"(?m)^(?:port |listenaddress .*:)(\d+)$", settings)]
 
 
-def _session() -> Session:
+def _find_ssh_session() -> SshSession:
     """Return the SSH connection. ``sudo`` drops its variable, so the parents of this process are asked."""
     process = str(os.getpid())
     with contextlib.suppress(OSError):
         while process != "0":
             variables = Path(f"/proc/{process}/environ").read_text("ascii", "replace")
             if found := re.search(r"(?:^|\0)SSH_CONNECTION=(\S+) \d+ \S+ (\d+)", variables):
-                return Session(names.spelling(found[1]), int(found[2]))
+                return SshSession(names.normalise_name(found[1]), int(found[2]))
             process = Path(f"/proc/{process}/stat").read_text("ascii", "replace").rpartition(")")[2].split()[1]
-    return Session()
+    return SshSession()
 
 
-def _allowed(entries: t.Sequence[str]) -> tuple[list[tuple[Network, int]], list[str]]:
+def _resolve_allowed(entries: t.Sequence[str]) -> tuple[list[tuple[Network, int]], list[str]]:
     """Return the networks with their ports, and the names without an address. No recovery waits for a lost DNS."""
-    destinations = list(filter(None, map(firewall_policy.destination, entries)))
-    found = _networks_of_each([destination.host for destination in destinations])
+    destinations = list(filter(None, map(firewall_policy.parse_destination, entries)))
+    found = _resolve_each_host([destination.host for destination in destinations])
     allowed = [(network, one.port) for one, networks in zip(destinations, found) for network in networks]
     return allowed, [one.host for one, networks in zip(destinations, found) if not networks]
 
 
-def _kept_from(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> list[KeptFrom]:
-    found = _networks_of_each([host["address"] for host in hosts])
-    return [KeptFrom(host["what"], one, int(host["port"])) for host, networks in zip(hosts, found) for one in networks]
+def _resolve_forbidden_hosts(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> list[ForbiddenHost]:
+    found = _resolve_each_host([host["address"] for host in hosts])
+    return [
+        ForbiddenHost(host["what"], one, int(host["port"])) for host, networks in zip(hosts, found) for one in networks
+    ]
 
 
-def _networks_of_each(hosts: t.Sequence[str]) -> list[list[Network]]:
+def _resolve_each_host(hosts: t.Sequence[str]) -> list[list[Network]]:
     """Return the networks of each host. Names are resolved at the same time."""
     with ThreadPoolExecutor(max_workers=len(hosts) or 1) as pool:
-        return list(pool.map(_networks, ([host] for host in hosts)))
+        return list(pool.map(_resolve_networks, ([host] for host in hosts)))
 
 
-def _networks(hosts: t.Iterable[str]) -> list[Network]:
+def _resolve_networks(hosts: t.Iterable[str]) -> list[Network]:
     """Return the networks that addresses, networks and names stand for."""
-    texts = [text for host in hosts for text in ([host] if firewall_policy.network(host) else resolve(host))]
-    return list(filter(None, map(firewall_policy.network, sorted(set(texts)))))
+    texts = [
+        text for host in hosts for text in ([host] if firewall_policy.parse_network(host) else resolve_host_name(host))
+    ]
+    return list(filter(None, map(firewall_policy.parse_network, sorted(set(texts)))))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the checks in :mod:`membership_guards` and :mod:`unplanned_resets` have in common. Pure."""
+"""The facts about a reset, and the checks that the guards of a reset and of a new cluster share. Pure."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._base.reasons import Reason, Reasons
-from ..._cluster.cluster_model import Party
-from ..._cluster.peer_results import Observations
+from ..._cluster.cluster_model import NodeIdentity
+from ..._cluster.peer_results import PeerResults
 
 #: Inventory roles of hosts that may be reset after their removal, and on which a cluster may be created.
 SET_ASIDE_ROLES = ("dr", "spare", "rollback", "retired")
@@ -28,7 +28,7 @@ class ResetCase:
     """The facts that decide whether a host may be reset."""
 
     #: this host
-    subject: Party
+    subject: NodeIdentity
     host_role: str
     membership: str
     membership_why: str
@@ -39,11 +39,11 @@ class ResetCase:
     #: whether clients were redirected to that cluster
     opened: bool
     #: the members that the control plane of this host lists
-    own_listed: tuple[Party, ...]
+    own_listed: tuple[NodeIdentity, ...]
     #: the DR, spare and rollback hosts of the inventory
     declared_hosts: tuple[str, ...]
     approval: dict[str, t.Any] | None
-    observations: Observations
+    observations: PeerResults
     #: whether the journal of this host says that a restore into this cluster succeeded
     restored: bool = False
 
@@ -53,13 +53,13 @@ class ResetCase:
         return bool((self.approval or {}).get("by")) and bool((self.approval or {}).get("reason"))
 
 
-def undetermined(why: str, hard: bool = True) -> Reason:
+def build_unknown_membership_reason(why: str, hard: bool = True) -> Reason:
     """Return the reason for a host that may be a member."""
     remedy = "Find out why its control plane neither responds nor refuses connections."
     return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
 
 
-def role_reasons(role: str, allowed: t.Sequence[str]) -> list[Reason]:
+def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
     """Return a reason unless the inventory gives the host one of the allowed roles."""
     if role in allowed:
         return []

@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import spellings
+from ..._base.names import normalise_names
 
 Result = t.Mapping[str, t.Any]
 
 
-def summarise(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> dict[str, t.Any]:
+def summarise_responses(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> dict[str, t.Any]:
     """Summarise the responses of members for playbooks.
 
     :param clusters: fingerprints of the clusters whose members may be picked; any cluster if empty
@@ -35,12 +35,12 @@ def summarise(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> 
     cluster = elected.get("cluster") or {}
     return {
         "answers": answers,
-        "member": host_of(elected),
-        "address": address_of(elected),
+        "member": read_inventory_host(elected),
+        "address": find_member_address(elected),
         "cluster": cluster,
         "marker": elected.get("marker") or {},
-        "moving": moving(cluster),
-        "problems": [_problem(result) for result in results if result not in healthy],
+        "moving": list_changing_nodes(cluster),
+        "problems": [_build_member_problem(result) for result in results if result not in healthy],
     }
 
 
@@ -49,18 +49,18 @@ def is_healthy_member(result: Result) -> bool:
     return result.get("membership") == "member" and bool(result.get("cluster")) and has_quorum(result["cluster"])
 
 
-def host_of(result: Result) -> str:
+def read_inventory_host(result: Result) -> str:
     """Return the inventory host that a result is from."""
     return str(result.get("__witnesses_member") or "")
 
 
-def address_of(result: Result) -> str:
+def find_member_address(result: Result) -> str:
     """Return the address of a member that Kubernetes knows."""
-    here = spellings((result.get("host") or {}).get("addresses") or ())
+    here = normalise_names((result.get("host") or {}).get("addresses") or ())
     known = [
         address for node in (result.get("cluster") or {}).get("nodes") or () for address in node.get("addresses") or ()
     ]
-    return next((str(address) for address in known if not here.isdisjoint(spellings([address]))), "")
+    return next((str(address) for address in known if not here.isdisjoint(normalise_names([address]))), "")
 
 
 def has_quorum(cluster: Result) -> bool:
@@ -71,7 +71,7 @@ def has_quorum(cluster: Result) -> bool:
     return bool(cluster.get("state") == "full")
 
 
-def moving(cluster: Result) -> list[str]:
+def list_changing_nodes(cluster: Result) -> list[str]:
     """Return the nodes whose join or removal is unfinished: not normal in the ring, or not in both lists of nodes."""
     found = []
     for node in cluster.get("nodes") or ():
@@ -83,9 +83,9 @@ def moving(cluster: Result) -> list[str]:
     return found
 
 
-def _problem(result: Result) -> dict[str, str]:
+def _build_member_problem(result: Result) -> dict[str, str]:
     """Return why a host is not a healthy member."""
-    host = host_of(result)
+    host = read_inventory_host(result)
     membership = result.get("membership")
     if not membership:
         code = str(result.get("error_code") or "UNREACHABLE")

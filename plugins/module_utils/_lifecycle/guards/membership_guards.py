@@ -14,22 +14,23 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from ..._base.names import alike
-from ..._base.output.rerun_offers import adding
+from ..._base.names import may_be_same_node
+from ..._base.output.rerun_offers import build_offer
 from ..._base.reasons import Reason, Reasons
-from ..._base.settings.appliance import named
+from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster import quorum
-from ..._cluster.cluster_model import Cluster, Member, Party
+from ..._cluster.cluster_model import ClusterReading, Member, NodeIdentity
 from ..._cluster.own_membership import MEMBER, UNKNOWN
 from ..._cluster.parsers import versions
 from ..._cluster.parsers.kubeadm import TOKEN
-from ..._cluster.peer_results import Observations
+from ..._cluster.peer_results import PeerResults
 from . import unplanned_resets
-from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, ResetCase, role_reasons, undetermined
+from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, ResetCase, build_unknown_membership_reason, check_host_role
 
 #: etcd changes its members only while a majority of them works: https://etcd.io/docs/latest/op-guide/runtime-configuration
 IF_NODETOOL_FAILS = (
-    f"If the database is up, check {named('database_pods', 'database_container', 'nodetool', 'nodetool_login')}."
+    "If the database is up, "
+    f"check {format_appliance_keys('database_pods', 'database_container', 'nodetool', 'nodetool_login')}."
 )
 NO_REMOVAL_WITHOUT_QUORUM = (
     "Removing a node changes etcd, the database of Kubernetes, which needs more than half of its members for that. "
@@ -41,13 +42,13 @@ NO_REMOVAL_WITHOUT_QUORUM = (
 # -- reset (safety rule "never reset a member") ------------------------------------------------------------------------
 
 
-def reset_reasons(because: str, case: ResetCase) -> list[Reason]:
+def check_reset(because: str, case: ResetCase) -> list[Reason]:
     """Return the reasons against resetting this host for the given cause."""
     table = {
-        "planned": _reset_planned,
-        "removed": unplanned_resets.of_removed,
-        "own_trial": unplanned_resets.of_unaccepted,
-        "retired": unplanned_resets.of_retired,
+        "planned": _check_planned_reset,
+        "removed": unplanned_resets.check_removed_node,
+        "own_trial": unplanned_resets.check_unapproved_cluster,
+        "retired": unplanned_resets.check_retired_node,
     }
     if because not in table:
         message = f"{because!r} is not a valid reason for a reset."
@@ -55,12 +56,12 @@ def reset_reasons(because: str, case: ResetCase) -> list[Reason]:
     return table[because](case)
 
 
-def _is_planned(step: str, node: str, observations: Observations) -> bool:
+def _is_planned(step: str, node: str, observations: PeerResults) -> bool:
     """Whether this step on this node comes next in the last plan of this run."""
-    return observations.planned.name == step and alike(observations.planned.node, node)
+    return observations.planned.name == step and may_be_same_node(observations.planned.node, node)
 
 
-def _reset_planned(case: ResetCase) -> list[Reason]:
+def _check_planned_reset(case: ResetCase) -> list[Reason]:
     """Return a reason unless the plan wipes this cluster next. Another run may have put another one here since.
 
     That also holds if the plan has found no cluster here, or one whose fingerprint could not be read.
@@ -77,13 +78,13 @@ def _reset_planned(case: ResetCase) -> list[Reason]:
 # -- removal -----------------------------------------------------------------------------------------------------------
 
 
-def removal_reasons(
-    cluster: Cluster,
+def check_removal(
+    cluster: ClusterReading,
     target: Member,
-    here: Party,
+    here: NodeIdentity,
     also_dead: t.Sequence[str],
     minimum_size: int,
-    observations: Observations,
+    observations: PeerResults,
 ) -> list[Reason]:
     """Return the reasons why ``target`` may not leave ``cluster`` now, as seen by the member ``here``."""
     reasons = Reasons()
@@ -105,7 +106,7 @@ def removal_reasons(
         reasons.add(
             "QUORUM_LOST",
             f"{others_up} of the {len(others)} other nodes are up; the quorum of {size} nodes is "
-            f"{quorum.needed(size)} and that of {size - 1} is {quorum.needed(size - 1)}.",
+            f"{quorum.count_quorum_size(size)} and that of {size - 1} is {quorum.count_quorum_size(size - 1)}.",
             NO_REMOVAL_WITHOUT_QUORUM,
         )
     if not cluster.ring_known:
@@ -114,7 +115,7 @@ def removal_reasons(
             f"the database ring could not be read: {cluster.ring_problem or 'no pod could be queried'}.",
             f"Without it, the existing replicas are unknown. {IF_NODETOOL_FAILS}",
         )
-    reasons += _dead_node_reasons(others, also_dead, cluster.ring_known)
+    reasons += _check_dead_nodes(others, also_dead, cluster.ring_known)
     for member in others:
         if member.ring is not None and member.ring.is_changing:
             reasons.add(
@@ -129,18 +130,18 @@ def removal_reasons(
             "Add a node first.",
             hard=False,
         )
-    reasons += _view_reasons(cluster, observations)
+    reasons += _check_member_lists(cluster, observations)
     return reasons
 
 
-def _dead_node_reasons(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Reason]:
+def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Reason]:
     """Return reasons unless ``also_dead`` names all other nodes that are down, and none that is up."""
     reasons = Reasons()
     declared_dead = [member for member in others if _is_named(member, also_dead)]
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
     if down:
         all_dead = ",".join([member.name for member in declared_dead] + down)
-        give_up = adding("If it is permanently lost (option also_dead of the module), add", dsm_also_dead=all_dead)
+        give_up = build_offer("If it is permanently lost (option also_dead of the module), add", dsm_also_dead=all_dead)
         remedy = f"Repair it first: it rejoins when it boots. {give_up.text}."
         reasons.append(Reason("OTHER_NODE_DOWN", f"{', '.join(down)}: not healthy either.", remedy, offers=(give_up,)))
     alive = [member.name for member in declared_dead if member.up(ring_known)]
@@ -151,14 +152,14 @@ def _dead_node_reasons(others: t.Sequence[Member], also_dead: t.Sequence[str], r
 
 def _is_named(member: Member, names: t.Sequence[str]) -> bool:
     """Whether one of the names is a name, address or host id of the member, or its name with another domain."""
-    return member.answers_to(names) or any(alike(member.name, name) for name in names)
+    return member.answers_to(names) or any(may_be_same_node(member.name, name) for name in names)
 
 
-def _view_reasons(cluster: Cluster, observations: Observations) -> list[Reason]:
+def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> list[Reason]:
     """Return a reason for each member that lists other nodes, unless it reported before the last change."""
     reasons = Reasons()
     mine = {member.name for member in cluster.members}
-    for report in observations.members_of(cluster.fingerprint) if cluster.fingerprint else []:
+    for report in observations.list_member_reports(cluster.fingerprint) if cluster.fingerprint else []:
         theirs = {entry.name for entry in report.listed}
         if theirs != mine and not report.outdated:
             reasons.add(
@@ -172,7 +173,7 @@ def _view_reasons(cluster: Cluster, observations: Observations) -> list[Reason]:
 # -- joining -----------------------------------------------------------------------------------------------------------
 
 
-def join_input_reasons(
+def check_join_arguments(
     token: str | None, peer: str, own_names: t.Iterable[str], members: t.Sequence[str] = ()
 ) -> list[Reason]:
     """Return the reasons against a join that follow from its arguments alone; they never contain the token.
@@ -201,7 +202,7 @@ def join_input_reasons(
     return reasons
 
 
-def token_reasons(expires: float | None, now: float) -> list[Reason]:
+def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
     """Return a reason if the token has expired by this host's clock; soft, because the cluster's clock decides.
 
     :param expires: seconds since the epoch, None if unknown
@@ -216,17 +217,17 @@ def token_reasons(expires: float | None, now: float) -> list[Reason]:
     )
 
 
-def version_reasons(own: str | None, cluster: str | None) -> list[Reason]:
+def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
     """Return reasons if the host or the cluster is too old for disaster recovery, or if their releases differ."""
     reasons = Reasons()
     for whose, version in (("this host", own), ("the cluster", cluster)):
-        if version and versions.too_old(version):
+        if version and versions.is_unsupported_release(version):
             reasons.add(
                 "DSM_TOO_OLD",
                 f"{whose} runs DSM {version}; disaster recovery needs 3.15 or newer.",
                 "Upgrade it with the vendor's procedure first.",
             )
-    if versions.differ(own, cluster):
+    if versions.releases_differ(own, cluster):
         reasons.add(
             "VERSION",
             f"this host runs DSM {own}, the cluster runs {cluster}; the key copy is sealed for one release.",
@@ -243,7 +244,7 @@ def version_reasons(own: str | None, cluster: str | None) -> list[Reason]:
 class CreateCase:
     """The facts that decide whether a cluster may be created on a host."""
 
-    subject: Party
+    subject: NodeIdentity
     host_role: str
     membership: str
     membership_why: str
@@ -251,16 +252,16 @@ class CreateCase:
     marker: dict[str, t.Any] | None
     run_id: str
     fingerprint: str | None
-    observations: Observations
+    observations: PeerResults
 
 
-def create_reasons(case: CreateCase) -> list[Reason]:
+def check_cluster_creation(case: CreateCase) -> list[Reason]:
     """Return the reasons against creating a cluster here. An interrupted creation of the same run may continue."""
     reasons = Reasons()
     marker = case.marker or {}
     # An earlier attempt of this run has left what is on this host.
     same_run = marker.get("host") == case.subject.name and marker.get("run_id") == case.run_id
-    reasons += role_reasons(case.host_role, NEW_CLUSTER_ROLES)
+    reasons += check_host_role(case.host_role, NEW_CLUSTER_ROLES)
     if case.fingerprint and case.fingerprint == case.observations.log.production:
         reasons.add("IS_PRODUCTION", "the state on this host belongs to production.", "Check it manually.")
     if case.membership == MEMBER and not same_run:
@@ -271,14 +272,14 @@ def create_reasons(case: CreateCase) -> list[Reason]:
             "this collection, reset it because of own_trial first.",
         )
     elif case.membership == UNKNOWN and not same_run:
-        reasons.append(undetermined(case.membership_why))
+        reasons.append(build_unknown_membership_reason(case.membership_why))
     if case.state_paths and not same_run and case.membership != MEMBER:
         reasons.add(
             "DATA_PRESENT",
             f"this host holds state that is not of this run: {', '.join(case.state_paths)}.",
             "Reset it first: because of own_trial for an earlier run, because of removed for a former member.",
         )
-    for report in case.observations.members_of(None):
+    for report in case.observations.list_member_reports(None):
         is_of_this_run = same_run and report.fingerprint == case.fingerprint
         if report.lists(case.subject) and not is_of_this_run:
             reasons.add("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", REMOVE_THERE)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The causes of a reset in playbooks without a plan: the caller states why it is safe, and this verifies it. Pure.
+"""Checks a reset that no plan has decided: the caller states why it is safe, and this verifies it. Pure.
 
 Every function returns all reasons at once; an empty list means yes.
 """
@@ -11,25 +11,32 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import spellings
-from ..._base.output.playbook_commands import HOST, command
+from ..._base.names import normalise_names
+from ..._base.output.playbook_commands import HOST, format_command
 from ..._base.reasons import Reason, Reasons
 from ..._cluster import quorum
-from ..._cluster.cluster_model import Party
+from ..._cluster.cluster_model import NodeIdentity
 from ..._cluster.event_log import EventLog
 from ..._cluster.own_membership import MEMBER, UNKNOWN
-from ..._cluster.peer_results import HostReport, Observations
-from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, SET_ASIDE_ROLES, ResetCase, role_reasons, undetermined
+from ..._cluster.peer_results import HostReport, PeerResults
+from .common import (
+    NEW_CLUSTER_ROLES,
+    REMOVE_THERE,
+    SET_ASIDE_ROLES,
+    ResetCase,
+    build_unknown_membership_reason,
+    check_host_role,
+)
 
 
-def of_removed(case: ResetCase) -> list[Reason]:
+def check_removed_node(case: ResetCase) -> list[Reason]:
     """Return the reasons against wiping a host that is said to have been removed from its cluster."""
     reasons = Reasons()
     observations = case.observations
-    cluster = _left_cluster(case)
-    removal_is_recorded = observations.log.has_left(spellings((case.subject.name,)))
-    reasons += role_reasons(case.host_role, SET_ASIDE_ROLES)
-    silent = [] if removal_is_recorded else _silent_production(case, cluster)
+    cluster = _find_former_cluster(case)
+    removal_is_recorded = observations.log.has_left(normalise_names((case.subject.name,)))
+    reasons += check_host_role(case.host_role, SET_ASIDE_ROLES)
+    silent = [] if removal_is_recorded else _list_hosts_missing_production(case, cluster)
     if silent:
         reasons.add(
             "STRANDED_MEMBER",
@@ -43,7 +50,7 @@ def of_removed(case: ResetCase) -> list[Reason]:
             "STILL_MEMBER", f"this host is a member: {case.membership_why}.", "Remove it on another member first."
         )
     elif case.membership == UNKNOWN:
-        reasons.append(undetermined(case.membership_why, hard=not removal_is_recorded))
+        reasons.append(build_unknown_membership_reason(case.membership_why, hard=not removal_is_recorded))
     if observations.ledger is None:
         reasons.add(
             "LEDGER_MISSING",
@@ -52,8 +59,8 @@ def of_removed(case: ResetCase) -> list[Reason]:
             hard=False,
         )
     if not silent:
-        reasons += _majority_reasons(case.subject, observations, cluster, removal_is_recorded)
-    for report in observations.members_of(None):
+        reasons += _check_majority_reported(case.subject, observations, cluster, removal_is_recorded)
+    for report in observations.list_member_reports(None):
         # The host's own report no longer counts if its cluster was wiped later in this run.
         is_own_old_report = report.outdated and report.party.is_same_as(case.subject)
         if report.lists(case.subject) and not is_own_old_report:
@@ -71,36 +78,38 @@ def of_removed(case: ResetCase) -> list[Reason]:
     return reasons
 
 
-def _left_cluster(case: ResetCase) -> str | None:
+def _find_former_cluster(case: ResetCase) -> str | None:
     """Return the fingerprint of the cluster that this host was a node of: production, or an unaccepted recovery."""
     observations = case.observations
     if case.fingerprint and case.fingerprint == observations.log.newest:
         return case.fingerprint
-    return observations.log.production or _common_fingerprint(observations)
+    return observations.log.production or _find_common_fingerprint(observations)
 
 
-def _silent_production(case: ResetCase, cluster: str | None) -> list[str]:
+def _list_hosts_missing_production(case: ResetCase, cluster: str | None) -> list[str]:
     """Return the hosts that reached no other recorded node of production; empty if there are fewer than two.
 
     If this host is the only recorded node, it is the one that must not respond.
     """
-    if not cluster or case.fingerprint != cluster or case.observations.members_of(cluster):
+    if not cluster or case.fingerprint != cluster or case.observations.list_member_reports(cluster):
         return []
     recorded = case.observations.recorded_members(cluster)
     others = [member for member in recorded if not member.is_same_as(case.subject)]
-    places = case.observations.silent_from(others or recorded) if recorded else []
+    places = case.observations.list_hosts_cut_off_from(others or recorded) if recorded else []
     return places if len(places) > 1 else []
 
 
-def _majority_reasons(subject: Party, observations: Observations, cluster: str | None, removed: bool) -> list[Reason]:
+def _check_majority_reported(
+    subject: NodeIdentity, observations: PeerResults, cluster: str | None, removed: bool
+) -> list[Reason]:
     """Return a reason if less than a majority of the recorded members reported their state in this run.
 
     Without a recorded list, all members that the queried hosts list are used. The subject itself is not counted: its
     own state does not matter, and its removal is often recorded only after the reset. The reason is soft if the removal
     is recorded, because production may be gone by then.
     """
-    reports = observations.members_of(cluster) if cluster else []
-    members = observations.recorded_members(cluster) or _listed_by(reports)
+    reports = observations.list_member_reports(cluster) if cluster else []
+    members = observations.recorded_members(cluster) or _collect_listed_nodes(reports)
     others = [member for member in members if not member.is_same_as(subject)]
     silent = [member.name for member in others if not _has_reported(member, reports)]
     reported = len(others) - len(silent)
@@ -108,7 +117,7 @@ def _majority_reasons(subject: Party, observations: Observations, cluster: str |
         return []
     message = (
         f"{reported} of {len(others)} recorded members reported their state in this run; a majority "
-        f"({quorum.needed(len(others))}) is required"
+        f"({quorum.count_quorum_size(len(others))}) is required"
     )
     if silent:
         message += f"; no response: {', '.join(silent)}"
@@ -123,39 +132,39 @@ def _majority_reasons(subject: Party, observations: Observations, cluster: str |
     )
 
 
-def _listed_by(reports: t.Iterable[HostReport]) -> list[Party]:
+def _collect_listed_nodes(reports: t.Iterable[HostReport]) -> list[NodeIdentity]:
     """Return the nodes that the reports list. A node that an earlier report lists is not repeated."""
-    nodes: list[Party] = []
+    nodes: list[NodeIdentity] = []
     for report in reports:
         new = [node for node in report.listed if not any(map(node.is_same_as, nodes))]
         nodes += new
     return nodes
 
 
-def _has_reported(member: Party, reports: t.Iterable[HostReport]) -> bool:
+def _has_reported(member: NodeIdentity, reports: t.Iterable[HostReport]) -> bool:
     return any(member.is_same_as(report.party) for report in reports)
 
 
-def _common_fingerprint(observations: Observations) -> str | None:
+def _find_common_fingerprint(observations: PeerResults) -> str | None:
     """Return the cluster of the queried members, if all of them belong to the same one."""
-    found = {report.fingerprint for report in observations.members_of(None) if report.fingerprint}
+    found = {report.fingerprint for report in observations.list_member_reports(None) if report.fingerprint}
     return found.pop() if len(found) == 1 else None
 
 
-def of_unaccepted(case: ResetCase) -> list[Reason]:
+def check_unapproved_cluster(case: ResetCase) -> list[Reason]:
     """Return the reasons against wiping a cluster that this collection created, and that clients never used."""
     return [
-        *role_reasons(case.host_role, NEW_CLUSTER_ROLES),
-        *_marker_reasons(case),
-        *_production_reasons(case),
-        *_opened_reasons(case),
-        *_other_cluster_reasons(case),
-        *_recovery_reasons(case),
-        *_undeclared_member_reasons(case),
+        *check_host_role(case.host_role, NEW_CLUSTER_ROLES),
+        *_check_creation_marker(case),
+        *_check_not_production(case),
+        *_check_never_redirected(case),
+        *_check_not_listed_elsewhere(case),
+        *_check_recovery_wipe(case),
+        *_check_members_declared(case),
     ]
 
 
-def _production_reasons(case: ResetCase) -> list[Reason]:
+def _check_not_production(case: ResetCase) -> list[Reason]:
     """Return a reason if the cluster on this host is production, or if nothing says which cluster is production."""
     marker = case.marker or {}
     production = {case.observations.log.production, marker.get("production_fingerprint")} - {None, ""}
@@ -172,7 +181,7 @@ def _production_reasons(case: ResetCase) -> list[Reason]:
     return []
 
 
-def _opened_reasons(case: ResetCase) -> list[Reason]:
+def _check_never_redirected(case: ResetCase) -> list[Reason]:
     """Return reasons if the cluster was opened to clients, or if the host that would know has not reported."""
     reasons = Reasons()
     marker = case.marker or {}
@@ -199,31 +208,31 @@ def _opened_reasons(case: ResetCase) -> list[Reason]:
     return reasons
 
 
-def _other_cluster_reasons(case: ResetCase) -> list[Reason]:
+def _check_not_listed_elsewhere(case: ResetCase) -> list[Reason]:
     """Return a reason for each member of another cluster that lists this host as a node."""
     return [
         Reason("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", REMOVE_THERE)
-        for report in case.observations.members_of(None)
+        for report in case.observations.list_member_reports(None)
         if report.fingerprint != case.fingerprint and report.lists(case.subject)
     ]
 
 
-def _recovery_reasons(case: ResetCase) -> list[Reason]:
+def _check_recovery_wipe(case: ResetCase) -> list[Reason]:
     """Return a reason if the cluster is a recovery, and no person has approved to wipe it."""
     if not _holds_recovery(case) or case.approved:
         return []
     return Reasons.of(
         "IS_RECOVERY",
         "the cluster on this host is a recovery with restored data, not a rehearsal. Clients may already use it.",
-        f"Cancel it with abort_recovery, or continue it: {command('fail_over', dsm_confirm=HOST)}. To wipe it anyway, "
-        "set approval (by, reason) with the name of a person who knows that no client wrote to it.",
+        f"Cancel it with abort_recovery, or continue it: {format_command('fail_over', dsm_confirm=HOST)}. "
+        "To wipe it anyway, set approval (by, reason) with the name of a person who knows that no client wrote to it.",
     )
 
 
-def _undeclared_member_reasons(case: ResetCase) -> list[Reason]:
+def _check_members_declared(case: ResetCase) -> list[Reason]:
     """Return a reason if the cluster has members that the inventory does not declare as DR, spare or rollback hosts."""
-    declared = spellings((case.subject.name, *case.declared_hosts))
-    undeclared = sorted(member.name for member in _listed_members(case) if declared.isdisjoint(member.names))
+    declared = normalise_names((case.subject.name, *case.declared_hosts))
+    undeclared = sorted(member.name for member in _list_cluster_members(case) if declared.isdisjoint(member.names))
     if not undeclared:
         return []
     return Reasons.of(
@@ -244,7 +253,7 @@ def _holds_recovery(case: ResetCase) -> bool:
     return case.restored and not drill
 
 
-def _marker_reasons(case: ResetCase) -> list[Reason]:
+def _check_creation_marker(case: ResetCase) -> list[Reason]:
     """Return reasons unless a marker shows that this collection created this cluster, on this host."""
     marker = case.marker
     if marker is None:
@@ -269,18 +278,18 @@ def _marker_reasons(case: ResetCase) -> list[Reason]:
     return reasons
 
 
-def _listed_members(case: ResetCase) -> list[Party]:
+def _list_cluster_members(case: ResetCase) -> list[NodeIdentity]:
     """Return the members of the cluster on this host, as this host and the others in that cluster list them."""
     found = list(case.own_listed)
     if case.fingerprint:
-        for report in case.observations.members_of(case.fingerprint):
+        for report in case.observations.list_member_reports(case.fingerprint):
             found += report.listed
     return found
 
 
-def of_retired(case: ResetCase) -> list[Reason]:
+def check_retired_node(case: ResetCase) -> list[Reason]:
     """Return the reasons against wiping a node of an old production, which a newer generation has replaced."""
-    reasons = Reasons(role_reasons(case.host_role, ("retired",)))
+    reasons = Reasons(check_host_role(case.host_role, ("retired",)))
     log = case.observations.log
     if case.observations.ledger is None:
         reasons.add(
@@ -298,7 +307,7 @@ def of_retired(case: ResetCase) -> list[Reason]:
         )
     elif not own.get("fenced"):
         reasons.add("NOT_FENCED", "the event log does not show that the old generation was fenced.", "Fence it first.")
-    reasons += _successor_reasons(case)
+    reasons += _check_newest_generation(case)
     if not case.approved:
         reasons.add(
             "NOT_APPROVED",
@@ -308,14 +317,14 @@ def of_retired(case: ResetCase) -> list[Reason]:
     return reasons
 
 
-def _successor_reasons(case: ResetCase) -> list[Reason]:
+def _check_newest_generation(case: ResetCase) -> list[Reason]:
     """Return reasons unless the newest generation is accepted, healthy and backed up, and does without this host."""
     reasons = Reasons()
     log = case.observations.log
     newest = log.newest
     if not log.generation(newest).get("accepted"):
         reasons.add("NOT_ACCEPTED", "the event log does not show that the newer generation was accepted.", "Accept it.")
-    reports = case.observations.members_of(newest) if newest else []
+    reports = case.observations.list_member_reports(newest) if newest else []
     healthy = max((len(report.up) for report in reports), default=0)
     if healthy < 3:
         reasons.add(

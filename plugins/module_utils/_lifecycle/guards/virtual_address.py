@@ -13,27 +13,30 @@ import typing as t
 
 from ..._base import names
 from ..._base.reasons import Reason
-from ..._base.settings.appliance import DERIVED_CONFIG, named
+from ..._base.settings.appliance import DERIVED_CONFIG, format_appliance_keys
 
 CODE = "CONFIG_HAS_SERVICE_ADDRESS"
-_IF_NOT_TAKEN = f"If no node takes the address from this file, set {named('virtual_address')} to false"
+_IF_NOT_TAKEN = f"If no node takes the address from this file, set {format_appliance_keys('virtual_address')} to false"
 REMEDY = (
-    f"set {named('recovery_address')} to a free address at the DR site, or replace the address in the file that "
-    f"{named('recovery_config_path')} names (docs/appliance.md). {_IF_NOT_TAKEN}"
+    f"set {format_appliance_keys('recovery_address')} to a free address at the DR site, "
+    "or replace the address in the file that "
+    f"{format_appliance_keys('recovery_config_path')} names (docs/appliance.md). {_IF_NOT_TAKEN}"
 )
 _REMEDY_FOR_DERIVED = (
-    f"check that {named('recovery_address')} is a free address at the DR site, and delete that file: the next run "
-    f"makes it again (docs/appliance.md). {_IF_NOT_TAKEN}"
+    f"check that {format_appliance_keys('recovery_address')} is a free address at the DR site, and delete that file: "
+    f"the next run makes it again (docs/appliance.md). {_IF_NOT_TAKEN}"
 )
 
 
-def reasons(path: str, in_config: t.Iterable[str], service: t.Iterable[str], nodes: t.Iterable[str]) -> list[Reason]:
+def check_service_address(
+    path: str, in_config: t.Iterable[str], service: t.Iterable[str], nodes: t.Iterable[str]
+) -> list[Reason]:
     """Return a reason against creating a cluster from a file.
 
     :param service: the addresses that clients use
     :param nodes: addresses of nodes. If the service name leads to them, it has no virtual address.
     """
-    taken = sorted(names.spellings(in_config) & names.spellings(service) - names.spellings(nodes))
+    taken = sorted(names.normalise_names(in_config) & names.normalise_names(service) - names.normalise_names(nodes))
     message = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
     message += ". In production's subnet, that can cut off its clients although the node is isolated"
     remedy = _REMEDY_FOR_DERIVED if path == DERIVED_CONFIG else REMEDY

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Asks a host everything that shows whether the guesses about appliances hold. Changes nothing.
+"""Collects the facts from a host that show whether the assumptions about appliances hold. Changes nothing.
 
 People send the answers back, so they only have what is known to be harmless. That part stays as the tools printed it,
 so that it can be replayed through the parsers.
@@ -15,10 +15,10 @@ import re
 import typing as t
 
 from ..._api import health
-from ..._api.client import Api, Endpoint
+from ..._api.client import ApiClient, ApiEndpoint
 from ..._base import names
 from ..._base.errors import DsmError, TimedOut
-from ..._base.module import Shell
+from ..._base.module import ModuleContext
 from ..._base.parsers import certificate
 from ..._base.settings import appliance_redaction
 from ..._base.settings.appliance import ASSUMED, Appliance
@@ -54,31 +54,31 @@ _LONGEST = 500_000
 _PATIENCE = (1, 3)
 
 
-class Survey:
+class ApplianceSurvey:
     """Body of ``appliance_info``."""
 
-    def __init__(self, shell: Shell) -> None:
+    def __init__(self, shell: ModuleContext) -> None:
         self._shell = shell
         self._params = shell.params
         self._settings = shell.appliance
-        self._host = shell.host_identity()
+        self._host = shell.read_host_identity()
         self._timed_out: set[str] = set()
 
-    def answers(self) -> Answer:
+    def collect_answers(self) -> Answer:
         """Return all answers of this host."""
-        system = re.search(r'^PRETTY_NAME="?([^"\n]*)', disk_survey.text_of("/etc/os-release"), re.MULTILINE)
+        system = re.search(r'^PRETTY_NAME="?([^"\n]*)', disk_survey.read_file_start("/etc/os-release"), re.MULTILINE)
         found = {
             "host": self._host.name,
             "system": system.group(1) if system else "",
             "python": self._host.python,
             "root": os.geteuid() == 0,
-            "umask": output_redaction.of_umask(self._run("sh", "-c", "umask")["stdout"]),
+            "umask": output_redaction.parse_umask(self._run("sh", "-c", "umask")["stdout"]),
             "addresses": self._host.every_address,
             "interfaces": self._run("ip", "-o", "addr", "show")["stdout"],
-            "file_systems": disk_survey.file_systems(),
+            "file_systems": disk_survey.read_file_system_types(),
             "installed": self._run("sh", "-c", "command -v sdkms-cluster")["rc"] == 0,
             "is_store": os.path.isdir(self._params["store_path"]),
-            "deliveries": {path: disk_survey.deliveries(path) for path in self._params["deliveries"]},
+            "deliveries": {path: disk_survey.list_deliveries(path) for path in self._params["deliveries"]},
         }
         of_node = self._of_node() if found["installed"] else {}
         return {**found, **of_node, "timed_out": sorted(self._timed_out)}
@@ -86,14 +86,16 @@ class Survey:
     def _of_node(self) -> Answer:
         paths = self._settings.cluster_paths
         found: Answer = {
-            "state": local_node.files_of(local_node.cluster_files(paths)),
-            "files": sorted({path for top in (*paths, *disk_survey.DATA_ROOTS[:1]) for path in disk_survey.below(top)}),
-            "data": disk_survey.data_directories(paths),
-            "vendor_programs": disk_survey.names_in(VENDOR_DIRECTORY),
-            "login_variables": disk_survey.login_variables(),
-            **disk_survey.configs([self._params["config_path"], self._settings.recovery_config_path]),
+            "state": local_node.flatten_cluster_files(local_node.find_cluster_files(paths)),
+            "files": sorted(
+                {path for top in (*paths, *disk_survey.DATA_ROOTS[:1]) for path in disk_survey.list_paths_below(top)}
+            ),
+            "data": disk_survey.find_data_directories(paths),
+            "vendor_programs": disk_survey.list_directory(VENDOR_DIRECTORY),
+            "login_variables": disk_survey.read_login_variables(),
+            **disk_survey.find_config_files([self._params["config_path"], self._settings.recovery_config_path]),
         }
-        if local_node.present_state([self._params["kubeconfig"]]):
+        if local_node.select_paths_with_files([self._params["kubeconfig"]]):
             return {**found, **self._of_member()}
         if not found["state"] and not any(found["data"].values()):
             found["help"] = {name: self._help(name) for name in vendor_help.ALWAYS}
@@ -103,7 +105,7 @@ class Survey:
     def _help(self, *command: str) -> str:
         """Only for a host without a cluster: it is not known that the commands do nothing else with ``--help``."""
         answer = self._run("sdkms-cluster", *command, "--help")
-        return "" if answer["rc"] is None else output_redaction.of_help(answer["stdout"] + answer["stderr"])
+        return "" if answer["rc"] is None else output_redaction.redact_help(answer["stdout"] + answer["stderr"])
 
     def _of_member(self) -> Answer:
         found: Answer = {"kubectl": {"nodes": self._get("nodes")}}
@@ -114,7 +116,7 @@ class Survey:
             found["kubectl"]["cronjobs"] = self._get("cronjobs")
             columns = "custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name"
             listed = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)
-            found["secret_names"] = output_redaction.of_names(listed["stdout"][:_LONGEST])
+            found["secret_names"] = output_redaction.redact_kubectl_names(listed["stdout"][:_LONGEST])
         try:
             workloads = Workloads(found["kubectl"]["pods"]["stdout"])
             members = kubectl.parse_nodes(found["kubectl"]["nodes"]["stdout"])
@@ -124,10 +126,10 @@ class Survey:
         me = next(
             (member for member in members if member.answers_to([self._host.name, *self._host.addresses])), members[0]
         )
-        database = [pod for pod in workloads.of(DATABASE, settings) if pod.ready]
+        database = [pod for pod in workloads.select_pods(DATABASE, settings) if pod.ready]
         if database:
             found.update(self._of_database(min(database, key=lambda pod: pod.node != me.name), workloads))
-        ports = [port for pod in workloads.of(BACKEND, settings) for port in workloads.api_ports(pod)]
+        ports = [port for pod in workloads.select_pods(BACKEND, settings) for port in workloads.api_ports(pod)]
         address = self._params["api_address"] or next(iter(me.addresses), me.name)
         return {**found, **self._of_api(address, ports, [member.name for member in members])}
 
@@ -138,8 +140,8 @@ class Survey:
         attempts: list[Answer] = []
         for settings in self._nodetool_settings(pod, workloads, attempts):
             tried = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
-            words = pod_roles.nodetool_in(pod, settings)
-            attempts.append({**appliance_redaction.shown(tried), **self._nodetool(words, "status")})
+            words = pod_roles.build_nodetool_arguments(pod, settings)
+            attempts.append({**appliance_redaction.redact_settings(tried), **self._nodetool(words, "status")})
             if attempts[-1]["rc"] == 0:
                 others = ("version", "describecluster", "tablestats") if self._params["thorough"] else ()
                 return {"attempts": attempts, "nodetool": {name: self._nodetool(words, name) for name in others}}
@@ -147,7 +149,7 @@ class Survey:
 
     def _nodetool(self, words: t.Sequence[str], command: str) -> Answer:
         answer = self._kubectl(*words, command)
-        return {**answer, "stdout": output_redaction.of_nodetool(command, answer["stdout"][:_LONGEST])}
+        return {**answer, "stdout": output_redaction.redact_nodetool_output(command, answer["stdout"][:_LONGEST])}
 
     def _nodetool_settings(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
         """Yield settings to try. Each depends on the error of the last of the ``attempts``."""
@@ -155,14 +157,18 @@ class Survey:
             given = self._settings._replace(database_container=container)
             yield given
             is_likely = container or len(workloads.containers(pod)) < 2
-            searched = self._kubectl(*pod_roles.in_container(pod, container), "sh", "-c", SEARCH) if is_likely else {}
+            searched = (
+                self._kubectl(*pod_roles.build_exec_arguments(pod, container), "sh", "-c", SEARCH) if is_likely else {}
+            )
             lines = [line.split() for line in searched.get("stdout", "").splitlines()]
             programs = [(words[1],) for words in lines if len(words) == 2 and words[0] == "program"]
             logins = [("-u", words[2], "-pwf", words[1]) for words in lines if len(words) == 3 and words[0] == "login"]
             for program in dict.fromkeys([given.nodetool, ASSUMED.nodetool, *programs]):
                 if program != given.nodetool:
                     yield given._replace(nodetool=program)
-                if "nodetool_login" in pod_roles.causes(attempts[-1]["stderr"] + attempts[-1]["stdout"]):
+                if "nodetool_login" in pod_roles.find_keys_causing_error(
+                    attempts[-1]["stderr"] + attempts[-1]["stdout"]
+                ):
                     yield from (given._replace(nodetool=program, nodetool_login=login) for login in logins)
 
     # -- the API ------------------------------------------------------------------------------------------------------
@@ -171,9 +177,9 @@ class Survey:
         """Return the port of the API, its certificates, and where its name leads."""
         ports: list[Answer] = []
         for port in dict.fromkeys([self._settings.api_port, *_USUAL_PORTS, *of_pods]):
-            endpoint = Endpoint(address, port, self._params["api_host"])
+            endpoint = ApiEndpoint(address, port, self._params["api_host"])
             for factor in _PATIENCE:
-                answer = Api(endpoint, self._params["ca_path"], 5.0 * factor, self._params["ca_pem"]).ask_health(
+                answer = ApiClient(endpoint, self._params["ca_path"], 5.0 * factor, self._params["ca_pem"]).ask_health(
                     "plain"
                 )
                 if answer.failure != "timeout":
@@ -187,16 +193,16 @@ class Survey:
 
     def _of_service(self, address: str, port: int, nodes: t.Sequence[str]) -> Answer:
         unnamed = self._certificates(address, port, "-noservername")
-        shown = (name for name in certified_names(unnamed) if "." in name and "*" not in name)
+        shown = (name for name in read_certificate_names(unnamed) if "." in name and "*" not in name)
         others = (
             shown_name
             for shown_name in shown
-            if not names.address(shown_name) and not names.matching(shown_name, nodes)
+            if not names.parse_address(shown_name) and not names.find_matching_names(shown_name, nodes)
         )
         name = self._params["api_host"] or next(others, "")
         if not name:
             return {"certificates": {"": unnamed}}
-        addresses = local_node.resolve(name)
+        addresses = local_node.resolve_host_name(name)
         tried = dict.fromkeys([self._settings.port_of_service, port, ASSUMED.api_port] if addresses else ())
         open_port = next(
             (candidate for candidate in tried if local_node.try_connection(name, candidate).outcome == "open"), None
@@ -224,7 +230,11 @@ class Survey:
             return answer
         if answer["rc"] == 0:
             return {**answer, "stderr": ""}
-        return {**answer, "stdout": "", "stderr": output_redaction.of_error(f"{answer['stderr']}\n{answer['stdout']}")}
+        return {
+            **answer,
+            "stdout": "",
+            "stderr": output_redaction.redact_error(f"{answer['stderr']}\n{answer['stdout']}"),
+        }
 
     def _run(self, *argv: str, environ: t.Mapping[str, str] | None = None) -> Answer:
         """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
@@ -248,9 +258,9 @@ class Survey:
         return {"rc": None, "stdout": "", "stderr": f"{command} timed out"}
 
 
-def certified_names(pems: t.Sequence[str]) -> tuple[str, ...]:
+def read_certificate_names(pems: t.Sequence[str]) -> tuple[str, ...]:
     """Return the names in the first of these certificates."""
     try:
-        return certificate.read(ca_fingerprint.der_of(pems[0])).names
+        return certificate.parse_certificate(ca_fingerprint.convert_pem_to_der(pems[0])).names
     except (IndexError, ValueError):
         return ()

@@ -14,7 +14,7 @@ from ..backup_config_rules import SECRET
 from ..derived_config import BACKUP_BLOCKS
 
 
-class Section(t.NamedTuple):
+class ConfigSection(t.NamedTuple):
     """A top-level block."""
 
     key: str
@@ -23,57 +23,63 @@ class Section(t.NamedTuple):
 
 
 #: The sections of a file, except for those about backups, which a recovery replaces. Empty if it cannot be read.
-Outline = t.Tuple[Section, ...]
+Outline = t.Tuple[ConfigSection, ...]
 
 
-def outline(text: str) -> Outline:
+def build_outline(text: str) -> Outline:
     """Return the outline of a text, sorted by keys."""
-    lines = text_encoding.lines(text)
+    lines = text_encoding.split_lines(text)
     text = "\n".join(lines)
     try:
-        blocks = config_yaml.blocks(text)
-        digests = config_yaml.digests_besides(config_addresses.masked(text), BACKUP_BLOCKS, SECRET)
+        blocks = config_yaml.parse_top_level_blocks(text)
+        digests = config_yaml.hash_other_blocks(config_addresses.mask_addresses(text), BACKUP_BLOCKS, SECRET)
     except config_yaml.ConfigTextError:
         return ()
     sections = []
     for block in blocks:
         if block.key in digests:
-            addresses = config_addresses.in_order("\n".join(lines[block.start : block.end]))
-            sections.append(Section(block.key, digests[block.key], tuple(addresses)))
+            addresses = config_addresses.list_address_mentions("\n".join(lines[block.start : block.end]))
+            sections.append(ConfigSection(block.key, digests[block.key], tuple(addresses)))
     return tuple(sorted(sections))
 
 
-def as_result(sections: Outline) -> list[dict[str, t.Any]]:
+def serialise_outline(sections: Outline) -> list[dict[str, t.Any]]:
     """Return an outline as plain values."""
     return [{**section._asdict(), "addresses": list(section.addresses)} for section in sections]
 
 
-def from_result(sections: t.Iterable[t.Mapping[str, t.Any]]) -> Outline:
-    """Return the outline that :func:`as_result` has written."""
-    return tuple(Section(section["key"], section["digest"], tuple(section["addresses"])) for section in sections)
+def read_outline(sections: t.Iterable[t.Mapping[str, t.Any]]) -> Outline:
+    """Return the outline that :func:`serialise_outline` has written."""
+    return tuple(ConfigSection(section["key"], section["digest"], tuple(section["addresses"])) for section in sections)
 
 
-def addresses_of(sections: Outline) -> frozenset[str]:
+def list_addresses(sections: Outline) -> frozenset[str]:
     """Return all addresses, without prefix lengths."""
-    return frozenset(config_addresses.bare(mention) for section in sections for mention in section.addresses)
+    return frozenset(
+        config_addresses.strip_prefix_length(mention) for section in sections for mention in section.addresses
+    )
 
 
-def with_address(sections: Outline, old: str, new: str) -> Outline:
+def replace_address(sections: Outline, old: str, new: str) -> Outline:
     """Return the outline that a file has after one address has taken the place of another."""
 
     def afterwards(mention: str) -> str:
-        return config_addresses.in_place_of(mention, new) if config_addresses.bare(mention) == old else mention
+        return (
+            config_addresses.build_replacement_address(mention, new)
+            if config_addresses.strip_prefix_length(mention) == old
+            else mention
+        )
 
     return tuple(section._replace(addresses=tuple(map(afterwards, section.addresses))) for section in sections)
 
 
-def differing(first: Outline, second: Outline, is_meant: t.Callable[[str, str], bool]) -> list[str]:
+def list_differing_sections(first: Outline, second: Outline, is_meant: t.Callable[[str, str], bool]) -> list[str]:
     """Return the keys of the sections that differ, or that only one of two files has.
 
     :param is_meant: whether the first file may have one address where the second has another
     """
 
-    def are_alike(one: Section, other: Section) -> bool:
+    def are_alike(one: ConfigSection, other: ConfigSection) -> bool:
         has_same_shape = one.digest == other.digest and len(one.addresses) == len(other.addresses)
         pairs = zip(one.addresses, other.addresses)
         return has_same_shape and all(ours == theirs or is_meant(ours, theirs) for ours, theirs in pairs)

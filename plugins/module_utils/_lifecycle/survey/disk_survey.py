@@ -40,15 +40,15 @@ _PLAIN_PATH = re.compile(r"[\w./-]+", re.ASCII)
 _SETTING = re.compile(r"[A-Za-z_][A-Za-z_.-]{0,40}[0-9]{0,3}[A-Za-z_]{0,30}")
 
 
-def text_of(path: str) -> str:
+def read_file_start(path: str) -> str:
     """Return the beginning of a text file, or an empty text."""
     try:
-        return text_encoding.decode(small_files.beginning_of(path).data)
+        return text_encoding.decode_text(small_files.read_file_beginning(path).data)
     except OSError:
         return ""
 
 
-def names_in(directory: str) -> list[str]:
+def list_directory(directory: str) -> list[str]:
     """Return the names in a directory."""
     try:
         return sorted(os.listdir(directory))
@@ -56,13 +56,13 @@ def names_in(directory: str) -> list[str]:
         return []
 
 
-def below(top: str, most: int = _MOST_LISTED) -> list[str]:
+def list_paths_below(top: str, most: int = _MOST_LISTED) -> list[str]:
     """Return the paths below a directory, the shallow ones first. Links are not followed."""
     found: list[str] = []
     waiting = collections.deque([(top, 1)])
     while waiting and len(found) < most:
         directory, depth = waiting.popleft()
-        for name in names_in(directory):
+        for name in list_directory(directory):
             path = os.path.join(directory, name)
             found.append(path)
             is_directory = os.path.isdir(path) and not os.path.islink(path)
@@ -71,92 +71,92 @@ def below(top: str, most: int = _MOST_LISTED) -> list[str]:
     return found[:most]
 
 
-def data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
+def find_data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
     """Return the directories that have the commit log of a ``database``, and those with a member of ``etcd``."""
-    paths = sorted({path for top in (*also, *DATA_ROOTS) for path in below(top, _MOST_SEARCHED)})
-    logs = [path for path in paths if path.endswith("/commitlog") and names_in(path)]
-    members = [path for path in paths if path.endswith("/member") and {"snap", "wal"} & set(names_in(path))]
+    paths = sorted({path for top in (*also, *DATA_ROOTS) for path in list_paths_below(top, _MOST_SEARCHED)})
+    logs = [path for path in paths if path.endswith("/commitlog") and list_directory(path)]
+    members = [path for path in paths if path.endswith("/member") and {"snap", "wal"} & set(list_directory(path))]
     return {"database": list(map(os.path.dirname, logs)), "etcd": list(map(os.path.dirname, members))}
 
 
-def configs(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
+def find_config_files(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
     """Return facts about the named files and about others that are called ``config.yaml``, as ``configs``.
 
     Those of ordinary users are not read. ``configs_of_users`` has their paths.
     """
-    paths = (path for top in CONFIG_ROOTS for path in below(top, _MOST_SEARCHED))
+    paths = (path for top in CONFIG_ROOTS for path in list_paths_below(top, _MOST_SEARCHED))
     others = [path for path in paths if _CONFIG.search(path) and path not in named]
     trusted = [path for path in others if config_trust.is_trusted_place(path)]
     of_users = [path for path in others if path not in trusted and _PLAIN_PATH.fullmatch(path)]
-    read = [_config(path, is_named=True) for path in dict.fromkeys(named) if path]
-    read += [_config(path, is_named=False) for path in trusted[:_MOST_LISTED]]
+    read = [_read_config_facts(path, is_named=True) for path in dict.fromkeys(named) if path]
+    read += [_read_config_facts(path, is_named=False) for path in trusted[:_MOST_LISTED]]
     return {"configs": [facts for facts in read if facts], "configs_of_users": of_users[:_MOST_LISTED]}
 
 
-def _config(path: str, is_named: bool) -> dict[str, t.Any]:
+def _read_config_facts(path: str, is_named: bool) -> dict[str, t.Any]:
     """Return facts about a file, or none if it cannot be a ``config.yaml`` of DSM."""
     try:
-        file = small_files.beginning_of(path)
-        text = config_file.text_of(path, file.data)
+        file = small_files.read_file_beginning(path)
+        text = config_file.decode_config_text(path, file.data)
     except (OSError, DsmError):
         return {}
-    is_trusted = is_named or config_trust.is_of_administrators(file.status)
-    return {"path": path, **_facts(text)} if is_trusted and file.is_whole else {}
+    is_trusted = is_named or config_trust.is_owned_by_administrator(file.status)
+    return {"path": path, **_parse_config_facts(text)} if is_trusted and file.is_whole else {}
 
 
-def _facts(text: str) -> dict[str, t.Any]:
-    addresses = config_addresses.addresses_in(text)
+def _parse_config_facts(text: str) -> dict[str, t.Any]:
+    addresses = config_addresses.list_distinct_addresses(text)
     try:
-        sections = config_yaml.read_all(text)
+        sections = config_yaml.read_all_blocks(text)
     except config_yaml.ConfigTextError as error:
         return {"addresses": addresses, "keys": [], "backups": {}, "unreadable_line": error.line}
     of_backups = {key: sections.get(key) for key in backup_config_rules.BLOCKS.values()}
-    backups = {key: {"scp": _destination(block)} for key, block in of_backups.items() if block is not None}
-    return {"addresses": addresses, "keys": list(_keys(sections)), "backups": backups}
+    backups = {key: {"scp": _read_scp_destination(block)} for key, block in of_backups.items() if block is not None}
+    return {"addresses": addresses, "keys": list(_list_setting_names(sections)), "backups": backups}
 
 
-def _destination(block: t.Mapping[str, t.Any]) -> dict[str, str]:
+def _read_scp_destination(block: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Return where a backup section delivers to by SCP."""
-    scp = (backup_config_rules.shown(block) or {}).get("scp")
+    scp = (backup_config_rules.redact_block(block) or {}).get("scp")
     if not isinstance(scp, dict):
         return {}
     return {key: str(scp[key]) for key in _DESTINATION if key in scp}
 
 
-def _keys(block: t.Mapping[str, t.Any], above: str = "") -> t.Iterator[str]:
+def _list_setting_names(block: t.Mapping[str, t.Any], above: str = "") -> t.Iterator[str]:
     """Yield the names of the settings in a block, with dots between their levels."""
     for key, value in block.items():
         if not _SETTING.fullmatch(key):
             continue
         yield above + key
         if isinstance(value, dict) and not backup_config_rules.SECRET.search(key):
-            yield from _keys(value, f"{above}{key}.")
+            yield from _list_setting_names(value, f"{above}{key}.")
 
 
-def login_variables() -> dict[str, str]:
+def read_login_variables() -> dict[str, str]:
     """Return ``KUBECONFIG`` if people get it when they log in. Other variables may be secrets."""
-    scripts = [path for named in LOGIN_SCRIPTS for path in (named, *below(named))]
-    found = next(filter(None, (_KUBECONFIG.search(text_of(path)) for path in scripts)), None)
+    scripts = [path for named in LOGIN_SCRIPTS for path in (named, *list_paths_below(named))]
+    found = next(filter(None, (_KUBECONFIG.search(read_file_start(path)) for path in scripts)), None)
     return {"KUBECONFIG": found.group(1)} if found else {}
 
 
-def deliveries(directory: str) -> list[dict[str, t.Any]] | None:
+def list_deliveries(directory: str) -> list[dict[str, t.Any]] | None:
     """Return name, size and time of the newest entries of a directory, or None if the host does not have it."""
     if not os.path.isdir(directory):
         return None
     found: list[dict[str, t.Any]] = []
-    for name in names_in(directory):
+    for name in list_directory(directory):
         with contextlib.suppress(OSError):
             status = os.lstat(os.path.join(directory, name))
-            parts = names_in(os.path.join(directory, name))[:20] if stat.S_ISDIR(status.st_mode) else None
+            parts = list_directory(os.path.join(directory, name))[:20] if stat.S_ISDIR(status.st_mode) else None
             found.append(
                 {"name": ascii(name)[1:-1], "bytes": status.st_size, "time": int(status.st_mtime), "parts": parts}
             )
     return sorted(found, key=lambda entry: int(entry["time"]))[-_MOST_LISTED:]
 
 
-def file_systems() -> dict[str, str]:
+def read_file_system_types() -> dict[str, str]:
     """Return the type of each mounted file system, without those of the kernel and of containers."""
-    mounts = (line.split() for line in text_of("/proc/mounts").splitlines())
+    mounts = (line.split() for line in read_file_start("/proc/mounts").splitlines())
     hidden = re.compile(r"/(proc|sys|dev|run|snap|var/lib/(kubelet|docker|containerd|containers))(/|$)")
     return {words[1]: words[2] for words in mounts if len(words) > 2 and not hidden.match(words[1])}

@@ -19,19 +19,21 @@ STORE_KEY = r'^restrict,expiry-time="\d+",command="(internal-sftp" |.*/kmsops-sf
 _MOST_BYTES = 1 << 20
 
 
-def store_keys() -> list[str]:
+def list_store_key_files() -> list[str]:
     """Return the files that still let the store in, because the run that copied a backup was killed."""
-    noted = text_encoding.decode(_head(STORE_KEY_NOTE)).splitlines()
-    return [path for path in noted if re.search(STORE_KEY, text_encoding.decode(_head(path)), re.MULTILINE)]
+    noted = text_encoding.decode_text(_read_file_start(STORE_KEY_NOTE)).splitlines()
+    return [
+        path for path in noted if re.search(STORE_KEY, text_encoding.decode_text(_read_file_start(path)), re.MULTILINE)
+    ]
 
 
 def has_plain_secrets(path: str) -> bool:
     """Return whether the file for production's Kubernetes secrets exists, and is not encrypted."""
-    head = _head(path)
+    head = _read_file_start(path)
     return bool(head.strip()) and not is_encrypted(head)
 
 
-def _head(path: str) -> bytes:
+def _read_file_start(path: str) -> bytes:
     """Return the beginning of a regular file, or nothing."""
     try:
         if not os.path.isfile(path):

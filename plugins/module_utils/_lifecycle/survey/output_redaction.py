@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps of what tools print only the parts that are known to be harmless, for the answers that people send back. Pure.
+"""Redacts the output of tools to the parts that are known to be harmless, for the answers of a survey. Pure.
 
 Programs repeat their variables and arguments in notices, errors and help texts. Java does so each time that it starts.
 """
@@ -70,19 +70,19 @@ _PLACEHOLDER = re.compile(r"[A-Z_/:.]+|<[a-z_/-]+>")
 _KNOWN_WORDS = ("usage:", "sdkms-cluster", "create", "join", "remove", "reset", "options")
 
 
-def of_error(text: str) -> str:
+def redact_error(text: str) -> str:
     """Return the known phrases in what a failed command has printed."""
     phrases = dict.fromkeys(_KNOWN_ERRORS.findall(text))
     return " ... ".join([*phrases, LEFT_OUT]) if text.strip() else ""
 
 
-def of_nodetool(command: str, text: str) -> str:
+def redact_nodetool_output(command: str, text: str) -> str:
     """Return the output of nodetool. A line that is not known stays without its content, and so stays unknown."""
     known = re.compile("|".join(_NODETOOL_LINES[command]))
-    return "\n".join(line if known.fullmatch(line.strip()) else _emptied(line) for line in text.split("\n"))
+    return "\n".join(line if known.fullmatch(line.strip()) else _redact_line(line) for line in text.split("\n"))
 
 
-def _emptied(line: str) -> str:
+def _redact_line(line: str) -> str:
     label = _LABEL.match(line)
     kept = label[0] if label else ""
     has_more = bool(line[len(kept) :].strip())
@@ -91,28 +91,28 @@ def _emptied(line: str) -> str:
     return f"{kept} {LEFT_OUT}" if kept.strip() else f"{kept}{LEFT_OUT}"
 
 
-def of_names(text: str) -> str:
+def redact_kubectl_names(text: str) -> str:
     """Return the lines of kubectl that have a namespace and a name."""
     return "".join(f"{line}\n" for line in text.splitlines() if _NAMES_IN_KUBERNETES.fullmatch(line))
 
 
-def of_umask(text: str) -> str:
+def parse_umask(text: str) -> str:
     """Return the mask that a shell has printed last, or an empty text."""
     last = text.strip().rpartition("\n")[2]
     return last if re.fullmatch(r"[0-7]{3,4}", last) else ""
 
 
-def of_help(text: str) -> str:
+def redact_help(text: str) -> str:
     """Return the usage in a help, and the names of the options after it. Descriptions may quote default values."""
     usage = _USAGE.search(text)
-    paragraphs = [_WORD_OF_USAGE.sub(_word_of_usage, usage[0])] if usage else []
+    paragraphs = [_WORD_OF_USAGE.sub(_redact_usage_word, usage[0])] if usage else []
     options = dict.fromkeys(_OPTION.findall(_USAGE.sub("", text, 1)))
     if options:
         paragraphs.append(f"options: {' '.join(options)}")
     return "\n\n".join(paragraphs)
 
 
-def _word_of_usage(found: re.Match[str]) -> str:
+def _redact_usage_word(found: re.Match[str]) -> str:
     word = found[0]
     if word.lower() in _KNOWN_WORDS or _OPTION.fullmatch(word) or _PLACEHOLDER.fullmatch(word):
         return word

@@ -30,7 +30,7 @@ _IN_BRACKETS = re.compile(r"\[[^\[\]]*\]|\([^()]*\)")
 _OPTION = re.compile(r"(?<!\S)(--[a-z][a-z0-9-]*)(?:[ =]+([A-Z<{]\S*))?")
 
 
-class Option(t.NamedTuple):
+class RequiredOption(t.NamedTuple):
     """An option that a command needs. ``value`` is what the help calls its value, if it has one."""
 
     name: str
@@ -47,28 +47,28 @@ class Option(t.NamedTuple):
         return f"{self.name} {self.value}".rstrip()
 
 
-def usage(command: str, text: str) -> str:
+def parse_usage(command: str, text: str) -> str:
     """Return the usage of a command as one line, or an empty text if the help is not about it."""
     found = _USAGE.search(text)
     words = found.group(1).split() if found else []
     return " ".join(words) if command in words else ""
 
 
-def offers(text: str, option: str) -> bool:
+def mentions_option(text: str, option: str) -> bool:
     """Whether a help mentions an option."""
     return re.search(rf"(?<![\w-]){re.escape(option)}(?![\w-])", text) is not None
 
 
-def lacking(command: str, text: str, given: t.Iterable[str]) -> list[Option]:
+def list_missing_options(command: str, text: str, given: t.Iterable[str]) -> list[RequiredOption]:
     """Return the options that a command needs by its help, and that neither it always gets nor ``given`` has."""
-    required = usage(command, text)
+    required = parse_usage(command, text)
     if not required:
         return []
     while _IN_BRACKETS.search(required):
         required = _IN_BRACKETS.sub("", required)
     present = {*ALWAYS[command], *(word.partition("=")[0] for word in given)}
-    needed = {name: Option(name, value) for name, value in _OPTION.findall(required)}
+    needed = {name: RequiredOption(name, value) for name, value in _OPTION.findall(required)}
     if present.isdisjoint((*_WITHOUT_PROMPTS, "-y")):
-        for name in [option for option in _WITHOUT_PROMPTS if offers(text, option)][:1]:
-            needed[name] = Option(name)
+        for name in [option for option in _WITHOUT_PROMPTS if mentions_option(text, option)][:1]:
+            needed[name] = RequiredOption(name)
     return [option for name, option in needed.items() if name not in present]

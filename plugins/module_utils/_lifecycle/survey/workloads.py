@@ -13,7 +13,7 @@ import json
 import re
 import typing as t
 
-from ..._base.output.tables import grouped
+from ..._base.output.tables import group_by_key
 from ..._base.settings.appliance import Appliance
 from ..._cluster.cluster_model import BACKEND, DATABASE, DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, Pod
 from ..._cluster.parsers import kubectl, pod_roles
@@ -91,18 +91,18 @@ class Workloads:
         self._specs = {(pod.namespace, pod.name): item.get("spec") or {} for pod, item in pairs}
         self._pods = [pod for pod in kubectl.parse_pods(text) if pod.node]
 
-    def of(self, role: str, settings: Appliance) -> list[Pod]:
+    def select_pods(self, role: str, settings: Appliance) -> list[Pod]:
         """Return the pods of the database or of the back end."""
-        return [pod for pod in pod_roles.of_members(self._pods, settings) if pod.app == role]
+        return [pod for pod in pod_roles.select_dsm_pods(self._pods, settings) if pod.app == role]
 
     def recognised(self, settings: Appliance) -> Appliance:
         """Return the settings with the namespace, the names and the label that DSM seems to have."""
         anywhere = settings._replace(namespace="")
         pattern, namespace = self._database(anywhere)
         found = anywhere._replace(database_pods=pattern)
-        is_ambiguous = len({pod.namespace for pod in self.of(DATABASE, found)}) > 1
+        is_ambiguous = len({pod.namespace for pod in self.select_pods(DATABASE, found)}) > 1
         found = found._replace(namespace=namespace if is_ambiguous or settings.namespace else "")
-        return found if self.of(BACKEND, found) else found._replace(backend_label=self._backend(found))
+        return found if self.select_pods(BACKEND, found) else found._replace(backend_label=self._backend(found))
 
     def containers(self, pod: Pod) -> list[str]:
         """Return the names of the containers of a pod, those that look like the database first."""
@@ -126,10 +126,12 @@ class Workloads:
 
     def _database(self, settings: Appliance) -> tuple[str, str]:
         """Return pattern and namespace of the database: what is on most nodes, and of those what is set already."""
-        nodes = grouped(((settings.database_pods, pod.namespace), str(pod.node)) for pod in self.of(DATABASE, settings))
+        nodes = group_by_key(
+            ((settings.database_pods, pod.namespace), str(pod.node)) for pod in self.select_pods(DATABASE, settings)
+        )
         alike = (pod for pod in self._pods if DATABASE in pod.name or any(map(_is_database, self._containers(pod))))
         numbered = ((pod, re.fullmatch(r"([a-z0-9-]+)-[0-9]+", pod.name)) for pod in alike)
-        others = grouped(((f"{name[1]}-[0-9]+", pod.namespace), str(pod.node)) for pod, name in numbered if name)
+        others = group_by_key(((f"{name[1]}-[0-9]+", pod.namespace), str(pod.node)) for pod, name in numbered if name)
         candidates = [*nodes.items(), *others.items()]
         with_backend = {pod.namespace for pod in self._pods if self._is_of_dsm(pod)}
         best = max(
@@ -139,7 +141,7 @@ class Workloads:
 
     def _backend(self, settings: Appliance) -> str:
         """Return the label of the pods that look most like the back end."""
-        database = {pod.name for pod in self.of(DATABASE, settings)}
+        database = {pod.name for pod in self.select_pods(DATABASE, settings)}
         pods = [pod for pod in self._pods if self._is_of_dsm(pod) and pod.name not in database]
         labels = {label for pod in pods for label in pod.labels if label.partition("=")[0] in _NAMING}
 

@@ -2,30 +2,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a run tries before the first step of a plan, and whom it asks again after that step. Pure."""
+"""Chooses what a run probes before the first step of a plan, and which hosts it asks again after it. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ..facts.goal_facts import is_given_up
-from ..observe.host_reports import endpoints_in
-from ..plan_types import Observe, Plan, Step, StepKind
-from ..rules.setup_rules import without_runner
+from ..observe.host_reports import list_reported_endpoints
+from ..plan_types import ObservationScope, Plan, Step, StepKind
+from ..rules.setup_rules import check_command_hosts
 from ..site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
 from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from ..steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
-from .node_lists import firewalls_to_renew
-from .run_facts import Run
+from .node_lists import list_firewalls_to_renew
+from .run_facts import ObservedRun
 
 #: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
-Try = t.Literal["firewall", "join", "copies", "canary", "secrets", "service"]
+ProbeName = t.Literal["firewall", "join", "copies", "canary", "secrets", "service"]
 
 
-class Ask(t.TypedDict):
+class NextObservation(t.TypedDict):
     """The result ``ask`` of module ``plan``."""
 
     hosts: list[str]
@@ -37,12 +37,12 @@ class Ask(t.TypedDict):
     deliveries: bool
 
 
-def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
+def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObservation:
     """Return whom to ask after the first step: those that it changes, and what the next one wants observed."""
-    next_step_observes = len(steps) > 1 and steps[1].kind.observe_before is not Observe.NOTHING
+    next_step_observes = len(steps) > 1 and steps[1].kind.observe_before is not ObservationScope.NOTHING
     about = steps[:2] if next_step_observes else steps[:1]
-    clusters = {run.site.production().cluster, *map(run.cluster_of, about)} - {""}
-    named = set(map(run.host_of, about))
+    clusters = {run.site.production().cluster, *map(run.find_step_cluster, about)} - {""}
+    named = set(map(run.find_step_host, about))
     isolated = {host for host, node in run.site.nodes.items() if node.isolated}
     # A join and a redirection may overlap. Whichever ends last has to see the other, and to lift the isolation.
     if steps[0].kind is REDIRECT:
@@ -57,16 +57,19 @@ def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
     everybody_answers = next_step_observes or clients_may_come_meanwhile or run.goal.kind == "move"
     # The keys are checked after a restore, and that step looks. After the first backup of a recovery, clients are in.
     deliveries_matter = steps[0].kind.changes_backups and steps[0].kind not in (RESTORE, ENABLE_BACKUPS)
-    return Ask(
+    return NextObservation(
         hosts=sorted({*hosts, *(run.site.silent & running)}),
-        spoken_for={} if everybody_answers else _spoken_for(run.site, [host for host in hosts if host not in named]),
-        api=clients_may_come_meanwhile or any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
+        spoken_for={}
+        if everybody_answers
+        else _choose_speakers(run.site, [host for host in hosts if host not in named]),
+        api=clients_may_come_meanwhile
+        or any(step.kind.observe_before is ObservationScope.NODES_AND_CLIENTS for step in about),
         store=steps[0].kind.changes_backups or creates_next,
         deliveries=deliveries_matter,
     )
 
 
-def _spoken_for(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
+def _choose_speakers(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
     """Return the first running member of its cluster for each other one. A plan takes the members from the first."""
     first_of: dict[str, str] = {}
     found = {}
@@ -80,12 +83,12 @@ def _spoken_for(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
     return found
 
 
-def tries(run: Run, planned: Plan) -> list[Try]:
+def list_due_probes(run: ObservedRun, planned: Plan) -> list[ProbeName]:
     """Return what has to be tried before the first step, because it could fail half-way, and was not tried yet."""
-    can_ask_dsm = not any(without_runner([CANARY], run.site))
-    is_due: dict[Try, bool] = {
-        "firewall": "firewall" not in run.given.tried and bool(firewalls_to_renew(run, planned)),
-        "join": untried_join(run, planned) is not None,
+    can_ask_dsm = not any(check_command_hosts([CANARY], run.site))
+    is_due: dict[ProbeName, bool] = {
+        "firewall": "firewall" not in run.given.tried and bool(list_firewalls_to_renew(run, planned)),
+        "join": find_unchecked_join(run, planned) is not None,
         "copies": _copies_are_needed(run, planned),
         "canary": can_ask_dsm and _canary_will_be_written(run, planned),
         "secrets": _secrets_are_needed(run, planned),
@@ -94,21 +97,21 @@ def tries(run: Run, planned: Plan) -> list[Try]:
     return [name for name, due in is_due.items() if due]
 
 
-def service_was_silent(run: Run, planned: Plan) -> bool:
+def service_was_silent(run: ObservedRun, planned: Plan) -> bool:
     """Return whether clients wait for a redirection, and no host got a connection to the service name.
 
     The try ``service`` then waits no longer than those hosts did. Before a wipe, it takes all the time.
     """
-    if run.goal.kind != "open" or _has(planned, RESET):
+    if run.goal.kind != "open" or _has_step(planned, RESET):
         return False
-    of_service = [endpoint for endpoint in endpoints_in(run.reports) if endpoint["service"]]
+    of_service = [endpoint for endpoint in list_reported_endpoints(run.reports) if endpoint["service"]]
     answers = [answer for endpoint in of_service for answer in endpoint["answers"].values()]
     return bool(answers) and not any(answer["connected"] for answer in answers)
 
 
-def with_impossible_tries(run: Run, planned: Plan) -> Plan:
+def refuse_impossible_probes(run: ObservedRun, planned: Plan) -> Plan:
     """Return the plan, refused if it relies on a try for which no host can send requests to DSM."""
-    impossible = list(without_runner([CANARY], run.site))
+    impossible = list(check_command_hosts([CANARY], run.site))
     if not impossible or not (_canary_will_be_written(run, planned) or _clients_have_to_be_found(run, planned)):
         return planned
     said = {refusal.token for refusal in planned.refusals}
@@ -116,7 +119,7 @@ def with_impossible_tries(run: Run, planned: Plan) -> Plan:
     return planned._replace(refusals=(*new, *planned.refusals))
 
 
-def untried_join(run: Run, planned: Plan) -> Step | None:
+def find_unchecked_join(run: ObservedRun, planned: Plan) -> Step | None:
     """Return the first join of a plan that its host has not checked yet, and can check now."""
     steps = (*planned.steps, *planned.later)
     # A host reaches no member of production until its isolation is lifted.
@@ -128,7 +131,7 @@ def untried_join(run: Run, planned: Plan) -> Step | None:
     return None
 
 
-def _copies_are_needed(run: Run, planned: Plan) -> bool:
+def _copies_are_needed(run: ObservedRun, planned: Plan) -> bool:
     """Return whether the database has to tell where its data is: for a move, or before a running member leaves."""
     if run.reports.get("cluster_copies"):
         return False
@@ -139,20 +142,22 @@ def _copies_are_needed(run: Run, planned: Plan) -> bool:
     return (running_member_leaves or run.goal.kind in ("move", "replace")) and bool(run.production()["member"])
 
 
-def _canary_will_be_written(run: Run, planned: Plan) -> bool:
+def _canary_will_be_written(run: ObservedRun, planned: Plan) -> bool:
     """Return whether a backup or a rehearsal relies on the canary of production, and nobody has tried it."""
-    relies_on_it = _has(planned, BACK_UP) or (run.goal.kind == "rehearse" and _has(planned, CREATE))
+    relies_on_it = _has_step(planned, BACK_UP) or (run.goal.kind == "rehearse" and _has_step(planned, CREATE))
     canaries = run.reports.get("canary", {})
     # A move writes values anyway, to find its clients.
     was_tried = any(result.get("checked") for result in canaries.values()) or (run.goal.kind == "move" and canaries)
     return relies_on_it and run.given.has_api_key and not was_tried and bool(run.production()["address"])
 
 
-def _secrets_are_needed(run: Run, planned: Plan) -> bool:
-    return _has(planned, RESTORE) and run.given.restore_needs_secrets and run.goal.host not in run.reports["restore"]
+def _secrets_are_needed(run: ObservedRun, planned: Plan) -> bool:
+    return (
+        _has_step(planned, RESTORE) and run.given.restore_needs_secrets and run.goal.host not in run.reports["restore"]
+    )
 
 
-def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
+def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
     was_written = any(result.get("wrote") for result in run.reports.get("canary", {}).values())
     # If the service has the address of the node, the result of the read has replaced that of the write.
@@ -164,7 +169,7 @@ def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
         cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
     )
     is_about_clients = run.goal.kind in ("open", "declare") or gives_up_a_production
-    if not is_about_clients and not any(_has(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
+    if not is_about_clients and not any(_has_step(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
         return False
     if run.goal.kind == "move":
         # A load balancer may still lead to the former production.
@@ -183,14 +188,14 @@ def _is_too_early(cluster: Cluster, planned: Plan) -> bool:
     # The check of the keys needs the canary as the backup has it.
     checks_keys_next = bool(planned.steps) and planned.steps[0].kind is CHECK_KEYS
     keys_are_unchecked = cluster.stage in UNACCEPTED and (has_no_apps or checks_keys_next)
-    return keys_are_unchecked or _has(planned, AWAIT_START)
+    return keys_are_unchecked or _has_step(planned, AWAIT_START)
 
 
-def _wipes_after_a_long_step(run: Run, planned: Plan) -> bool:
+def _wipes_after_a_long_step(run: ObservedRun, planned: Plan) -> bool:
     """Return whether a recovery is to be wiped after a backup was read or taken. Clients may have come meanwhile."""
     was_long = bool(run.goal.done) and run.goal.done[-1].kind in (VERIFY, TAKE_LAST_BACKUP)
-    return was_long and run.goal.kind in ("fail_over", "open", "abort") and _has(planned, RESET)
+    return was_long and run.goal.kind in ("fail_over", "open", "abort") and _has_step(planned, RESET)
 
 
-def _has(planned: Plan, kind: StepKind) -> bool:
+def _has_step(planned: Plan, kind: StepKind) -> bool:
     return any(step.kind is kind for step in (*planned.steps, *planned.later))

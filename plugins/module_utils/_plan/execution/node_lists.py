@@ -8,15 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import host as address_only
-from ..._base.names import spelling, spellings
-from ..facts.site_facts import current_recovery
-from ..observe.host_reports import every_address, first_address
-from ..observe.observed_appliance import recovery_address
+from ..._base.names import normalise_host as address_only
+from ..._base.names import normalise_name, normalise_names
+from ..facts.site_facts import find_current_recovery
+from ..observe.host_reports import list_host_addresses, read_first_address
+from ..observe.observed_appliance import read_recovery_address
 from ..plan_types import Plan, Step
 from ..site import NONE, RECOVERY
 from ..steps.member_steps import JOIN
-from .run_facts import Run
+from .run_facts import ObservedRun
 
 
 class ListedNode(t.TypedDict):
@@ -27,7 +27,7 @@ class ListedNode(t.TypedDict):
     address: str
 
 
-class ForTasks(t.TypedDict):
+class StepNodes(t.TypedDict):
     """The part of ``dsm_step`` that a plan gives."""
 
     nodes: list[ListedNode]
@@ -35,7 +35,7 @@ class ForTasks(t.TypedDict):
     virtual_address: str
 
 
-class Firewall(t.TypedDict):
+class FirewallArguments(t.TypedDict):
     """What ``firewall.yml`` needs."""
 
     host: str
@@ -44,62 +44,64 @@ class Firewall(t.TypedDict):
     is_empty: bool
 
 
-def of_host(run: Run, host: str) -> ForTasks:
+def build_isolation_nodes(run: ObservedRun, host: str) -> StepNodes:
     """Return the host that a task file isolates, or reconnects."""
-    return ForTasks(nodes=_listed(run, {run.site.nodes[host].name}), leaving=[], virtual_address="")
+    return StepNodes(nodes=_list_nodes(run, {run.site.nodes[host].name}), leaving=[], virtual_address="")
 
 
-def of_redirection(run: Run, step: Step) -> ForTasks:
+def build_redirection_nodes(run: ObservedRun, step: Step) -> StepNodes:
     """Return the nodes that get the clients, and those that lose them: other members, or the production before."""
     cluster = run.site.cluster_on(step.host)
     leaving = cluster.members if cluster else NONE
     if run.goal.kind == "open":
         former = next((one for one in run.site.accepted() if not cluster or one.cluster != cluster.name), None)
         leaving = (former.members if former else NONE) | run.site.listed_as_production
-    return ForTasks(
-        nodes=_listed(run, step.nodes),
-        leaving=_listed(run, leaving - step.nodes),
-        virtual_address=_virtual_address(run, step.nodes),
+    return StepNodes(
+        nodes=_list_nodes(run, step.nodes),
+        leaving=_list_nodes(run, leaving - step.nodes),
+        virtual_address=_find_virtual_address(run, step.nodes),
     )
 
 
-def _virtual_address(run: Run, nodes: frozenset[str]) -> str:
+def _find_virtual_address(run: ObservedRun, nodes: frozenset[str]) -> str:
     """Return the address of the built-in load balancer if one of these nodes is seen to hold it, else ""."""
     hosts = [host for host, node in run.site.nodes.items() if node.name in nodes]
-    held = spellings(address for host in hosts for address in every_address(run.report(host)))
-    known = [address for host in hosts for address in (recovery_address(run.report(host)), run.service_address(host))]
-    return next((spelling(address) for address in known if address and spelling(address) in held), "")
+    held = normalise_names(address for host in hosts for address in list_host_addresses(run.report(host)))
+    known = [
+        address for host in hosts for address in (read_recovery_address(run.report(host)), run.service_address(host))
+    ]
+    return next((normalise_name(address) for address in known if address and normalise_name(address) in held), "")
 
 
-def of_trial(run: Run) -> ForTasks | dict[str, t.Any]:
+def build_rehearsal_redirection(run: ObservedRun) -> StepNodes | dict[str, t.Any]:
     """Return the redirection that a rehearsal tries, or nothing: from production to its host."""
     node = run.site.nodes.get(run.goal.host)
     if run.goal.kind != "rehearse" or not node or not run.site.redirects_by_tasks:
         return {}
-    return ForTasks(
-        nodes=_listed(run, {node.name}),
-        leaving=_listed(run, run.site.production().members - {node.name}),
-        virtual_address=spelling(recovery_address(run.report(run.goal.host))),
+    return StepNodes(
+        nodes=_list_nodes(run, {node.name}),
+        leaving=_list_nodes(run, run.site.production().members - {node.name}),
+        virtual_address=normalise_name(read_recovery_address(run.report(run.goal.host))),
     )
 
 
-def _listed(run: Run, names: t.Iterable[str]) -> list[ListedNode]:
-    recorded = {str(member["name"]): first_address(member) for member in run.log.members()}
-    for _cluster, members in run.log.others():
-        recorded = {**{str(member["name"]): first_address(member) for member in members}, **recorded}
+def _list_nodes(run: ObservedRun, names: t.Iterable[str]) -> list[ListedNode]:
+    recorded = {str(member["name"]): read_first_address(member) for member in run.log.members()}
+    for _cluster, members in run.log.list_other_clusters():
+        recorded = {**{str(member["name"]): read_first_address(member) for member in members}, **recorded}
     listed = []
     for name in sorted(names):
-        host = run.host_called(name)
+        host = run.find_node_host(name)
         address = run.address(host) or recorded.get(name, "")
         listed.append(ListedNode(name=name, host=host or name, address=address_only(address)))
     return listed
 
 
-def firewall(run: Run, host: str) -> Firewall:
+def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
     """Return whom the firewall of a host lets through: in a recovery, its members and the hosts that could join."""
     site = run.site
     node = site.nodes[host]
-    of_recovery = {node.cluster, *_growing(run)}
+    of_recovery = {node.cluster, *_list_growing_recovery(run)}
     of_production = NONE.union(
         *(accepted.members for accepted in site.accepted() if accepted.cluster not in of_recovery)
     )
@@ -108,9 +110,9 @@ def firewall(run: Run, host: str) -> Firewall:
     addresses = {address_only(run.address(other)) for other in (*members, *could_join) if other != host}
     # A member that is down comes back.
     for cluster in of_recovery & site.clusters.keys():
-        addresses |= {member["address"] for member in _listed(run, site.clusters[cluster].members - {node.name})}
+        addresses |= {member["address"] for member in _list_nodes(run, site.clusters[cluster].members - {node.name})}
     stays_alone = run.goal.kind in ("rehearse", "test_node")
-    return Firewall(
+    return FirewallArguments(
         host=host,
         address=address_only(run.address(host)),
         peers=[] if stays_alone else sorted(addresses - {""}),
@@ -118,13 +120,13 @@ def firewall(run: Run, host: str) -> Firewall:
     )
 
 
-def _growing(run: Run) -> list[str]:
+def _list_growing_recovery(run: ObservedRun) -> list[str]:
     """Return the recovery that the host of an expansion joins, if there is one."""
-    cluster = run.site.cluster_on(run.goal.peer) if run.goal.peer else current_recovery(run.site)
+    cluster = run.site.cluster_on(run.goal.peer) if run.goal.peer else find_current_recovery(run.site)
     return [cluster.name] if cluster and run.goal.kind == "expand" else []
 
 
-def firewalls_to_renew(run: Run, planned: Plan) -> list[Firewall]:
+def list_firewalls_to_renew(run: ObservedRun, planned: Plan) -> list[FirewallArguments]:
     """Return the firewalls of a recovery that an earlier run has isolated, and that this run has to get through.
 
     Rules that are broken stay so, because people may have removed them to let clients in.
@@ -136,9 +138,9 @@ def firewalls_to_renew(run: Run, planned: Plan) -> list[Firewall]:
     hosts = [host for host, node in run.site.nodes.items() if node.cluster in clusters]
     if run.goal.is_failover:
         hosts = [run.goal.host]
-    return [firewall(run, host) for host in hosts if _is_isolated_recovery(run, host)]
+    return [build_firewall_arguments(run, host) for host in hosts if _is_isolated_recovery(run, host)]
 
 
-def _is_isolated_recovery(run: Run, host: str) -> bool:
+def _is_isolated_recovery(run: ObservedRun, host: str) -> bool:
     cluster = run.site.cluster_on(host)
     return cluster is not None and cluster.purpose == RECOVERY and run.site.nodes[host].firewall == "holds"

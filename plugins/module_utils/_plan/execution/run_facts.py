@@ -8,17 +8,25 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import alike
+from ..._base.names import may_be_same_node
 from ..._cluster.event_log import EventLog
-from ..._lifecycle.guards.member_responses import address_of, is_healthy_member
-from ..observe.host_reports import ClusterView, Member, NodeReport, Reports, Result, marker_of, view_of
-from ..observe.node_identities import Host
+from ..._lifecycle.guards.member_responses import find_member_address, is_healthy_member
+from ..observe.host_reports import (
+    ClusterView,
+    ModuleReports,
+    NodeReport,
+    ReportedMember,
+    Result,
+    read_cluster_marker,
+    read_cluster_view,
+)
+from ..observe.node_identities import InventoryHost
 from ..plan_types import Goal, Step
-from ..rules.goal_rules import hosts_of_recoveries
+from ..rules.goal_rules import list_recovery_hosts
 from ..site import NONE, Site
 
 
-class Given(t.NamedTuple):
+class RunSettings(t.NamedTuple):
     """What people and the inventory say about a run, and the planner does not need."""
 
     store: str = ""  # its host
@@ -52,14 +60,16 @@ class ProductionFacts(t.TypedDict):
     member: str  # a healthy one, which the next values come from
     address: str
     version: str
-    nodes: list[Member]
+    nodes: list[ReportedMember]
     described: ClusterView
 
 
-class Run:
+class ObservedRun:
     """The observation of a run, with the reports that it was made from."""
 
-    def __init__(self, goal: Goal, site: Site, hosts: t.Iterable[Host], reports: Reports, given: Given) -> None:
+    def __init__(
+        self, goal: Goal, site: Site, hosts: t.Iterable[InventoryHost], reports: ModuleReports, given: RunSettings
+    ) -> None:
         self.goal = goal
         self.site = site
         self.reports = reports
@@ -76,43 +86,43 @@ class Run:
         """Return the address of a host in the cluster's network, or ""."""
         if host not in self._hosts:
             return ""
-        return self._hosts[host].address or address_of(self.report(host))
+        return self._hosts[host].address or find_member_address(self.report(host))
 
     def service_address(self, host: str) -> str:
         """Return ``dsm_service_address`` as a host has it, or ""."""
         return self._hosts[host].service_address if host in self._hosts else ""
 
-    def host_of(self, step: Step) -> str:
+    def find_step_host(self, step: Step) -> str:
         """Return the host in the inventory that a step is about, or "". A step may name a node instead."""
         if step.subject in self.site.nodes:
             return step.subject
         return next((host for host, node in self.site.nodes.items() if node.name == step.subject), "")
 
-    def host_called(self, node: str) -> str:
+    def find_node_host(self, node: str) -> str:
         """Return the host in the inventory that has the name of a node, also if it is silent, or ""."""
         responding = (host for host, other in self.site.nodes.items() if other.name == node)
-        silent = (name for name, host in self._hosts.items() if alike(host.node or name, node))
+        silent = (name for name, host in self._hosts.items() if may_be_same_node(host.node or name, node))
         return next(responding, "") or next(silent, "")
 
-    def cluster_of(self, step: Step) -> str:
+    def find_step_cluster(self, step: Step) -> str:
         """Return the cluster that a step names, else the one on its host, else ""."""
         if step.cluster in self.site.clusters:
             return step.cluster
-        host = self.host_of(step)
+        host = self.find_step_host(step)
         return self.site.nodes[host].cluster if host else ""
 
     def subject(self) -> str:
         """Return the host of the goal. A cancellation that names none is about the first one with a recovery."""
         if self.goal.host or self.goal.kind != "abort":
             return self.goal.host
-        return next(iter(hosts_of_recoveries(self.site)), "")
+        return next(iter(list_recovery_hosts(self.site)), "")
 
     def host(self) -> HostFacts:
         """Return the facts about that host."""
         name = self.subject()
         node = self.site.nodes.get(name)
         address = self._hosts[name].address if name in self._hosts else ""
-        marker = marker_of(self.report(name))
+        marker = read_cluster_marker(self.report(name))
         # An interrupted recovery goes on with its record, so that its time is counted from the beginning.
         goes_on = marker.get("purpose") == "recovery" and not self.goal.start_over
         return HostFacts(
@@ -127,7 +137,7 @@ class Run:
         """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
         if not self.goal.is_failover:
             return ""
-        if named := self.site.backup_with(self.goal.choice.content):
+        if named := self.site.find_backup_with(self.goal.choice.content):
             return named.name
         return f"before:{self.goal.choice.before_time}" if self.goal.choice.before_time else ""
 
@@ -138,7 +148,7 @@ class Run:
         with_its_state = self.site.hosts_with(cluster.name) if cluster else []
         hosts = [host for host in with_its_state if self.site.nodes[host].name in members]
         healthy = self.healthy_member(hosts)
-        view = view_of(self.report(healthy))
+        view = read_cluster_view(self.report(healthy))
         return ProductionFacts(
             hosts=hosts,
             member=healthy,

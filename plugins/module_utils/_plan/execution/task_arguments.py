@@ -11,11 +11,18 @@ import typing as t
 from ..._base.settings.appliance import ASSUMED
 from ..client_gate import list_newer_backups
 from ..facts import last_copies, move_record
-from ..facts.backup_requests import contents
-from ..facts.goal_facts import is_said_not_to_open, sides
-from ..facts.newer_data import judge_fallback
+from ..facts.backup_requests import index_backup_digests
+from ..facts.goal_facts import find_move_sides, is_said_not_to_decrypt
+from ..facts.newer_data import check_rehearsal_fallback
 from ..messages import data_loss
-from ..observe.host_reports import Marker, Member, first_address, journal_of, marker_of, view_of
+from ..observe.host_reports import (
+    ReportedMarker,
+    ReportedMember,
+    read_cluster_marker,
+    read_cluster_view,
+    read_first_address,
+    read_restore_journal,
+)
 from ..plan_types import Step, StepKind
 from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Stage
 from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
@@ -24,7 +31,7 @@ from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ACCEPT, ANNOUNCE, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import CATCH_UP, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
 from . import node_lists
-from .run_facts import Run
+from .run_facts import ObservedRun
 
 Data = t.Dict[str, t.Any]
 
@@ -54,7 +61,7 @@ class TaskArguments(t.TypedDict):
     member: str  # the first of them that is healthy
     member_node: str
     peer: str  # the address of that member
-    marker: Marker  # of that member
+    marker: ReportedMarker  # of that member
     nodes: list[str]  # addresses and names of all members
     down: list[str]
     version: str
@@ -62,24 +69,24 @@ class TaskArguments(t.TypedDict):
     gets_clients: bool  # a redirection brings them from another cluster, and not only to other members of this one
 
 
-def task_arguments(run: Run, step: Step) -> Data:
+def build_task_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the :class:`TaskArguments` of a step, and those that only its kind has."""
     own = _OF_KIND.get(step.kind)
-    return {**_of_every_step(run, step), **(own(run, step) if own else {})}
+    return {**_build_common_arguments(run, step), **(own(run, step) if own else {})}
 
 
-def _of_every_step(run: Run, step: Step) -> TaskArguments:
+def _build_common_arguments(run: ObservedRun, step: Step) -> TaskArguments:
     site = run.site
-    host = run.host_of(step)
+    host = run.find_step_host(step)
     node = site.nodes.get(host) or Node(step.node, machine="")
-    cluster = run.cluster_of(step)
+    cluster = run.find_step_cluster(step)
     # A production that moves must work without the nodes that leave, so the others help.
     others = sorted(set(site.hosts_with(cluster)) - {host}, key=lambda other: (other not in run.goal.hosts, other))
     member = run.healthy_member(others)
-    view = view_of(run.report(member or host))
+    view = read_cluster_view(run.report(member or host))
     listed = view.get("nodes") or []
-    backup = site.backup_number(step.backup)
-    leaving = sides(run.goal, site).leaving
+    backup = site.find_numbered_backup(step.backup)
+    leaving = find_move_sides(run.goal, site).leaving
     return TaskArguments(
         name=step.kind.name,
         listed_node=step.node,
@@ -94,14 +101,14 @@ def _of_every_step(run: Run, step: Step) -> TaskArguments:
         address=run.address(host),
         machine=node.machine,
         release=node.release,
-        datacenter=_label(node, listed),
+        datacenter=_choose_datacenter_label(node, listed),
         cluster=cluster,
         others=others,
         member=member,
         member_node=site.nodes[member].name if member else "",
         peer=run.address(member),
-        marker=marker_of(run.report(member)),
-        nodes=_addresses_and_names(listed),
+        marker=read_cluster_marker(run.report(member)),
+        nodes=_list_addresses_and_names(listed),
         down=[str(other["name"]) for other in listed if other.get("up") is False],
         version=str(view.get("version") or ""),
         leaving=[run.address(other) for other in others if site.nodes[other].name in leaving],
@@ -109,13 +116,13 @@ def _of_every_step(run: Run, step: Step) -> TaskArguments:
     )
 
 
-def _label(node: Node, members: t.Iterable[Member]) -> str:
+def _choose_datacenter_label(node: Node, members: t.Iterable[ReportedMember]) -> str:
     """Return the label of a node if all others have one. A mixture breaks local quorums."""
     all_have_one = all(member.get("datacenter") for member in members if member["name"] != node.name)
     return node.datacenter if all_have_one else ""
 
 
-def _addresses_and_names(members: t.Iterable[Member]) -> list[str]:
+def _list_addresses_and_names(members: t.Iterable[ReportedMember]) -> list[str]:
     found = []
     for member in members:
         found += [*(member.get("addresses") or ()), member["name"]]
@@ -125,7 +132,7 @@ def _addresses_and_names(members: t.Iterable[Member]) -> list[str]:
 # -- members -----------------------------------------------------------------------------------------------------------
 
 
-def _of_removal(run: Run, step: Step) -> Data:
+def _build_removal_arguments(run: ObservedRun, step: Step) -> Data:
     can_lower_copies = run.goal.kind in ("move", "replace") and "dsm_replication_steps" not in run.site.unset
     found: Data = {
         # A guest leaves production as large as it was, and the size of a move is judged before it begins.
@@ -133,16 +140,16 @@ def _of_removal(run: Run, step: Step) -> Data:
         # After a removal that fails, the next plan lowers the copies and tries once more.
         "may_fail": can_lower_copies and step not in run.goal.done,
     }
-    node = run.site.nodes.get(run.host_of(step))
+    node = run.site.nodes.get(run.find_step_host(step))
     if node and node.cluster != step.cluster:
         # A member whose host has lost its state may have been another machine.
         found["machine"] = f"former {node.name}"
     return found
 
 
-def _of_recording(run: Run, step: Step) -> Data:
+def _build_member_record_arguments(run: ObservedRun, step: Step) -> Data:
     """Return what the event log notes about production."""
-    view = view_of(run.report(run.healthy_member(run.site.hosts_with(step.cluster))))
+    view = read_cluster_view(run.report(run.healthy_member(run.site.hosts_with(step.cluster))))
     observed = {
         "fingerprint": view.get("fingerprint") or "",
         "uid": view.get("uid") or "",
@@ -153,37 +160,37 @@ def _of_recording(run: Run, step: Step) -> Data:
     return {"observed": observed}
 
 
-def _of_move(run: Run, step: Step) -> Data:
+def _build_move_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the event that says that a move begins, or that it is over."""
-    return {"moving": _move_event(run, move_record.wanted(run.goal, run.site) if step.nodes else None)}
+    return {"moving": _build_move_event(run, move_record.build_wanted_move(run.goal, run.site) if step.nodes else None)}
 
 
-def _move_event(run: Run, move: Move | None) -> Data:
+def _build_move_event(run: ObservedRun, move: Move | None) -> Data:
     production = run.site.production().cluster
-    observed = _of_recording(run, Step(RECORD_MEMBERS, cluster=production))["observed"]
-    data = {**observed, "move": move_record.written(move)}
+    observed = _build_member_record_arguments(run, Step(RECORD_MEMBERS, cluster=production))["observed"]
+    data = {**observed, "move": move_record.build_move_record(move)}
     return {"kind": "observed_members", "subject": production[:16], "data": data}
 
 
-def _of_derivation(run: Run, step: Step) -> Data:
+def _build_derivation_arguments(run: ObservedRun, step: Step) -> Data:
     """Return where the config.yaml of a recovery is written, and which address takes the place of which."""
     configs = run.site.nodes[step.host].configs
-    old = configs.to_replace(run.site.nodes[step.source].configs.of_node)
+    old = configs.find_address_to_replace(run.site.nodes[step.source].configs.of_node)
     return {"path": configs.recovery_path, "old_address": old, "new_address": configs.address}
 
 
-def _of_wipe(run: Run, step: Step) -> Data:
+def _build_wipe_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the events of a wipe, and which of the data on its host exists elsewhere."""
     cluster = run.site.cluster_on(step.host)
     return {
-        **_wipe_events(run, step),
+        **_build_wipe_events(run, step),
         "last_backup": last_copies.find_last_backup(run.goal, cluster, run.site) if cluster else "",
         "has_nothing_new": cluster is not None and last_copies.has_nothing_new(cluster, run.site),
-        "spare_backups": last_copies.match_spare_backups(_staged_note(run, step.host), cluster, run.site),
+        "spare_backups": last_copies.match_spare_backups(_read_staged_note(run, step.host), cluster, run.site),
     }
 
 
-def _wipe_events(run: Run, step: Step) -> Data:
+def _build_wipe_events(run: ObservedRun, step: Step) -> Data:
     """Return the events that are recorded ``before`` and ``after`` a wipe. Both may be empty."""
     node = run.site.nodes[step.host]
     cluster = run.site.cluster_on(step.host)
@@ -191,18 +198,18 @@ def _wipe_events(run: Run, step: Step) -> Data:
         # Noted first, so that an interrupted cancellation can be completed.
         data = {"fingerprint": cluster.name, "called_off": True, "by": run.given.attested_by}
         return {"before": {"kind": "trial_reset", "subject": run.goal.host or node.name, "data": data}, "after": {}}
-    return {"before": {}, "after": _after_a_wipe(run, step.host, cluster) if cluster else {}}
+    return {"before": {}, "after": _build_event_after_wipe(run, step.host, cluster) if cluster else {}}
 
 
-def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
+def _build_event_after_wipe(run: ObservedRun, host: str, cluster: Cluster) -> Data:
     node = run.site.nodes[host]
     machine = {"platform_id": node.machine, "version": node.release}
-    if run.goal.kind == "abort" and marker_of(run.report(host)).get("purpose") != "drill":
+    if run.goal.kind == "abort" and read_cluster_marker(run.report(host)).get("purpose") != "drill":
         return {}
     if cluster.stage in UNACCEPTED:
-        journal = journal_of(run.report(host))
+        journal = read_restore_journal(run.report(host))
         command_says_so = cluster.has_failed and journal.get("key_opens") is False
-        key_did_not_open = command_says_so or is_said_not_to_open(run.goal, cluster)
+        key_did_not_open = command_says_so or is_said_not_to_decrypt(run.goal, cluster)
         backup = journal.get("candidate") if key_did_not_open else ""
         return {"kind": "trial_reset", "data": {"fingerprint": cluster.name, "did_not_open": backup or "", **machine}}
     if run.goal.kind == "move" and host not in run.goal.hosts:
@@ -213,72 +220,72 @@ def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
 # -- isolation ---------------------------------------------------------------------------------------------------------
 
 
-def _is_trial(run: Run) -> bool:
+def _is_rehearsal_or_test(run: ObservedRun) -> bool:
     return run.goal.kind in ("rehearse", "test_node")
 
 
-def _of_isolation(run: Run, step: Step) -> Data:
+def _build_isolation_arguments(run: ObservedRun, step: Step) -> Data:
     uses_firewall = run.site.nodes[step.host].uses_firewall
     return {
-        "for_tasks": node_lists.of_host(run, step.host),
-        "firewall": node_lists.firewall(run, step.host) if uses_firewall else {},
-        "is_trial": _is_trial(run),
-        "production": _endpoints_of_production(run) if _is_trial(run) else [],
+        "for_tasks": node_lists.build_isolation_nodes(run, step.host),
+        "firewall": node_lists.build_firewall_arguments(run, step.host) if uses_firewall else {},
+        "is_trial": _is_rehearsal_or_test(run),
+        "production": _list_production_endpoints(run) if _is_rehearsal_or_test(run) else [],
     }
 
 
-def _of_lifting(run: Run, step: Step) -> Data:
-    reports_blocked = _is_trial(run)
+def _build_lifting_arguments(run: ObservedRun, step: Step) -> Data:
+    reports_blocked = _is_rehearsal_or_test(run)
     return {
-        "for_tasks": node_lists.of_host(run, step.host),
+        "for_tasks": node_lists.build_isolation_nodes(run, step.host),
         "has_firewall": bool(run.site.nodes[step.host].firewall),
         "reports_blocked": reports_blocked,
-        "probed": _endpoints_of_production(run) if reports_blocked else [],
+        "probed": _list_production_endpoints(run) if reports_blocked else [],
     }
 
 
 # -- recoveries --------------------------------------------------------------------------------------------------------
 
 
-def _of_recovery(run: Run, step: Step) -> Data:
+def _build_recovery_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the endpoints of ``production``, the ``backup``, the ``note`` for the host, and the data of two events."""
     node = run.site.nodes[step.host]
     cluster = run.site.cluster_on(step.host)
     content = cluster.restored if cluster else ""
-    backup = run.site.backup_number(step.backup) or run.site.backup_with(content)
-    event = _restore_event(run, step.host, backup.name if backup else content)
+    backup = run.site.find_numbered_backup(step.backup) or run.site.find_backup_with(content)
+    event = _build_restore_event(run, step.host, backup.name if backup else content)
     found: Data = {
-        "production": _endpoints_of_production(run),
+        "production": _list_production_endpoints(run),
         "proved": {**event, "platform_id": node.machine, "version": node.release},
-        "note": _note(run, step, cluster) if cluster else {},
+        "note": _build_restore_note(run, step, cluster) if cluster else {},
     }
     if backup:
-        found["backup"] = _catalogue_entry(run, step.host, backup)
+        found["backup"] = _choose_catalogue_entry(run, step.host, backup)
         found["staged"] = {"cluster": backup.cluster, "taken": list(backup.taken or ())}
         found["is_staged"] = bool(backup.staged_on)
-        found["restored"] = {**event, **data_loss.record(run.site, node, backup, run.goal.choice)}
+        found["restored"] = {**event, **data_loss.build_loss_record(run.site, node, backup, run.goal.choice)}
     return found
 
 
-def _catalogue_entry(run: Run, host: str, backup: Backup) -> Data:
+def _choose_catalogue_entry(run: ObservedRun, host: str, backup: Backup) -> Data:
     """Return the copy of a backup to use. If the store has it twice, an interrupted restore goes on with the same."""
     if backup.staged_on:
-        return dict(_staged_note(run, backup.staged_on)["copy"])
+        return dict(_read_staged_note(run, backup.staged_on)["copy"])
     catalogue = run.reports["backup_info"][run.given.store]["backups"]
     cluster = run.site.cluster_on(host)
-    begun = str(journal_of(run.report(host)).get("candidate") or "")
-    goes_on = bool(cluster and cluster.restoring) and contents(catalogue).get(begun) == backup.content
+    begun = str(read_restore_journal(run.report(host)).get("candidate") or "")
+    goes_on = bool(cluster and cluster.restoring) and index_backup_digests(catalogue).get(begun) == backup.content
     entry = {entry["id"]: entry for entry in catalogue}[begun if goes_on else backup.name]
     names = ("id", "version", "snapshot_started", "sealed_for", "verified", "cluster_id")
     return {name: entry.get(name) for name in names}
 
 
-def _staged_note(run: Run, host: str) -> Data:
+def _read_staged_note(run: ObservedRun, host: str) -> Data:
     """Return what ``copy_first.yml`` has noted on a host, or nothing."""
     return dict(run.report(host).get("staged") or {})
 
 
-def _restore_event(run: Run, host: str, backup: str) -> Data:
+def _build_restore_event(run: ObservedRun, host: str, backup: str) -> Data:
     cluster = run.site.cluster_on(host)
     return {
         "backup": backup,
@@ -288,22 +295,22 @@ def _restore_event(run: Run, host: str, backup: str) -> Data:
     }
 
 
-def _note(run: Run, step: Step, cluster: Cluster) -> Data:
+def _build_restore_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
     """Return what the node notes about its restore, so that a recovery goes on without the store."""
     return {
         "fingerprint": cluster.name,
-        **_describe_choice(run, step, cluster),
+        **_build_choice_note(run, step, cluster),
         "proved": step.kind is CHECK_KEYS,
         "replaces": cluster.replaces or run.site.production().generation,
     }
 
 
-def _describe_choice(run: Run, step: Step, cluster: Cluster) -> Data:
+def _build_choice_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
     """Return how the backup was chosen, and what was known then. A run that only goes on leaves that as it is."""
     choice = run.goal.choice
-    backup = run.site.backup_number(step.backup)
+    backup = run.site.find_numbered_backup(step.backup)
     if not backup or (cluster.restoring and not choice.is_given):
-        journal = journal_of(run.report(cluster.restored_on))
+        journal = read_restore_journal(run.report(cluster.restored_on))
         return {
             "chosen": cluster.backup_was_chosen,
             "before": journal.get("before"),
@@ -317,15 +324,15 @@ def _describe_choice(run: Run, step: Step, cluster: Cluster) -> Data:
     }
 
 
-def _of_key_check(run: Run, step: Step) -> Data:
+def _build_key_check_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the same as for a restore, and why a rehearsal fails although its keys work."""
     cluster = run.site.cluster_on(step.host)
     is_rehearsal = run.goal.kind == "rehearse"
-    too_old = judge_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
-    return {**_of_recovery(run, step), "too_old": too_old}
+    too_old = check_rehearsal_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
+    return {**_build_recovery_arguments(run, step), "too_old": too_old}
 
 
-def _endpoints_of_production(run: Run) -> list[Data]:
+def _list_production_endpoints(run: ObservedRun) -> list[Data]:
     """Return the endpoints that an isolated host must not reach."""
     site = run.site
     members = site.production().members
@@ -334,18 +341,18 @@ def _endpoints_of_production(run: Run) -> list[Data]:
     emptied = {node.name for node in site.nodes.values() if not node.cluster}
     members = (members - emptied) or (members & {site.nodes[run.goal.host].name}) or members
 
-    recorded = {str(member["name"]): first_address(member) for member in run.log.members()}
+    recorded = {str(member["name"]): read_first_address(member) for member in run.log.members()}
     living = {node.name: run.address(host) for host, node in site.nodes.items()}
     addresses = [living.get(name) or recorded.get(name, "") for name in sorted(members)]
     port = run.given.api_port or ASSUMED.api_port
     known = [{"address": address.partition("/")[0], "port": port} for address in addresses if address]
     listed = [{"address": endpoint["address"], "port": endpoint["port"]} for endpoint in run.given.production]
     if not site.store:
-        known = known or list(_staged_note(run, run.goal.host).get("production") or ())
+        known = known or list(_read_staged_note(run, run.goal.host).get("production") or ())
     return known + [endpoint for endpoint in listed if endpoint not in known]
 
 
-def _of_last_backup(run: Run, step: Step) -> Data:
+def _build_last_backup_arguments(run: ObservedRun, step: Step) -> Data:
     """Return why it is pinned, and whether it is of a recovery, which may lack a destination."""
     cluster = run.site.clusters[step.cluster]
     is_on_this_host = bool(step.source) and step.source == run.goal.host
@@ -360,13 +367,13 @@ def _of_last_backup(run: Run, step: Step) -> Data:
 # -- clients -----------------------------------------------------------------------------------------------------------
 
 
-def _of_opening(run: Run, step: Step) -> Data:
+def _build_approval_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the events of a cluster that becomes production or gets the clients. Each may be empty."""
     cluster = run.site.cluster_on(step.host)
     if not cluster:
         return {}
     declares = run.goal.kind in ("declare", "abort")
-    fenced = {} if run.goal.kind in ("move", "abort") else _fence_event(run, cluster)
+    fenced = {} if run.goal.kind in ("move", "abort") else _build_fence_event(run, cluster)
     has_accepted = any(done.kind is ACCEPT for done in run.goal.done)
     is_just_recorded = has_accepted and fenced and run.log.generation(fenced["data"]["fingerprint"]).get("fenced")
     return {
@@ -374,27 +381,27 @@ def _of_opening(run: Run, step: Step) -> Data:
         "home_commands": run.given.home_commands,
         "store_responds": run.site.store is not None,
         "fenced": {} if is_just_recorded else fenced,
-        "accepted": _acceptance(run, step, cluster, run.given.accepted_by or run.given.attested_by, declares),
+        "accepted": _build_approval_event(run, step, cluster, run.given.accepted_by or run.given.attested_by, declares),
     }
 
 
-def _of_redirection(run: Run, step: Step) -> Data:
+def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
     """Return those events, and the one that says that clients have followed a move. No run sees that in a balancer."""
     move = run.site.move if run.goal.kind == "move" else None
-    followed = _move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
+    followed = _build_move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
     return {
-        **_of_opening(run, step),
+        **_build_approval_arguments(run, step),
         "moving": followed,
         "is_repeated": bool(move and move.redirected),
-        "for_tasks": node_lists.of_redirection(run, step),
+        "for_tasks": node_lists.build_redirection_nodes(run, step),
     }
 
 
-def _of_announcement(run: Run, step: Step) -> Data:
-    return {"home_commands": run.given.home_commands, "for_tasks": node_lists.of_redirection(run, step)}
+def _build_announcement_arguments(run: ObservedRun, step: Step) -> Data:
+    return {"home_commands": run.given.home_commands, "for_tasks": node_lists.build_redirection_nodes(run, step)}
 
 
-def _acceptance(run: Run, step: Step, cluster: Cluster, by: str, is_declared: bool) -> Data:
+def _build_approval_event(run: ObservedRun, step: Step, cluster: Cluster, by: str, is_declared: bool) -> Data:
     """Return the event that makes a cluster production."""
     data: Data = {"fingerprint": cluster.name, "by": by, "generation": step.generation}
     if run.given.at_home:
@@ -406,7 +413,7 @@ def _acceptance(run: Run, step: Step, cluster: Cluster, by: str, is_declared: bo
     return {"kind": "accepted", "subject": cluster.name[:16], "data": data}
 
 
-def _fence_event(run: Run, cluster: Cluster) -> Data:
+def _build_fence_event(run: ObservedRun, cluster: Cluster) -> Data:
     """Return the evidence that the production before a cluster is stopped, if there was one."""
     old = next((accepted for accepted in run.site.accepted() if accepted.cluster != cluster.name), None)
     if not old:
@@ -423,51 +430,55 @@ def _fence_event(run: Run, cluster: Cluster) -> Data:
 # -- what the store has missed -----------------------------------------------------------------------------------------
 
 
-def _of_catching_up(run: Run, step: Step) -> Data:
+def _build_catch_up_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the ``events`` to record, in their order."""
     cluster = run.site.clusters.get(step.cluster)
     if not cluster:
         data = {"fingerprint": step.cluster, "called_off": True}
         return {"events": [{"kind": "trial_reset", "subject": step.node, "data": data}]}
-    events = [_missed_restore(run, step)] if cluster.restore_is_unrecorded else []
+    events = [_build_missed_restore_event(run, step)] if cluster.restore_is_unrecorded else []
     if step.generation:
-        events += _missed_acceptance(run, step, cluster)
+        events += _build_missed_approval_events(run, step, cluster)
     return {"events": events}
 
 
-def _missed_restore(run: Run, step: Step) -> Data:
-    of_recovery = _of_recovery(run, step)
+def _build_missed_restore_event(run: ObservedRun, step: Step) -> Data:
+    of_recovery = _build_recovery_arguments(run, step)
     # This store may not have the backup.
-    data = of_recovery.get("restored") or _restore_event(run, step.host, run.site.clusters[step.cluster].restored)
+    data = of_recovery.get("restored") or _build_restore_event(run, step.host, run.site.clusters[step.cluster].restored)
     return {"kind": "restored", "subject": run.site.nodes[step.host].name, "data": data}
 
 
-def _missed_acceptance(run: Run, step: Step, cluster: Cluster) -> list[Data]:
+def _build_missed_approval_events(run: ObservedRun, step: Step, cluster: Cluster) -> list[Data]:
     """Return the events of a cluster that has become production. Only its own failover knows who said so."""
     is_opening = run.goal.kind == "open"
     was_production_before = run.site.store is not None and run.site.store.knows(cluster.name)
     by = run.given.accepted_by if is_opening else ""
-    accepted = _acceptance(run, step, cluster, by, is_declared=was_production_before)
-    members = {"kind": "observed_members", "subject": cluster.name[:16], "data": _of_recording(run, step)["observed"]}
-    fenced = _fence_event(run, cluster) if is_opening else {}
+    accepted = _build_approval_event(run, step, cluster, by, is_declared=was_production_before)
+    members = {
+        "kind": "observed_members",
+        "subject": cluster.name[:16],
+        "data": _build_member_record_arguments(run, step)["observed"],
+    }
+    fenced = _build_fence_event(run, cluster) if is_opening else {}
     return [event for event in (fenced, accepted, members) if event]
 
 
-_OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
-    REMOVE: _of_removal,
-    RECORD_MEMBERS: _of_recording,
-    RECORD_MOVE: _of_move,
-    RESET: _of_wipe,
-    ISOLATE: _of_isolation,
-    LIFT_ISOLATION: _of_lifting,
-    DERIVE_CONFIG: _of_derivation,
-    CREATE: _of_recovery,
-    RESTORE: _of_recovery,
-    CHECK_KEYS: _of_key_check,
-    CATCH_UP: _of_catching_up,
-    ACCEPT: _of_opening,
-    REDIRECT: _of_redirection,
-    ANNOUNCE: _of_announcement,
+_OF_KIND: dict[StepKind, t.Callable[[ObservedRun, Step], Data]] = {
+    REMOVE: _build_removal_arguments,
+    RECORD_MEMBERS: _build_member_record_arguments,
+    RECORD_MOVE: _build_move_arguments,
+    RESET: _build_wipe_arguments,
+    ISOLATE: _build_isolation_arguments,
+    LIFT_ISOLATION: _build_lifting_arguments,
+    DERIVE_CONFIG: _build_derivation_arguments,
+    CREATE: _build_recovery_arguments,
+    RESTORE: _build_recovery_arguments,
+    CHECK_KEYS: _build_key_check_arguments,
+    CATCH_UP: _build_catch_up_arguments,
+    ACCEPT: _build_approval_arguments,
+    REDIRECT: _build_redirection_arguments,
+    ANNOUNCE: _build_announcement_arguments,
     ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},
-    TAKE_LAST_BACKUP: _of_last_backup,
+    TAKE_LAST_BACKUP: _build_last_backup_arguments,
 }

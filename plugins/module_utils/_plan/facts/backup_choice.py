@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which backup is the newest, which ones a node opens, and which ones are worth keeping. Pure.
+"""Chooses backups: which is the newest, which ones a node can decrypt, and which ones must be kept. Pure.
 
 A node opens the master key only with its own sealed copy, which is in the backup. Records say where such copies should
 be. They order the attempts, and in a disaster they forbid none.
@@ -13,9 +13,15 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ..._base.parsers.json_documents import utc_seconds
-from ..._store.backups.backup_time import Taken
-from ..._store.backups.decryptability import Against, Answer, Certainty, Evidence, opens
+from ..._base.parsers.json_documents import parse_utc_time
+from ..._store.backups.backup_time import BackupTime
+from ..._store.backups.decryptability import (
+    Certainty,
+    DecryptionEvidence,
+    DecryptionObstacle,
+    DecryptionVerdict,
+    judge_decryptability,
+)
 from ..plan_types import NEWEST, BackupChoice
 from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
 
@@ -23,17 +29,17 @@ from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
 UNKNOWN_KEPT = 48
 
 #: What only records say. They can be wrong, so that a person may try such a backup.
-_BY_RECORDS_ONLY = frozenset({Against.NO_COPY, Against.SEALED_FOR_OTHER_RELEASE})
+_BY_RECORDS_ONLY = frozenset({DecryptionObstacle.NO_COPY, DecryptionObstacle.SEALED_FOR_OTHER_RELEASE})
 
 
-class Obstacle(t.NamedTuple):
+class RestoreObstacle(t.NamedTuple):
     """Why a backup is not restored on a node."""
 
     code: str
     why: str
 
 
-class PassedOver(t.NamedTuple):
+class SkippedBackup(t.NamedTuple):
     """A newer backup that is not restored, and why."""
 
     backup: Backup
@@ -45,74 +51,74 @@ class PassedOver(t.NamedTuple):
 # -- does this node open this backup? ----------------------------------------------------------------------------------
 
 
-def _answer(backup: Backup, node: Node) -> Answer:
+def _judge_decryption(backup: Backup, node: Node) -> DecryptionVerdict:
     """Return whether a node opens a backup, by all that the store knows."""
     target = node.seal_target
-    evidence = Evidence(
+    evidence = DecryptionEvidence(
         made_by=backup.release,
         node_runs=node.release,
-        sealed_releases=_sealed_releases(backup, node),
+        sealed_releases=_list_sealed_releases(backup, node),
         copy_is_certain=target.is_in(backup.sealed_for),
         has_opened=target.is_in(backup.opened_on),
         has_failed=target.is_in(backup.failed_on),
         is_damaged=backup.is_damaged,
     )
-    return opens(evidence)
+    return judge_decryptability(evidence)
 
 
-def _sealed_releases(backup: Backup, node: Node) -> list[str]:
+def _list_sealed_releases(backup: Backup, node: Node) -> list[str]:
     """Return the releases of the copies of the master key that a backup may have for the machine of a node."""
     return [target.release for target in backup.may_open_on if target.machine == node.machine]
 
 
-def should_open(backup: Backup, node: Node) -> bool:
+def should_decrypt(backup: Backup, node: Node) -> bool:
     """Return whether nothing rules out that a backup opens on a node."""
-    return not _answer(backup, node).against
+    return not _judge_decryption(backup, node).against
 
 
-def why_not_on(backup: Backup, node: Node) -> Obstacle | None:
+def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
     """Return why a backup should not open on a node, or None if it should."""
-    against = _answer(backup, node).against
+    against = _judge_decryption(backup, node).against
     if not against:
         return None
-    if Against.DAMAGED in against:
-        return Obstacle("DAMAGED", "it is damaged")
-    if Against.MADE_BY_OTHER_RELEASE in against:
-        return Obstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
-    if Against.DID_NOT_OPEN in against:
-        return _did_not_open(node)
-    if Against.SEALED_FOR_OTHER_RELEASE in against:
-        sealed = max(_sealed_releases(backup, node))
-        return Obstacle(
+    if DecryptionObstacle.DAMAGED in against:
+        return RestoreObstacle("DAMAGED", "it is damaged")
+    if DecryptionObstacle.MADE_BY_OTHER_RELEASE in against:
+        return RestoreObstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
+    if DecryptionObstacle.DID_NOT_OPEN in against:
+        return _build_decryption_obstacle(node)
+    if DecryptionObstacle.SEALED_FOR_OTHER_RELEASE in against:
+        sealed = max(_list_sealed_releases(backup, node))
+        return RestoreObstacle(
             "VERSION", f"its master key is sealed for DSM {sealed}, and {node.name} now runs {node.release}"
         )
     if backup.key_rotations:
-        return Obstacle(
+        return RestoreObstacle(
             "KEY_ROTATED", f"the master key was rotated, and nothing shows that {node.name} has the new one"
         )
-    return Obstacle("NOT_SEALED", f"it has no copy of the master key for {node.name}")
+    return RestoreObstacle("NOT_SEALED", f"it has no copy of the master key for {node.name}")
 
 
-def _did_not_open(node: Node) -> Obstacle:
-    return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not decrypt on {node.name}")
+def _build_decryption_obstacle(node: Node) -> RestoreObstacle:
+    return RestoreObstacle("KEY_DID_NOT_OPEN", f"its master key did not decrypt on {node.name}")
 
 
-def certainty(backup: Backup, node: Node) -> Certainty:
+def rate_decryption_certainty(backup: Backup, node: Node) -> Certainty:
     """Return how sure it is that a backup opens on a node."""
-    return _answer(backup, node).certainty
+    return _judge_decryption(backup, node).certainty
 
 
 def is_worth_a_try(backup: Backup, node: Node) -> bool:
     """Return whether a backup is undamaged, has the release of a node, and has not failed to open there."""
-    return _BY_RECORDS_ONLY.issuperset(_answer(backup, node).against)
+    return _BY_RECORDS_ONLY.issuperset(_judge_decryption(backup, node).against)
 
 
-def surely_opens(backup: Backup, node: Node) -> bool:
+def surely_decrypts(backup: Backup, node: Node) -> bool:
     """Return whether a backup was taken while the node was a member, or has opened there before."""
     return node.seal_target.is_in(backup.sealed_for) or node.seal_target.is_in(backup.opened_on)
 
 
-def golden(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
+def find_golden_backup(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
     """Return the newest backup of a cluster from when a node was a member, unless one failed to open there since."""
     target = node.seal_target
     trusted = [backup for backup in backups if not backup.suspect]
@@ -124,7 +130,7 @@ def golden(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | No
     return None
 
 
-def opens_golden_only(site: Site, node: Node) -> Backup | None:
+def find_golden_only_evidence(site: Site, node: Node) -> Backup | None:
     """Return the backup whose failure shows that a node opens golden backups only, or None if nothing shows that."""
     target = node.seal_target
     others = [backup for backup in site.backups if not target.is_in(backup.sealed_for)]
@@ -138,14 +144,14 @@ def opens_golden_only(site: Site, node: Node) -> Backup | None:
 # -- which backup is restored? -----------------------------------------------------------------------------------------
 
 
-def newest_first(site: Site) -> list[Backup]:
+def list_backups_newest_first(site: Site) -> list[Backup]:
     """Return the backups of all clusters that were production. Those of a later one count as newer."""
     generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
     known = [backup for backup in site.backups if backup.cluster in generation]
     return sorted(known, key=lambda backup: generation[backup.cluster])[::-1]
 
 
-def best(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int = 0) -> Backup | None:
+def choose_best_backup(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int = 0) -> Backup | None:
     """Return the newest backup that should open on a node.
 
     If one did not open although it should, it may be from after an upgrade: the next one of the node's own release is
@@ -154,10 +160,10 @@ def best(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int =
 
     :param max_tries: what people allow, 0 if all. The last try goes to a sure backup.
     """
-    allowed = _allowed(site, choice)
+    allowed = _list_allowed_backups(site, choice)
     # A person takes a suspect backup by its ID.
     trusted = (backup for backup in allowed if not backup.suspect or choice.content)
-    found = (backup for backup in trusted if backup.number not in choice.tried and should_open(backup, node))
+    found = (backup for backup in trusted if backup.number not in choice.tried and should_decrypt(backup, node))
     failed = _list_failures_since_preparation(allowed, node, choice)
     if not failed:
         return next(found, None)
@@ -166,12 +172,12 @@ def best(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int =
     older = allowed[allowed.index(failed[0]) :] if has_a_second_try else []
     # One of another release should not open, so any known release is that of the node.
     of_own_release = {backup.number for backup in older if backup.release}
-    return max(found, key=lambda backup: backup.number in of_own_release or surely_opens(backup, node), default=None)
+    return max(found, key=lambda backup: backup.number in of_own_release or surely_decrypts(backup, node), default=None)
 
 
-def _allowed(site: Site, choice: BackupChoice) -> list[Backup]:
+def _list_allowed_backups(site: Site, choice: BackupChoice) -> list[Backup]:
     """Return the backups that people allow, newest first. One that they name counts, whichever cluster made it."""
-    backups = site.backups if choice.content else newest_first(site)
+    backups = site.backups if choice.content else list_backups_newest_first(site)
     return [backup for backup in backups if choice.allows(backup)]
 
 
@@ -183,63 +189,65 @@ def _list_failures_since_preparation(newest: t.Iterable[Backup], node: Node, cho
     failed = []
     for backup in newest:
         has_failed = node.seal_target.is_in(backup.failed_on) or backup.number in choice.tried
-        if has_failed and _sealed_releases(backup, node) and not backup.is_damaged:
+        if has_failed and _list_sealed_releases(backup, node) and not backup.is_damaged:
             failed.append(backup)
         if node.seal_target.is_in(backup.sealed_for):
             break
     return failed
 
 
-def doubtful(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
+def choose_doubtful_backup(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
     """Return the newest backup that could open against all records. They can be wrong, so a person may try.
 
     Those that did not open in an earlier run come later: the cause may have been an HSM that was not reachable.
     Suspect ones come last.
     """
-    untried = [backup for backup in _allowed(site, choice) if backup.number not in choice.tried]
+    untried = [backup for backup in _list_allowed_backups(site, choice) if backup.number not in choice.tried]
     possible = [backup for backup in untried if is_worth_a_try(backup._replace(failed_on=NO_TARGETS), node)]
     return min(
         possible, key=lambda backup: (bool(backup.suspect), node.seal_target.is_in(backup.failed_on)), default=None
     )
 
 
-def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
+def may_try_backup(backup: Backup, node: Node, tried: int, limit: int) -> bool:
     """Return whether a run that has tried this many backups may try another one. With 1, a sure one still follows.
 
     :param limit: what people allow, 0 if all
     """
-    return not limit or tried < limit or (tried == 1 and surely_opens(backup, node))
+    return not limit or tried < limit or (tried == 1 and surely_decrypts(backup, node))
 
 
-def passed_over(site: Site, node: Node, chosen: int | None, choice: BackupChoice = NEWEST) -> t.Iterator[PassedOver]:
+def list_skipped_backups(
+    site: Site, node: Node, chosen: int | None, choice: BackupChoice = NEWEST
+) -> t.Iterator[SkippedBackup]:
     """Yield the backups that are newer than the chosen one, newest first: another release or host may open them."""
-    for backup in newest_first(site):
+    for backup in list_backups_newest_first(site):
         if backup.number == chosen:
             return
         if not choice.allows(backup):
-            yield PassedOver(backup, "NOT_ASKED", "an older one was requested")
-        elif obstacle := why_not_on(backup, node):
-            yield PassedOver(backup, obstacle.code, obstacle.why)
+            yield SkippedBackup(backup, "NOT_ASKED", "an older one was requested")
+        elif obstacle := find_restore_obstacle(backup, node):
+            yield SkippedBackup(backup, obstacle.code, obstacle.why)
         elif backup.suspect:
             why = f"it is suspect: {backup.suspect}. To take it, add -e dsm_backup_id={backup.name}"
-            yield PassedOver(backup, "SUSPECT", why)
+            yield SkippedBackup(backup, "SUSPECT", why)
         elif backup.number in choice.tried:
-            yield PassedOver(backup, *_did_not_open(node))
+            yield SkippedBackup(backup, *_build_decryption_obstacle(node))
         else:
             why = "another one did not decrypt, so a sure one comes first"
-            yield PassedOver(backup, "KEY_DID_NOT_OPEN", why, is_untried=True)
+            yield SkippedBackup(backup, "KEY_DID_NOT_OPEN", why, is_untried=True)
 
 
 # -- does a recovery have the right one? -------------------------------------------------------------------------------
 
 
-def is_newer(content: str, than: str, site: Site) -> bool:
+def is_newer_backup(content: str, than: str, site: Site) -> bool:
     """Return whether the backup with one content is newer than that with another. One that the store lacks may be."""
     if content == than:
         return False
     if site.store and than in site.store.pruned:
         return True
-    order = [backup.content for backup in newest_first(site)]
+    order = [backup.content for backup in list_backups_newest_first(site)]
     if content not in order:
         return True
     return than in order and order.index(content) < order.index(than)
@@ -247,20 +255,20 @@ def is_newer(content: str, than: str, site: Site) -> bool:
 
 def has_another_backup(cluster: Cluster, choice: BackupChoice, site: Site) -> bool:
     """Return whether a cluster is known to have other data than people ask for."""
-    if backup := site.backup_with(cluster.content):
+    if backup := site.find_backup_with(cluster.content):
         return not choice.allows(backup)
     if choice.content:
         return cluster.content != choice.content
     return choice.is_given and not cluster.content
 
 
-def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup | None:
+def find_newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup | None:
     """Return the newest delivery that the store lacks, if it is newer than a backup and people would want it."""
     if choice.content:
         return None
-    last_good = utc_seconds(choice.before_time) if choice.before_time else math.inf
+    last_good = parse_utc_time(choice.before_time) if choice.before_time else math.inf
     newest = None
-    newest_time = backup.taken or Taken.at(-math.inf)
+    newest_time = backup.taken or BackupTime.at(-math.inf)
     for delivery in site.unshipped or ():
         if delivery.suspect or not delivery.taken:
             continue
@@ -269,17 +277,17 @@ def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup |
     return newest
 
 
-def opens_nothing(node: Node, site: Site) -> bool:
+def decrypts_no_backup(node: Node, site: Site) -> bool:
     """Return whether the store has backups, and none should open on a node. That is usual for a spare node."""
-    return bool(site.backups) and not any(should_open(backup, node) for backup in site.backups)
+    return bool(site.backups) and not any(should_decrypt(backup, node) for backup in site.backups)
 
 
 def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
     """Return whether the store has a verified backup that is as new as a recovery, and surely opens on its node."""
-    for backup in newest_first(site):
+    for backup in list_backups_newest_first(site):
         is_good = bool(backup.verified) and not backup.suspect
-        opens = surely_opens(backup, node) and is_worth_a_try(backup, node)
-        if is_good and opens and not is_newer(recovery.restored, backup.content, site):
+        opens = surely_decrypts(backup, node) and is_worth_a_try(backup, node)
+        if is_good and opens and not is_newer_backup(recovery.restored, backup.content, site):
             return True
     return False
 
@@ -287,51 +295,57 @@ def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
 # -- which backups must stay? ------------------------------------------------------------------------------------------
 
 
-def worth_keeping(site: Site) -> list[Backup]:
+def list_backups_to_keep(site: Site) -> list[Backup]:
     """Return the backups that stay although they have expired."""
-    return [backup for backup, _target in needed_backups(site)]
+    return [backup for backup, _target in list_needed_backups(site)]
 
 
-def needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | None]]:
+def list_needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | None]]:
     """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens."""
-    known = [backup for backup in newest_first(site) if not backup.suspect]
+    known = [backup for backup in list_backups_newest_first(site) if not backup.suspect]
     # The newest one records who has a copy of the master key, even if it is damaged.
-    for backup in known[:1] + _dependable(known):
+    for backup in known[:1] + _select_dependable(known):
         yield backup, None
     targets = NO_TARGETS.union(*(backup.may_open_on | backup.sealed_for for backup in known))
     for target in sorted(targets):
         node = Node(target.machine, target.machine, target.release)
         # A damaged one counts here, because it may be all that there is.
         with_copy = (backup for backup in known if target in backup.may_open_on)
-        may_open = [backup for backup in with_copy if set(_answer(backup, node).against) <= {Against.DAMAGED}]
-        sure = (backup for backup in known if surely_opens(backup, node))
-        for backup in _of_each_master_key(may_open) + _dependable(sure) + _around_upgrade(may_open, target):
+        may_open = [
+            backup
+            for backup in with_copy
+            if set(_judge_decryption(backup, node).against) <= {DecryptionObstacle.DAMAGED}
+        ]
+        sure = (backup for backup in known if surely_decrypts(backup, node))
+        for backup in (
+            _select_per_master_key(may_open) + _select_dependable(sure) + _select_around_upgrade(may_open, target)
+        ):
             yield backup, target
 
 
-def _of_each_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
+def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
     """Return the newest dependable backup, and the last one from before each rotation of the master key."""
     found = []
     for rotations in dict.fromkeys(backup.key_rotations for backup in newest):
-        found += _dependable(backup for backup in newest if backup.key_rotations == rotations)
+        found += _select_dependable(backup for backup in newest if backup.key_rotations == rotations)
     return found
 
 
-def _around_upgrade(may_open: t.Sequence[Backup], target: SealTarget) -> list[Backup]:
+def _select_around_upgrade(may_open: t.Sequence[Backup], target: SealTarget) -> list[Backup]:
     """Return the last backup that is known to have the release of a target, and those of an unknown release after it.
 
     Backups that are shipped after an upgrade may have been made before or after it. It is unknown which ones open.
 
     :param may_open: the backups that may open there, newest first
     """
-    certain = _dependable(backup for backup in may_open if backup.release)
+    certain = _select_dependable(backup for backup in may_open if backup.release)
     if not target.release or not certain:
         return []
     unknown = may_open[: may_open.index(certain[0])]
     return certain + [backup for backup in unknown if not backup.is_damaged][-UNKNOWN_KEPT:]
 
 
-def _dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
+def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
     """Return the first verified backup, and the first unread one if it comes before that: it may turn out damaged.
 
     If all are damaged, return the first, because it may be repaired.
@@ -345,7 +359,9 @@ def _dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
     return [backup for backup in found if not backup.is_damaged] or found
 
 
-def as_stored(stored: t.Sequence[Backup], new: t.Iterable[Backup], pruned: t.Container[str] = ()) -> list[Backup]:
+def predict_stored_backups(
+    stored: t.Sequence[Backup], new: t.Iterable[Backup], pruned: t.Container[str] = ()
+) -> list[Backup]:
     """Return new backups as the store will note them. Those that it has, or had, are not new."""
     known = list(stored)
     for backup in new:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads which backup people request, their names, and times as people and records write them. Pure."""
+"""Parses and checks what people enter: the backup that they request, their own names, and times. Pure."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ..._base.errors import Refused, refuse_unless_accepted
-from ..._base.output.playbook_commands import YOUR_NAME, is_placeholder, option
+from ..._base.output.playbook_commands import YOUR_NAME, format_extra_var, is_name_placeholder
 from ..._base.reasons import Reason, Reasons
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result
@@ -26,21 +26,21 @@ _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz
 TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
 
 
-def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
+def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
     """Return which backups people want.
 
     :param wanted: ``latest``, the ID of a backup, or ``before:`` and a time
     :param catalogue: ``backups`` as ``backup_info`` returns them
     :raises Refused: the request is not understood, or neither the store nor a recovery has such a backup
     """
-    refuse_unless_accepted(wish_problems(wanted), (), "Nothing was planned.")
+    refuse_unless_accepted(check_backup_request(wanted), (), "Nothing was planned.")
     name = wanted.strip()
-    if moment := _moment(wanted):
-        too_late = _from_on(moment.timestamp(), site.backups)
+    if moment := _parse_before_time(wanted):
+        too_late = _select_backups_since(moment.timestamp(), site.backups)
         return BackupChoice(too_late=too_late, before_time=f"{moment:%Y-%m-%dT%H:%M:%SZ}")
     if name.lower() in ("", "latest"):
         return NEWEST
-    if content := contents(catalogue).get(name):
+    if content := index_backup_digests(catalogue).get(name):
         return BackupChoice(content=content)
     # If the store is silent, the plan says that.
     if site.store is None or any(cluster.content == name for cluster in site.clusters.values()):
@@ -52,32 +52,32 @@ def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupC
     )
 
 
-def _from_on(moment: float, oldest_first: t.Sequence[Backup]) -> frozenset[int]:
+def _select_backups_since(moment: float, oldest_first: t.Sequence[Backup]) -> frozenset[int]:
     """Return the first backup that may have what was written from a moment on, and all that are newer than it."""
     later = itertools.dropwhile(lambda backup: not backup.taken or backup.taken.is_before(moment), oldest_first)
     return frozenset(backup.number for backup in later)
 
 
-def contents(catalogue: t.Iterable[Result]) -> dict[str, str]:
+def index_backup_digests(catalogue: t.Iterable[Result]) -> dict[str, str]:
     """Return the content of each published backup by its ID. One that was fetched again has two IDs."""
     return {str(entry["id"]): str(entry["digest"]) for entry in catalogue if entry["published"]}
 
 
-def asked_for(wanted: str) -> list[str]:
+def describe_requested_time(wanted: str) -> list[str]:
     """Return a sentence that says which time was understood, because people write it in many ways."""
-    moment = _moment(wanted)
+    moment = _parse_before_time(wanted)
     return [f"Backups from before {moment:%Y-%m-%dT%H:%M:%SZ} were requested."] if moment else []
 
 
-def asks_for_older(wanted: str) -> bool:
+def asks_for_older_backup(wanted: str) -> bool:
     """Return whether a text has the form of a request for anything but the newest backup."""
     return bool(_BEFORE.match(wanted.strip()) or BACKUP_ID.match(wanted.strip()))
 
 
-def wish_problems(wanted: str) -> list[Reason]:
+def check_backup_request(wanted: str) -> list[Reason]:
     """Return why a request is neither ``latest``, nor the ID of a backup, nor ``before:`` and a time."""
     before = _BEFORE.match(wanted.strip())
-    if before and not utc(before.group(1)):
+    if before and not parse_zoned_time(before.group(1)):
         return Reasons.of(
             "BACKUP_TIME_INVALID",
             f"'{before.group(1).strip()}' is not a time with a time zone, so it is not clear which backups are older",
@@ -92,7 +92,7 @@ def wish_problems(wanted: str) -> list[Reason]:
     )
 
 
-def request_problems(goal: str, seen: PlannerInput) -> list[Reason]:
+def check_names_and_times(goal: str, seen: PlannerInput) -> list[Reason]:
     """Return what is wrong with the names and times that a goal relies on.
 
     :param seen: the option of module ``plan``
@@ -102,20 +102,20 @@ def request_problems(goal: str, seen: PlannerInput) -> list[Reason]:
     people = seen["people"]
     rotated_at = seen["times"][0]
     # A preparation would take a node for prepared that lacks the new master key.
-    found = rotation_problems(rotated_at) if goal == "prepare" else []
+    found = check_rotation_time(rotated_at) if goal == "prepare" else []
     for variable, name in (("dsm_accepted_by", people["accepted"]), ("dsm_attested_by", people["attested"])):
-        if is_placeholder(name):
-            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {option(variable, YOUR_NAME)}"
+        if is_name_placeholder(name):
+            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
             found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
-    if is_placeholder(fenced_by := str(people["fenced"].get("by") or "")):
+    if is_name_placeholder(fenced_by := str(people["fenced"].get("by") or "")):
         why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
         found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
     return found
 
 
-def rotation_problems(rotated_at: str) -> list[Reason]:
+def check_rotation_time(rotated_at: str) -> list[Reason]:
     """Return why the time of the last rotation of the master key cannot be used."""
-    if not rotated_at or utc(rotated_at) is not None:
+    if not rotated_at or parse_zoned_time(rotated_at) is not None:
         return []
     return Reasons.of(
         "ROTATION_TIME_INVALID",
@@ -124,7 +124,7 @@ def rotation_problems(rotated_at: str) -> list[Reason]:
     )
 
 
-def utc(text: str) -> datetime.datetime | None:
+def parse_zoned_time(text: str) -> datetime.datetime | None:
     """Convert a time with ``Z`` or an offset to UTC; None for anything else, because the time zone would be a guess."""
     match = _TIME.match(text.strip())
     if match is None:
@@ -138,6 +138,6 @@ def utc(text: str) -> datetime.datetime | None:
         return None
 
 
-def _moment(wanted: str) -> datetime.datetime | None:
+def _parse_before_time(wanted: str) -> datetime.datetime | None:
     before = _BEFORE.match(wanted.strip())
-    return utc(before.group(1)) if before else None
+    return parse_zoned_time(before.group(1)) if before else None

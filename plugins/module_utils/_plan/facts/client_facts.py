@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether clients use a cluster, and whether they can have. Pure.
+"""Tells whether clients use a cluster now, and whether they can have reached it earlier. Pure.
 
 People lift isolations and change DNS by hand, so a note on a node is a hint. A time-out and a failed read tell nothing.
 """
@@ -14,7 +14,7 @@ import enum
 from ..site import Cluster, Site
 
 
-class Use(enum.Enum):
+class ClientUse(enum.Enum):
     """The answer to "Do clients use it now?"."""
 
     YES = enum.auto()
@@ -22,51 +22,51 @@ class Use(enum.Enum):
     UNKNOWN = enum.auto()
 
 
-def use_by_clients(cluster: Cluster, site: Site) -> Use:
+def judge_client_use(cluster: Cluster, site: Site) -> ClientUse:
     """Return whether the service name leads to a cluster. Only what this run has seen gives yes or no."""
     seen = frozenset() if site.service_is_assumed else site.service
     if seen & cluster.members:
-        return Use.YES
+        return ClientUse.YES
     # Beside the addresses of nodes, the name may have one that serves, and that is of no known node.
     has_another_address = not site.is_balanced and site.service_answers
     leads_elsewhere = site.served_elsewhere or (bool(seen) and not has_another_address)
     # A load balancer would have found a cluster that works.
     is_not_behind_the_balancer = site.balancer_has_no_node and cluster.has_quorum
-    return Use.NO if leads_elsewhere or is_not_behind_the_balancer else Use.UNKNOWN
+    return ClientUse.NO if leads_elsewhere or is_not_behind_the_balancer else ClientUse.UNKNOWN
 
 
-def why_reachable(cluster: Cluster, site: Site) -> str:
+def explain_client_reach(cluster: Cluster, site: Site) -> str:
     """Return why clients can have reached a cluster at some time. It is empty if it is seen to be still isolated."""
-    use = use_by_clients(cluster, site)
-    if use is Use.YES:
+    use = judge_client_use(cluster, site)
+    if use is ClientUse.YES:
         return "the service name points there"
-    if sign := _sign_of_lifted_isolation(cluster, site):
+    if sign := _find_sign_of_lifted_isolation(cluster, site):
         return sign
     for host in site.hosts_with(cluster.name):
         if site.nodes[host].name in site.reached_by_store:
             return f"the store reaches the API of {host}"
-    if use is Use.NO or cluster.members <= site.seen_isolated:
+    if use is ClientUse.NO or cluster.members <= site.seen_isolated:
         return ""
     return "nothing shows that it is still isolated, or where the service name points"
 
 
-def why_in_use(cluster: Cluster, site: Site) -> str:
-    """Return a sign that clients use a cluster now, or "". This asks for more than :func:`why_reachable`.
+def find_sign_of_use(cluster: Cluster, site: Site) -> str:
+    """Return a sign that clients use a cluster now, or "". This asks for more than :func:`explain_client_reach`.
 
     It is for what runs do by themselves, also at a site whose isolation lets the store through.
     """
-    use = use_by_clients(cluster, site)
-    if use is Use.NO or not cluster.has_quorum:
+    use = judge_client_use(cluster, site)
+    if use is ClientUse.NO or not cluster.has_quorum:
         return ""
-    if use is Use.YES:
+    if use is ClientUse.YES:
         return "the service name points there"
     another_works = any(other.has_quorum for other in site.clusters.values() if other != cluster)
     if site.service_answers and not another_works:
         return "the service name responds, and no other cluster is seen to work"
-    return _sign_of_lifted_isolation(cluster, site)
+    return _find_sign_of_lifted_isolation(cluster, site)
 
 
-def _sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
+def _find_sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
     if cluster.was_opened:
         return "a run has begun to redirect them there"
     connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].is_cut_off]

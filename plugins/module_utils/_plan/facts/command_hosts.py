@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..observe.host_reports import Reports
-from ..site import CANARY, SilentRunner
+from ..observe.host_reports import ModuleReports
+from ..site import CANARY, SilentCommandHost
 from .node_regions import AWAY_STEPS
 
 #: What the host in each of these variables runs. Each is ``dsm_control_host``, unless it is set.
@@ -21,7 +21,9 @@ RUNS = {
 CONTROL_HOST = "dsm_control_host"
 
 
-def silent_runners(given: t.Mapping[str, str], reports: Reports, stores: t.Iterable[str]) -> tuple[SilentRunner, ...]:
+def list_silent_command_hosts(
+    given: t.Mapping[str, str], reports: ModuleReports, stores: t.Iterable[str]
+) -> tuple[SilentCommandHost, ...]:
     """Return those that were asked in this run, and have never responded.
 
     :param given: the variables of :data:`RUNS` and :data:`CONTROL_HOST` that are set
@@ -33,5 +35,5 @@ def silent_runners(given: t.Mapping[str, str], reports: Reports, stores: t.Itera
     for own_variable, runs in RUNS.items():
         variable = own_variable if own_variable in given else CONTROL_HOST
         if given.get(variable) in silent:
-            found.append(SilentRunner(given[variable], variable, runs, substitute))
+            found.append(SilentCommandHost(given[variable], variable, runs, substitute))
     return tuple(found)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Questions about what a person has asked for, which goals and rules both ask. Pure."""
+"""Facts that goals and rules derive from a request: what is given up or saved, and who leaves in a move. Pure."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import typing as t
 from ..._cluster.quorum import is_majority
 from ..plan_types import Goal
 from ..site import NONE, NOT_RESTORED, RECOVERING, RECOVERY, Cluster, Site, Stage
-from .client_facts import Use, use_by_clients, why_in_use, why_reachable
+from .client_facts import ClientUse, explain_client_reach, find_sign_of_use, judge_client_use
 from .site_facts import can_serve_again, has_last_backup, is_former_production, was_taken_back
 
 
@@ -29,7 +29,7 @@ def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
     return False
 
 
-def is_said_not_to_open(goal: Goal, cluster: Cluster) -> bool:
+def is_said_not_to_decrypt(goal: Goal, cluster: Cluster) -> bool:
     """Return whether a person says that the master key is why DSM does not start after a restore. No run can tell."""
     return cluster.stage is Stage.RESTORING and goal.accepts_for("KEY_DID_NOT_OPEN", cluster.name)
 
@@ -39,7 +39,7 @@ def is_said_to_be_restored(goal: Goal, cluster: Cluster) -> bool:
     return cluster.stage in NOT_RESTORED and goal.accepts_for("HALF_DONE", cluster.name)
 
 
-def why_it_needs_a_token(goal: Goal, host: str, site: Site) -> str:
+def explain_wipe_token(goal: Goal, host: str, site: Site) -> str:
     """Return why clients can have written to the recovery that the wipe of a host would end, or "".
 
     It is also empty if no word of a person can allow that wipe, or if this run has begun it.
@@ -47,16 +47,16 @@ def why_it_needs_a_token(goal: Goal, host: str, site: Site) -> str:
     cluster = site.cluster_on(host)
     if not cluster or not cluster.purpose or cluster.name in goal.wiped:
         return ""
-    has_met_clients = cluster.was_opened or use_by_clients(cluster, site) is Use.YES
+    has_met_clients = cluster.was_opened or judge_client_use(cluster, site) is ClientUse.YES
     if cluster.is_own and not has_met_clients:
         return ""
     if cluster.stage is Stage.REHEARSAL:
         # Scheduled jobs clean up rehearsals, and cannot ask for a token without a reason.
         may_have_data = bool(cluster.content) or cluster.has_failed
-        return why_in_use(cluster, site) if may_have_data else ""
+        return find_sign_of_use(cluster, site) if may_have_data else ""
     if cluster.has_failed and not cluster.restored_on and cluster.stage in RECOVERING:
         return ""  # Its creation has failed, and DSM does not work there.
-    return why_reachable(cluster, site) if _can_be_allowed(goal, host, cluster, site) else ""
+    return explain_client_reach(cluster, site) if _can_be_allowed(goal, host, cluster, site) else ""
 
 
 def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> bool:
@@ -67,7 +67,7 @@ def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> boo
     return is_given_up(goal, recovery, site) or is_replaced or is_stranded
 
 
-def host_to_name(goal: Goal, host: str, site: Site) -> str:
+def choose_host_to_name(goal: Goal, host: str, site: Site) -> str:
     """Return the host by which people know the cluster on a host: the one that they have confirmed, if it has it."""
     return goal.host if site.cluster_on(goal.host) == site.cluster_on(host) else host
 
@@ -84,7 +84,7 @@ def has_tried_last_backup(goal: Goal, cluster: Cluster) -> bool:
     return any(step.cluster == cluster.name for step in goal.last_backups)
 
 
-def is_saved(goal: Goal, cluster: Cluster, site: Site) -> bool:
+def has_saved_all_writes(goal: Goal, cluster: Cluster, site: Site) -> bool:
     """Return whether the store has all that clients wrote to a cluster.
 
     The last backup of an earlier run only counts if the cluster cannot have served since.
@@ -106,10 +106,10 @@ def is_former_member(host: str, goal: Goal, site: Site) -> bool:
 def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
     """Return whether a host is such a member, and the store may lack what clients wrote there last."""
     cluster = site.cluster_on(host)
-    return cluster is not None and is_former_member(host, goal, site) and not is_saved(goal, cluster, site)
+    return cluster is not None and is_former_member(host, goal, site) and not has_saved_all_writes(goal, cluster, site)
 
 
-class Sides(t.NamedTuple):
+class MoveSides(t.NamedTuple):
     """The present members of a production that moves."""
 
     staying: frozenset[str] = NONE
@@ -125,18 +125,18 @@ class Sides(t.NamedTuple):
         return is_majority(len(self.staying), len(self.staying) + len(self.leaving))
 
 
-def sides(goal: Goal, site: Site) -> Sides:
+def find_move_sides(goal: Goal, site: Site) -> MoveSides:
     """Return which members stay and which leave. Both are empty unless a production with a quorum moves."""
     production = site.production_with_quorum() if goal.kind == "move" else None
     if not production:
-        return Sides()
-    return sides_of(goal.hosts, production.members, site)
+        return MoveSides()
+    return split_members_for_move(goal.hosts, production.members, site)
 
 
-def sides_of(hosts: t.Iterable[str], members: frozenset[str], site: Site) -> Sides:
+def split_members_for_move(hosts: t.Iterable[str], members: frozenset[str], site: Site) -> MoveSides:
     """Return which of these members stay and which leave in a move to these hosts."""
     wanted = {site.nodes[host].name if host in site.nodes else host for host in hosts}
-    return Sides(staying=members & wanted, leaving=members - wanted)
+    return MoveSides(staying=members & wanted, leaving=members - wanted)
 
 
 def may_leave(goal: Goal, node: str, site: Site) -> bool:

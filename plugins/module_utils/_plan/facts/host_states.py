@@ -8,21 +8,21 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import YOUR_NAME, command
-from ..goals.standby_goals import why_unprepared
+from ..._base.output.playbook_commands import YOUR_NAME, format_command
+from ..goals.standby_goals import explain_needed_preparation
 from ..messages import plan_wording
-from ..messages.data_loss import how_often_to_prepare
-from ..messages.remedies import Action, Remedy, in_words
-from ..observe.host_reports import Reports
-from ..observe.node_identities import reported_release
+from ..messages.data_loss import describe_preparation_interval
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..observe.host_reports import ModuleReports
+from ..observe.node_identities import read_reported_release
 from ..plan_types import Goal, GoalKind, Plan, Refusal
-from ..planner import expected_after, plan
+from ..planner import build_plan, predict_site
 from ..site import CANARY, REHEARSAL, UNACCEPTED, Site
 from ..steps.host_steps import RESET
 from . import recovery_config
-from .backup_choice import best
-from .site_facts import current_recovery, serves_clients
-from .site_overview import is_led_to, is_left_behind
+from .backup_choice import choose_best_backup
+from .site_facts import find_current_recovery, serves_clients
+from .site_overview import is_leftover_recovery, service_points_to
 
 Data = t.Dict[str, t.Any]
 
@@ -55,56 +55,56 @@ _PLAYBOOKS: dict[GoalKind, str] = {
 }
 
 
-def state(goal: Goal, site: Site, reports: Reports) -> Data:
+def build_host_state(goal: Goal, site: Site, reports: ModuleReports) -> Data:
     """Return the state of the host of a goal, as role ``node_state`` has it."""
     node = site.nodes.get(goal.host)
     name = node.name if node else goal.host
     cluster = site.cluster_on(goal.host)
-    kind = _kind(goal.host, site)
-    why = _why(kind, goal.host, site)
-    plans = {wanted: plan(goal._replace(kind=wanted), site) for wanted in _PLAYBOOKS}
-    found = _of_its_disk(goal, site, reports) if node else {"silence": _silence(goal.host, reports)}
-    outcomes = _outcomes(plans, site)
-    if cluster and is_left_behind(cluster, site):
-        found["wipe"] = command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
+    kind = _classify_host(goal.host, site)
+    why = _describe_host_use(kind, goal.host, site)
+    plans = {wanted: build_plan(goal._replace(kind=wanted), site) for wanted in _PLAYBOOKS}
+    found = _build_disk_facts(goal, site, reports) if node else {"silence": _explain_silence(goal.host, reports)}
+    outcomes = _describe_playbook_outcomes(plans, site)
+    if cluster and is_leftover_recovery(cluster, site):
+        found["wipe"] = format_command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
         outcomes = [f"To wipe it: {found['wipe']}"]
     return {
         "node": name,
         "kind": kind,
         "why": why,
         **found,
-        "lost": _takeover(goal, site, name),
-        "actions": {wanted: _action(kind, bool(cluster), planned) for wanted, planned in plans.items()},
-        "reasons": {wanted: _reasons_about_the_host(planned) for wanted, planned in plans.items()},
-        "lines": [f"{name}: {why}", *outcomes, *how_often_to_prepare(site, goal.host)],
+        "lost": _plan_takeover(goal, site, name),
+        "actions": {wanted: _choose_action(kind, bool(cluster), planned) for wanted, planned in plans.items()},
+        "reasons": {wanted: _list_host_reasons(planned) for wanted, planned in plans.items()},
+        "lines": [f"{name}: {why}", *outcomes, *describe_preparation_interval(site, goal.host)],
     }
 
 
-def _of_its_disk(goal: Goal, site: Site, reports: Reports) -> Data:
+def _build_disk_facts(goal: Goal, site: Site, reports: ModuleReports) -> Data:
     node = site.nodes[goal.host]
     cluster = site.cluster_on(goal.host)
-    restored = site.backup_with(cluster.restored) if cluster else None
+    restored = site.find_backup_with(cluster.restored) if cluster else None
     return {
         "fingerprint": node.cluster,
         "platform_id": node.machine,
-        "version": reported_release(reports["cluster_info"][goal.host]),
+        "version": read_reported_release(reports["cluster_info"][goal.host]),
         "restored": restored.name if restored else "",
         "proved": bool(cluster and cluster.keys_proved),
-        "unprepared": "" if cluster else why_unprepared(goal, site),
+        "unprepared": "" if cluster else explain_needed_preparation(goal, site),
         "did_not_open": [backup.name for backup in site.backups if node.seal_target.is_in(backup.failed_on)],
-        **_of_its_config(goal.host, site),
+        **_build_config_facts(goal.host, site),
     }
 
 
-def _of_its_config(host: str, site: Site) -> Data:
+def _build_config_facts(host: str, site: Site) -> Data:
     """Return what is wrong with the file from which a recovery would be created there. This key is private."""
-    reason = recovery_config.shortcoming(host, site)
+    reason = recovery_config.check_recovery_config(host, site)
     if not reason:
         return {}
     return {"recovery_config": {**reason.as_dict(), "by_hand": not site.nodes[host].configs.address}}
 
 
-def _silence(host: str, reports: Reports) -> str:
+def _explain_silence(host: str, reports: ModuleReports) -> str:
     """Return the first line of the reason why a host has not reported."""
     if host not in reports["silent"]:
         return "it was not queried"
@@ -112,19 +112,19 @@ def _silence(host: str, reports: Reports) -> str:
     return str(why).strip().split("\n", 1)[0]
 
 
-def _outcomes(plans: t.Mapping[GoalKind, Plan], site: Site) -> list[str]:
+def _describe_playbook_outcomes(plans: t.Mapping[GoalKind, Plan], site: Site) -> list[str]:
     """Return what each playbook would do. ``expand_cluster`` is only of interest if there is a recovery."""
-    shown = [wanted for wanted in plans if wanted != "expand" or current_recovery(site)]
-    return [plan_wording.outcome(_PLAYBOOKS[wanted], plans[wanted]) for wanted in shown]
+    shown = [wanted for wanted in plans if wanted != "expand" or find_current_recovery(site)]
+    return [plan_wording.describe_plan_outcome(_PLAYBOOKS[wanted], plans[wanted]) for wanted in shown]
 
 
-def _kind(host: str, site: Site) -> str:
+def _classify_host(host: str, site: Site) -> str:
     node = site.nodes.get(host)
     cluster = site.cluster_on(host)
     if not node:
         return "unknown"
     if not cluster:
-        return "standby" if best(site, node) else "empty"
+        return "standby" if choose_best_backup(site, node) else "empty"
     if cluster.stage in UNACCEPTED:
         return DRILL if cluster.purpose == REHEARSAL else RECOVERY
     if not site.is_production(cluster):
@@ -138,13 +138,13 @@ def _kind(host: str, site: Site) -> str:
     return "serving" if cluster.purpose else "production"
 
 
-def _why(kind: str, host: str, site: Site) -> str:
+def _describe_host_use(kind: str, host: str, site: Site) -> str:
     """Return in words what a host is used for. Only the service name tells that clients use it."""
     cluster = site.cluster_on(host)
     if not cluster:
         return _KINDS[kind]
-    is_led = is_led_to(cluster.members, site)
-    if is_left_behind(cluster, site):
+    is_led = service_points_to(cluster.members, site)
+    if is_leftover_recovery(cluster, site):
         return "an abandoned recovery, made for a production that was replaced since"
     if kind == RECOVERY and is_led:
         return "a recovery that the service name points to, not yet accepted as production"
@@ -159,14 +159,14 @@ def _why(kind: str, host: str, site: Site) -> str:
     return _KINDS[kind]
 
 
-def _reasons_about_the_host(planned: Plan) -> list[Data]:
+def _list_host_reasons(planned: Plan) -> list[Data]:
     """Return the reasons that are about the host as it is now, and not about backups or variables."""
     refusals = [refusal for refusal in planned.refusals if not refusal.step or refusal.step.kind is RESET]
-    return [plan_wording.reason(refusal).as_dict() for refusal in refusals]
+    return [plan_wording.build_refusal_reason(refusal).as_dict() for refusal in refusals]
 
 
-def _action(kind: str, has_a_cluster: bool, planned: Plan) -> str:
-    if _reasons_about_the_host(planned):
+def _choose_action(kind: str, has_a_cluster: bool, planned: Plan) -> str:
+    if _list_host_reasons(planned):
         return REFUSE
     if not planned.steps:
         return "nothing"
@@ -178,37 +178,39 @@ def _action(kind: str, has_a_cluster: bool, planned: Plan) -> str:
 # -- if production were lost now ---------------------------------------------------------------------------------------
 
 
-def _takeover(goal: Goal, site: Site, name: str) -> Data:
+def _plan_takeover(goal: Goal, site: Site, name: str) -> Data:
     """Plan the way from the restore to served clients, as if production were lost now.
 
     :returns: the ``reasons`` against it, those against the ``joins`` of other nodes afterwards, and ``lines``
     """
     members = site.production().members
-    lost = _without(site, members)
+    lost = _predict_power_loss(site, members)
     cluster = site.cluster_on(goal.host)
     once_wiped = ""
     if cluster and name in members:
         why = f"{name} is a member of production, and would be lost with it"
-        planned = Plan((), (Refusal("NODE_IN_USE", name, why, Remedy(Action.OTHER_HOST, goal.host)),))
+        planned = Plan((), (Refusal("NODE_IN_USE", name, why, Remedy(RemedyAction.OTHER_HOST, goal.host)),))
     else:
-        if cluster and (site.is_production(cluster) or is_left_behind(cluster, site)):
+        if cluster and (site.is_production(cluster) or is_leftover_recovery(cluster, site)):
             # The kind of the host says what is left there. Its wipe is no step on this way.
             lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
             once_wiped = ", once it is wiped"
-        planned = plan(goal._replace(kind="open", accepted_by_person=True, accept=goal.accept | _USUAL), lost)
-        planned = planned._replace(refusals=tuple(_ahead_of_time(refusal, site) for refusal in planned.refusals))
+        planned = build_plan(goal._replace(kind="open", accepted_by_person=True, accept=goal.accept | _USUAL), lost)
+        planned = planned._replace(
+            refusals=tuple(_adapt_remedy_to_present(refusal, site) for refusal in planned.refusals)
+        )
     is_possible = not any(refusal.is_hard for refusal in planned.refusals)
     return {
-        "reasons": [_reason(refusal) for refusal in planned.refusals],
-        "joins": _against_joins(goal.host, expected_after(planned.steps, lost)) if is_possible else {},
+        "reasons": [_serialize_refusal(refusal) for refusal in planned.refusals],
+        "joins": _check_later_joins(goal.host, predict_site(planned.steps, lost)) if is_possible else {},
         "lines": [
             f"If production were lost now, {name} would take over like this{once_wiped}:",
-            *plan_wording.lines(planned, site),
+            *plan_wording.format_plan(planned, site),
         ],
     }
 
 
-def _without(site: Site, nodes: frozenset[str]) -> Site:
+def _predict_power_loss(site: Site, nodes: frozenset[str]) -> Site:
     """Return the observation as it would be if these nodes, and all others of their clusters, lost their power."""
     lost = {node.cluster for node in site.nodes.values() if node.name in nodes} - {""}
     return site._replace(
@@ -220,21 +222,25 @@ def _without(site: Site, nodes: frozenset[str]) -> Site:
     )
 
 
-def _ahead_of_time(refusal: Refusal, site: Site) -> Refusal:
+def _adapt_remedy_to_present(refusal: Refusal, site: Site) -> Refusal:
     """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
     if refusal.code == "CONFIG_MISSING" and site.production_with_quorum():
-        return refusal._replace(remedy=Remedy(Action.PREPARE, refusal.about))
+        return refusal._replace(remedy=Remedy(RemedyAction.PREPARE, refusal.about))
     if refusal.code != "CANARY_NOT_PROVED" or not site.canary_problems:
         return refusal
-    return refusal._replace(remedy=in_words(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip()))
+    return refusal._replace(remedy=build_remedy(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip()))
 
 
-def _against_joins(peer: str, site: Site) -> dict[str, list[Data]]:
+def _check_later_joins(peer: str, site: Site) -> dict[str, list[Data]]:
     """Return why the other nodes could not join the cluster on a host, by their names."""
-    plans = {node.name: plan(Goal("expand", host, peer), site) for host, node in site.nodes.items() if host != peer}
-    return {name: list(map(_reason, planned.refusals)) for name, planned in plans.items() if planned.refusals}
+    plans = {
+        node.name: build_plan(Goal("expand", host, peer), site) for host, node in site.nodes.items() if host != peer
+    }
+    return {
+        name: list(map(_serialize_refusal, planned.refusals)) for name, planned in plans.items() if planned.refusals
+    }
 
 
-def _reason(refusal: Refusal) -> Data:
+def _serialize_refusal(refusal: Refusal) -> Data:
     """Return a refusal as data. With a ``harm``, a person can take it on, if only by name."""
-    return {**plan_wording.reason(refusal).as_dict(), "harm": refusal.risk or ""}
+    return {**plan_wording.build_refusal_reason(refusal).as_dict(), "harm": refusal.risk or ""}

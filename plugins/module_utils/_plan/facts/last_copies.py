@@ -2,17 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether the keys on a node exist elsewhere, too. What is in doubt counts as the last copy. Pure."""
+"""Tells whether the keys on a node exist elsewhere, too. What is in doubt counts as the last copy. Pure."""
 
 from __future__ import annotations
 
 import re
 import typing as t
 
-from ..plan_types import Goal, Plan, joined
+from ..plan_types import Goal, Plan, join_names
 from ..site import UNACCEPTED, Backup, Cluster, Site, Stage
 from ..steps.host_steps import RESET
-from .client_facts import why_reachable
+from .client_facts import explain_client_reach
 
 #: Names in the staging directory of a node
 _ANY_BACKUP = r"\d{8}-\d{8}T\d{6}Z"
@@ -31,7 +31,7 @@ def find_last_backup(goal: Goal, cluster: Cluster, site: Site) -> str:
 
 def has_nothing_new(cluster: Cluster, site: Site) -> bool:
     """Return whether no client can have reached a cluster, and the store still has the backup of a recovery."""
-    if cluster.stage not in UNACCEPTED or why_reachable(cluster, site):
+    if cluster.stage not in UNACCEPTED or explain_client_reach(cluster, site):
         return False
     if cluster.stage is Stage.REHEARSAL or not cluster.content:
         return True
@@ -69,7 +69,8 @@ def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
     if not hosts:
         return ""
     return (
-        f"The copy of the database of {joined(hosts)} only decrypts with the Kubernetes secrets of its cluster, which "
+        f"The copy of the database of {join_names(hosts)} only decrypts with the Kubernetes secrets of its cluster, "
+        "which "
         "the wipe deletes. If they have changed since you put them aside, do that first (docs/backups.md, 'Sites "
         "without SGX')."
     )

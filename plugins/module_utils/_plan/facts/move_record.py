@@ -10,23 +10,23 @@ from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import MoveRecord
 from ..plan_types import Goal
 from ..site import Move, SealTarget, Site
-from .goal_facts import sides
+from .goal_facts import find_move_sides
 
 
-def wanted(goal: Goal, site: Site) -> Move:
+def build_wanted_move(goal: Goal, site: Site) -> Move:
     """Return the move that a run is about to begin."""
     nodes = [site.nodes[host] for host in goal.hosts]
     known_before = site.move.machines if site.move else frozenset()
     return Move(
         hosts=goal.hosts,
         target=goal.move_to,
-        leaving=sides(goal, site).leaving,
+        leaving=find_move_sides(goal, site).leaving,
         dead=goal.dead_nodes,
         machines=known_before.union(node.seal_target for node in nodes if node.reports_release),
     )
 
 
-def written(move: Move | None) -> MoveRecord:
+def build_move_record(move: Move | None) -> MoveRecord:
     """Return the value ``move`` of an event. It is empty if the move is over."""
     if not move:
         return {}
@@ -40,7 +40,7 @@ def written(move: Move | None) -> MoveRecord:
     }
 
 
-def read(log: EventLog, production: str) -> Move | None:
+def read_recorded_move(log: EventLog, production: str) -> Move | None:
     """Return the move in an event log, unless living nodes tell that the cluster is no longer production."""
     record = log.move
     if not record or log.production != production:

@@ -9,14 +9,14 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.reasons import Reason
-from ..._base.settings.appliance import named
-from ..._cluster.config.config_addresses import bare, in_place_of
+from ..._base.settings.appliance import format_appliance_keys
+from ..._cluster.config.config_addresses import build_replacement_address, strip_prefix_length
 from ..._lifecycle.guards.virtual_address import CODE
 from ..._lifecycle.survey import config_outline
 from ..._lifecycle.survey.config_outline import Outline
 
-_SETTING = named("recovery_address")
-_BY_HAND = f"make the file by hand, and name it in {named('recovery_config_path')} (docs/appliance.md)"
+_SETTING = format_appliance_keys("recovery_address")
+_BY_HAND = f"make the file by hand, and name it in {format_appliance_keys('recovery_config_path')} (docs/appliance.md)"
 
 
 class NodeConfigs(t.NamedTuple):
@@ -29,17 +29,17 @@ class NodeConfigs(t.NamedTuple):
     address_owner: str = ""  # the host that has this address already
     virtual: frozenset[str] = frozenset()  # addresses of no node, which clients use or only members hold
 
-    def virtual_in(self, source: Outline) -> list[str]:
+    def list_virtual_addresses(self, source: Outline) -> list[str]:
         """Return the virtual addresses of production in a file."""
-        return sorted(self.virtual & config_outline.addresses_of(source))
+        return sorted(self.virtual & config_outline.list_addresses(source))
 
     def objection(self, source: Outline, name: str) -> Reason | None:
         """Return why the file of the recovery cannot be derived from another one.
 
         :param name: what people call that one
         """
-        new = bare(self.address)
-        found = self.virtual_in(source)
+        new = strip_prefix_length(self.address)
+        found = self.list_virtual_addresses(source)
         choose = f"set {_SETTING} to a free address at the site of this host"
         if new in self.virtual:
             return Reason(CODE, f"{_SETTING} is {new}, which production uses", choose)
@@ -63,22 +63,26 @@ class NodeConfigs(t.NamedTuple):
             return Reason(CODE, why, f"set {_SETTING} to an address of the same kind, or {_BY_HAND}")
         return None
 
-    def to_replace(self, source: Outline) -> str:
+    def find_address_to_replace(self, source: Outline) -> str:
         """Return the address that a derivation replaces. If people have accepted an objection, it replaces none."""
-        return "" if self.objection(source, "") else self.virtual_in(source)[0]
+        return "" if self.objection(source, "") else self.list_virtual_addresses(source)[0]
 
     def differences(self, source: Outline) -> list[str]:
         """Return the sections in which the file of the recovery is not what it should be, given production's."""
-        return config_outline.differing(self.of_recovery, source, lambda own, other: self._is_meant(own, other, source))
+        return config_outline.list_differing_sections(
+            self.of_recovery, source, lambda own, other: self._is_meant(own, other, source)
+        )
 
     def _is_meant(self, own: str, of_production: str, source: Outline) -> bool:
         """Return whether the file of the recovery rightly has one address where production's has another."""
-        virtual = self.virtual_in(source)
+        virtual = self.list_virtual_addresses(source)
         # The member that holds the virtual address may be silent.
-        may_be_virtual = bare(of_production) in virtual or not virtual
-        return may_be_virtual and (not self.address or own == in_place_of(of_production, self.address))
+        may_be_virtual = strip_prefix_length(of_production) in virtual or not virtual
+        return may_be_virtual and (not self.address or own == build_replacement_address(of_production, self.address))
 
     @property
     def lacks_address(self) -> bool:
         """Whether the file of the recovery should be derived, and is missing or does not have the wanted address."""
-        return bool(self.address) and bare(self.address) not in config_outline.addresses_of(self.of_recovery)
+        return bool(self.address) and strip_prefix_length(self.address) not in config_outline.list_addresses(
+            self.of_recovery
+        )

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.reasons import Reason
-from ..._base.settings.site_task_files import follow_the_nodes
+from ..._base.settings.site_task_files import can_redirect_anywhere
 from ..._cluster.event_log import EventLog
 
 #: The commands that redirect clients to the DR site, and those that redirect them home
@@ -30,12 +30,12 @@ def is_at_home(goal: str, hosts: t.Iterable[str], home_nodes: t.Collection[str],
     return bool(production.get("home", not production.get("backup")))
 
 
-def against_away_steps(host: str, steps: t.Mapping[str, t.Any]) -> list[Reason]:
+def check_redirection_home(host: str, steps: t.Mapping[str, t.Any]) -> list[Reason]:
     """Return why the commands for the DR site cannot stand in for those that lead to a host at home.
 
     :param steps: the value of ``dsm_open_service_steps`` for each host
     """
-    if follow_the_nodes(steps.get(host)) or any(other != steps[host] for other in steps.values()):
+    if can_redirect_anywhere(steps.get(host)) or any(other != steps[host] for other in steps.values()):
         return []
     return [
         Reason(

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What has to follow production when it moves, as far as the controller sees it. Pure.
+"""Collects facts for the readiness report and the quorum watcher: members, DR nodes, stores and backups. Pure.
 
 The store adds what it knows, and makes a list of both (``_readiness/protection.py``).
 """
@@ -12,17 +12,17 @@ from __future__ import annotations
 import typing as t
 
 from ..._cluster.event_log import EventLog
-from ..._lifecycle.guards.member_responses import address_of
-from ..observe.host_reports import Member, NodeReport, Result, first_address, members_in
-from ..observe.node_identities import Host
-from ..rules.setup_rules import how_to_enable_backups
+from ..._lifecycle.guards.member_responses import find_member_address
+from ..observe.host_reports import NodeReport, ReportedMember, Result, read_first_address, read_listed_members
+from ..observe.node_identities import InventoryHost
+from ..rules.setup_rules import describe_enabling_backups
 from ..site import RECOVERY, Cluster, Site
 from .site_facts import lacks_last_backup
 
 Data = t.Dict[str, t.Any]
 
 
-class Inventory(t.NamedTuple):
+class InventoryFacts(t.NamedTuple):
     """Groups of the inventory, and what is wrong with it."""
 
     nodes: t.Sequence[str] = ()
@@ -37,23 +37,25 @@ class Inventory(t.NamedTuple):
     redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
 
 
-class Surroundings:
+class ProductionSurroundings:
     """Production, and what is set up around it.
 
     :param reports: results of ``cluster_info`` by host
     """
 
-    def __init__(self, site: Site, hosts: t.Iterable[Host], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
+    def __init__(
+        self, site: Site, hosts: t.Iterable[InventoryHost], reports: t.Mapping[str, NodeReport], log: EventLog
+    ) -> None:
         self._site = site
         self._reports = reports
         self._log = log
         self._hosts = {host.name: host for host in hosts}
         self._production = site.production_with_quorum()
 
-    def as_result(self, inventory: Inventory, watched_before: Data | None) -> Data:
+    def as_result(self, inventory: InventoryFacts, watched_before: Data | None) -> Data:
         """Return the value ``around`` of module ``plan``.
 
-        :param watched_before: what :meth:`watched` returned before the last step, None before the first one
+        :param watched_before: what :meth:`list_watched_nodes` returned before the last step, None before the first one
         """
         watched = self.watched()
         return {
@@ -73,8 +75,8 @@ class Surroundings:
             return {}
         members = self._members()
         replaced = [
-            {"name": self._host_of(str(node["name"])), "address": first_address(node), "cluster": cluster}
-            for cluster, nodes in self._log.others()
+            {"name": self._host_of(str(node["name"])), "address": read_first_address(node), "cluster": cluster}
+            for cluster, nodes in self._log.list_other_clusters()
             for node in nodes
             if self._log.is_retired(cluster) and node["name"] not in self._site.nodes_without(cluster)
         ]
@@ -83,12 +85,12 @@ class Surroundings:
             "replaced": [endpoint for endpoint in replaced if endpoint["address"] and endpoint["name"] not in members],
         }
 
-    def watchers(self, inventory: Inventory) -> list[str]:
+    def watchers(self, inventory: InventoryFacts) -> list[str]:
         """Return the hosts that may have a quorum watcher, without a store that is known to be silent."""
         silent = [] if self._site.store else list(inventory.stores)[:1]
         return [name for name in inventory.watchers if name not in silent] if self._production else []
 
-    def facts(self, inventory: Inventory) -> Data:
+    def facts(self, inventory: InventoryFacts) -> Data:
         """Return the option ``surroundings`` of module ``report_readiness``. It is empty unless production works."""
         if not self._production:
             return {}
@@ -119,7 +121,7 @@ class Surroundings:
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 
-    def standby(self, inventory: Inventory) -> list[Data]:
+    def standby(self, inventory: InventoryFacts) -> list[Data]:
         """Return the option ``standby`` of module ``report_readiness``, before the inventory has followed a move."""
         members = self._members()
         nodes = self._site.nodes
@@ -140,16 +142,16 @@ class Surroundings:
         if production.purpose != RECOVERY or production.makes_backups or not hosts:
             return ""
         host = production.restored_on if production.restored_on in hosts else hosts[0]
-        return how_to_enable_backups(host, self._site)
+        return describe_enabling_backups(host, self._site)
 
     def _members(self) -> dict[str, Result]:
         """Return the members as Kubernetes lists them, by their names in the inventory."""
         production = self._production
         if not production:
             return {}
-        listed: dict[str, Member] = {}
+        listed: dict[str, ReportedMember] = {}
         for host in self._site.hosts_with(production.name):
-            listed.update({str(member["name"]): member for member in members_in(self._reports[host])})
+            listed.update({str(member["name"]): member for member in read_listed_members(self._reports[host])})
         return {self._host_of(name): listed.get(name, {}) for name in sorted(production.permanent_members)}
 
     def _host_of(self, node: str) -> str:
@@ -159,7 +161,7 @@ class Surroundings:
 
     def _address(self, host: str, node: Result) -> str:
         declared = self._hosts[host].address if host in self._hosts else ""
-        return declared or first_address(node) or address_of(self._reports.get(host, {}))
+        return declared or read_first_address(node) or find_member_address(self._reports.get(host, {}))
 
     def _is_configured(self, members: t.Iterable[str]) -> bool:
         """Return whether the config.yaml of a member is what the cluster runs with."""

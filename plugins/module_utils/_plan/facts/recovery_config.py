@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import operator
 
-from ..._base.output.playbook_commands import prepare
+from ..._base.output.playbook_commands import format_prepare_command
 from ..._base.reasons import Reason
-from ..._base.settings.appliance import named
+from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.survey import config_outline
 from ..site import Site
 
 
-def sources(site: Site) -> list[str]:
+def list_config_sources(site: Site) -> list[str]:
     """Return the members of production whose ``config.yaml`` was read. A guest only has a copy from another day."""
     production = site.production_cluster()
     if not production:
@@ -24,70 +24,76 @@ def sources(site: Site) -> list[str]:
     return [host for host in members if site.nodes[host].configs.of_node]
 
 
-def disagreement(site: Site) -> Reason | None:
+def check_members_agree(site: Site) -> Reason | None:
     """Return the reason that members have different files, so production's is unknown."""
-    outlines = {host: site.nodes[host].configs.of_node for host in sources(site)}
+    outlines = {host: site.nodes[host].configs.of_node for host in list_config_sources(site)}
     first = next(iter(outlines), "")
     for other, outline in outlines.items():
-        if sections := config_outline.differing(outlines[first], outline, operator.eq):
+        if sections := config_outline.list_differing_sections(outlines[first], outline, operator.eq):
             why = f"{first} and {other} differ in {', '.join(sections)} of config.yaml, so either may be outdated"
             remedy = "copy the current file over the others, or delete the outdated ones"
             return Reason("CONFIG_DIFFERS", why, remedy, hard=False)
     return None
 
 
-def objection(host: str, source: str, site: Site) -> Reason | None:
+def check_config_derivation(host: str, source: str, site: Site) -> Reason | None:
     """Return why the file of a host cannot be derived from the ``config.yaml`` of a source."""
     node = site.nodes[source]
     return site.nodes[host].configs.objection(node.configs.of_node, f"{node.config_path} of {source}")
 
 
-def is_outdated(host: str, source: str, site: Site) -> bool:
+def is_config_outdated(host: str, source: str, site: Site) -> bool:
     """Return whether the file of a host differs from what would be derived now."""
     configs = site.nodes[host].configs
     return configs.lacks_address or bool(configs.differences(site.nodes[source].configs.of_node))
 
 
-def shortcoming(host: str, site: Site) -> Reason | None:
+def check_recovery_config(host: str, site: Site) -> Reason | None:
     """Return what people should repair about the file of a DR node while production runs."""
     configs = site.nodes[host].configs
-    members = sources(site)
+    members = list_config_sources(site)
     if not configs.recovery_path or not members or host in members:
         return None
     source = members[0]
-    if configs.address and (against := objection(host, source, site)):
+    if configs.address and (against := check_config_derivation(host, source, site)):
         return Reason(against.code, f"the config.yaml for {host} cannot be made: {against.message}", against.remedy)
     if configs.address and not configs.of_recovery:
-        return Reason("CONFIG_MISSING", f"{host} has no config.yaml for a recovery yet", prepare(host))
+        return Reason("CONFIG_MISSING", f"{host} has no config.yaml for a recovery yet", format_prepare_command(host))
     if not configs.of_recovery:
         # A failover is refused for that.
         return None
-    return disagreement(site) or _outdated(host, source, site)
+    return check_members_agree(site) or _check_config_is_current(host, source, site)
 
 
-def _outdated(host: str, source: str, site: Site) -> Reason | None:
-    if not is_outdated(host, source, site):
+def _check_config_is_current(host: str, source: str, site: Site) -> Reason | None:
+    if not is_config_outdated(host, source, site):
         return None
     configs = site.nodes[host].configs
     if configs.lacks_address:
-        return Reason("CONFIG_DIFFERS", _without_address(host, site), prepare(host))
+        return Reason("CONFIG_DIFFERS", _describe_missing_address(host, site), format_prepare_command(host))
     sections = ", ".join(configs.differences(site.nodes[source].configs.of_node))
     why = f"the config.yaml for a recovery on {host} is not production's present one: they differ in {sections}"
     by_hand = (
-        f"Update {configs.recovery_path} there. Or let runs make that file: set {named('recovery_address')}, and "
-        f"remove {named('recovery_config_path')}. If the difference is meant, say so in dsm_attested"
+        f"Update {configs.recovery_path} there. Or let runs make that file: "
+        f"set {format_appliance_keys('recovery_address')}, and "
+        f"remove {format_appliance_keys('recovery_config_path')}. If the difference is meant, say so in dsm_attested"
     )
-    return Reason("CONFIG_DIFFERS", why, prepare(host) if configs.address else by_hand)
+    return Reason("CONFIG_DIFFERS", why, format_prepare_command(host) if configs.address else by_hand)
 
 
-def notes(host: str, site: Site) -> list[str]:
+def list_config_notes(host: str, site: Site) -> list[str]:
     """Return that a recovery gets another virtual address than people may expect."""
     configs = site.nodes[host].configs
     if not configs.of_recovery or not configs.lacks_address:
         return []
-    return [f"The run goes on although {_without_address(host, site)}. To make that file again, delete it first."]
+    return [
+        f"The run goes on although {_describe_missing_address(host, site)}. To make that file again, delete it first."
+    ]
 
 
-def _without_address(host: str, site: Site) -> str:
+def _describe_missing_address(host: str, site: Site) -> str:
     configs = site.nodes[host].configs
-    return f"{configs.recovery_path} on {host} lacks {configs.address}, the value of {named('recovery_address')}"
+    return (
+        f"{configs.recovery_path} on {host} lacks {configs.address}, "
+        f"the value of {format_appliance_keys('recovery_address')}"
+    )

@@ -30,10 +30,10 @@ class Keyspace(t.NamedTuple):
     @property
     def needed(self) -> int:
         """The copies that reads and writes need."""
-        return quorum.needed(sum(self.named.values()))
+        return quorum.count_quorum_size(sum(self.named.values()))
 
 
-class Copies(t.NamedTuple):
+class ReplicaLayout(t.NamedTuple):
     """Where the data of a cluster is."""
 
     datacenters: t.Mapping[str, str]  # of each member, as the database knows it
@@ -42,7 +42,7 @@ class Copies(t.NamedTuple):
     def nodes(self, datacenter: str) -> frozenset[str]:
         return frozenset(node for node, own in self.datacenters.items() if datacenter in (own, ANYWHERE))
 
-    def living(self, keyspace: Keyspace, up: frozenset[str]) -> int:
+    def count_living_copies(self, keyspace: Keyspace, up: frozenset[str]) -> int:
         """Return how many copies of a keyspace these nodes have."""
         found = 0
         for datacenter, named in keyspace.named.items():
@@ -93,7 +93,7 @@ class Copies(t.NamedTuple):
         return [keyspace for keyspace in self.keyspaces if ANYWHERE not in keyspace.named]
 
     # -- as they are expected after a step ----------------------------------------------------------------------------
-    def naming(self, datacenter: str, count: int, holder: str = "") -> Copies:
+    def with_copy_count(self, datacenter: str, count: int, holder: str = "") -> ReplicaLayout:
         """Return the copies after the keyspaces were given this number for a data centre, and a node fetched them."""
         keyspaces = []
         for keyspace in self.keyspaces:
@@ -101,16 +101,16 @@ class Copies(t.NamedTuple):
             keyspaces.append(Keyspace(keyspace.name, named, keyspace.holders | {holder}))
         return self._replace(keyspaces=tuple(keyspaces))
 
-    def with_member(self, node: str, label: str) -> Copies:
+    def with_member(self, node: str, label: str) -> ReplicaLayout:
         """Return the copies after a node has joined, and got one. Without a label, it is where the others are."""
         datacenter = label or min(self.datacenters.values())
         grown = self._replace(datacenters={**self.datacenters, node: datacenter})
-        return grown.naming(datacenter, len(grown.nodes(datacenter)), node)
+        return grown.with_copy_count(datacenter, len(grown.nodes(datacenter)), node)
 
-    def without_member(self, node: str) -> Copies:
+    def without_member(self, node: str) -> ReplicaLayout:
         """Return the copies after a node has left, and the keyspaces no longer count on it."""
         datacenter = self.datacenters.get(node)
         if not datacenter:
             return self
         smaller = self._replace(datacenters={name: own for name, own in self.datacenters.items() if name != node})
-        return smaller.naming(datacenter, len(smaller.nodes(datacenter)))
+        return smaller.with_copy_count(datacenter, len(smaller.nodes(datacenter)))

@@ -2,18 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Questions about a site that goals and rules both ask: whom clients use, and what became of a cluster. Pure."""
+"""Facts that goals and rules derive from a site: which cluster clients use, and what became of the others. Pure."""
 
 from __future__ import annotations
 
 from ..._cluster.quorum import is_majority
 from ..site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, Site, Stage
-from .backup_choice import newest_first
+from .backup_choice import list_backups_newest_first
 
 # -- clients -----------------------------------------------------------------------------------------------------------
 
 
-def reached_by_clients(cluster: Cluster, site: Site) -> frozenset[str]:
+def list_nodes_clients_reach(cluster: Cluster, site: Site) -> frozenset[str]:
     """Return the members that clients reach through the service name, if their cluster has a quorum."""
     if not cluster.has_quorum:
         return NONE
@@ -23,14 +23,14 @@ def reached_by_clients(cluster: Cluster, site: Site) -> frozenset[str]:
 
 def serves_clients(cluster: Cluster, site: Site) -> bool:
     """Return whether clients use this cluster and no other."""
-    return site.service <= cluster.members and bool(reached_by_clients(cluster, site))
+    return site.service <= cluster.members and bool(list_nodes_clients_reach(cluster, site))
 
 
 def any_cluster_serves_clients(site: Site) -> bool:
     return any(serves_clients(cluster, site) for cluster in site.clusters.values())
 
 
-def writing_out_of_reach(site: Site) -> frozenset[str]:
+def list_writers_without_login(site: Site) -> frozenset[str]:
     """Return the members of production whose API says that writes work, while this run can log in to none.
 
     What the store reaches is not down: only the connection of the controller may be.
@@ -43,7 +43,7 @@ def writing_out_of_reach(site: Site) -> frozenset[str]:
 
 def production_works(site: Site) -> bool:
     """Return whether its nodes or its API say that production can write."""
-    return bool(site.production_with_quorum() or writing_out_of_reach(site))
+    return bool(site.production_with_quorum() or list_writers_without_login(site))
 
 
 def is_production_silent(site: Site) -> bool:
@@ -63,14 +63,14 @@ def list_guests(site: Site) -> list[str]:
 # -- recoveries --------------------------------------------------------------------------------------------------------
 
 
-def current_recovery(site: Site) -> Cluster | None:
+def find_current_recovery(site: Site) -> Cluster | None:
     """Return the cluster that grows after a failover: a recovery that is under way, else one that became production.
 
     Of several recoveries, it is the one that clients use, else the one with the newest data.
     """
     restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
     usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
-    contents = [backup.content for backup in newest_first(site)]
+    contents = [backup.content for backup in list_backups_newest_first(site)]
 
     def rank(cluster: Cluster) -> tuple[bool, bool, bool, int]:
         # A backup that this store does not know may be the newest.
@@ -103,7 +103,7 @@ def was_taken_back(recovery: Cluster, site: Site) -> bool:
     return recovery.stage is Stage.ACCEPTED and recovery.replaces == site.production().generation
 
 
-def replaced_by(recovery: Cluster, site: Site) -> Cluster | None:
+def find_replaced_production(recovery: Cluster, site: Site) -> Cluster | None:
     """Return the production that a recovery was restored for, if that has a quorum."""
     for cluster in site.clusters.values():
         was_replaced = bool(cluster.generation) and cluster.generation == recovery.replaces
@@ -134,7 +134,7 @@ def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
     return is_former_production(cluster, site) and not has_last_backup(cluster, site)
 
 
-def all_members(cluster: Cluster, site: Site) -> frozenset[str]:
+def list_known_members(cluster: Cluster, site: Site) -> frozenset[str]:
     """Return the members of a cluster with those that the event log has. Without a quorum, it cannot list them."""
     recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
     return cluster.members.union(*recorded)
@@ -142,14 +142,14 @@ def all_members(cluster: Cluster, site: Site) -> frozenset[str]:
 
 def can_serve_again(cluster: Cluster, site: Site, dead: frozenset[str] = NONE) -> bool:
     """Return whether enough members may still have the data of a cluster to form a majority."""
-    members = all_members(cluster, site)
+    members = list_known_members(cluster, site)
     return is_majority(len(members - dead - site.nodes_without(cluster.name)), len(members))
 
 
 # -- the store ---------------------------------------------------------------------------------------------------------
 
 
-def running_clusters(site: Site) -> list[str]:
+def list_running_clusters(site: Site) -> list[str]:
     """Return the clusters that may be delivering backups."""
     return [cluster.name for cluster in site.clusters.values() if cluster.state != NO_MAJORITY]
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the planner sees of production, of the clusters beside it, and of unfinished work, for :mod:`advice`. Pure."""
+"""Builds the overview of production, other clusters and unfinished work, from which advice is chosen. Pure."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ import typing as t
 
 from ..._cluster.event_log import EventLog
 from ..messages import kept_copies_report, move_wording
-from ..observe.host_reports import Reports, Result, endpoints_in
-from ..observe.node_identities import Host, Identities
+from ..observe.host_reports import ModuleReports, Result, list_reported_endpoints
+from ..observe.node_identities import InventoryHost, NodeIdentities
 from ..plan_types import Goal, Plan
-from ..planner import plan
-from ..rules.goal_rules import hosts_of_recoveries
+from ..planner import build_plan
+from ..rules.goal_rules import list_recovery_hosts
 from ..site import NONE, RECOVERING, RECOVERY, Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
 from .replica_count import ENOUGH
 from .site_facts import (
-    current_recovery,
+    find_current_recovery,
     is_abandoned,
     is_production_silent,
     list_guests,
@@ -37,7 +37,7 @@ BEGUN = "begun"  # a recovery that has no data yet
 CALLED_OFF = "called off"  # a recovery that is left on some hosts
 
 
-class Seen(t.NamedTuple):
+class ClusterOverview(t.NamedTuple):
     """A cluster."""
 
     name: str = ""  # its fingerprint
@@ -58,13 +58,13 @@ class Seen(t.NamedTuple):
         return ", ".join(f"{name} ({address})" for name, address in self.hosts.items())
 
 
-class Overview(t.NamedTuple):
+class SiteOverview(t.NamedTuple):
     """The whole site. Hosts have the names of the inventory."""
 
-    production: Seen
+    production: ClusterOverview
     generation: int  # of production
-    others: t.Sequence[Seen]  # of several recoveries, the one to go on with comes first
-    isolated: t.Sequence[Seen]  # each is an empty host that a run has isolated
+    others: t.Sequence[ClusterOverview]  # of several recoveries, the one to go on with comes first
+    isolated: t.Sequence[ClusterOverview]  # each is an empty host that a run has isolated
     service: t.Sequence[str]  # the addresses of the service name
     assumed: bool  # nothing shows where it leads
     undone: t.Mapping[str, str]  # the steps that an opening has left, in words, each with its name
@@ -91,32 +91,36 @@ class Overview(t.NamedTuple):
         }
 
     @classmethod
-    def from_result(cls, result: Result) -> Overview:
+    def from_result(cls, result: Result) -> SiteOverview:
         return cls(**result)._replace(
-            production=Seen(**result["production"]),
-            others=[Seen(**other) for other in result["others"]],
-            isolated=[Seen(**host) for host in result["isolated"]],
+            production=ClusterOverview(**result["production"]),
+            others=[ClusterOverview(**other) for other in result["others"]],
+            isolated=[ClusterOverview(**host) for host in result["isolated"]],
         )
 
 
-def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Overview:
+def build_site_overview(site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports) -> SiteOverview:
     """Describe the whole site."""
     production = site.production()
-    others = [other for other in site.clusters.values() if _kind(other, site)]
-    others.sort(key=lambda other: (other != current_recovery(site), other.stage is not Stage.RESTORED))
-    elsewhere = [refusal for refusal in plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"]
-    restarted = [host for host in hosts_of_recoveries(site) if site.nodes[host].name in production.members]
-    return Overview(
-        production=_production(site, hosts, reports),
+    others = [other for other in site.clusters.values() if _classify_cluster(other, site)]
+    others.sort(key=lambda other: (other != find_current_recovery(site), other.stage is not Stage.RESTORED))
+    elsewhere = [
+        refusal for refusal in build_plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"
+    ]
+    restarted = [host for host in list_recovery_hosts(site) if site.nodes[host].name in production.members]
+    return SiteOverview(
+        production=_build_production_overview(site, hosts, reports),
         generation=production.generation,
-        others=[_other(other, site, hosts) for other in others],
-        isolated=_isolated(site),
-        service=sorted({str(endpoint["address"]) for endpoint in endpoints_in(reports) if endpoint["service"]}),
+        others=[_build_cluster_overview(other, site, hosts) for other in others],
+        isolated=_list_isolated_empty_hosts(site),
+        service=sorted(
+            {str(endpoint["address"]) for endpoint in list_reported_endpoints(reports) if endpoint["service"]}
+        ),
         assumed=site.service_is_assumed,
-        undone=_undone(site),
-        move=move_wording.way_on(site),
+        undone=_list_unfinished_failover_steps(site),
+        move=move_wording.describe_next_move_command(site),
         moving_to=list(site.move.hosts) if site.move else [],
-        can_join=_can_join(site),
+        can_join=_list_joinable_hosts(site),
         may_join=sorted(site.silent) if _is_too_small(site) else [],
         guests=list_guests(site),
         emptied=_list_emptied_members(site),
@@ -125,16 +129,16 @@ def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Overview:
         correction=elsewhere[0].remedy.text if elsewhere else "",
         store=site.store is not None,
         restarted=[] if site.production_cluster() else restarted,
-        kept=kept_copies_report.lines(reports["cluster_info"]),
+        kept=kept_copies_report.format_kept_copies(reports["cluster_info"]),
     )
 
 
-def is_led_to(nodes: frozenset[str], site: Site) -> bool:
+def service_points_to(nodes: frozenset[str], site: Site) -> bool:
     """Return whether the service name is known to lead to one of these nodes."""
     return not site.service_is_assumed and not site.service.isdisjoint(nodes)
 
 
-def is_left_behind(cluster: Cluster, site: Site) -> bool:
+def is_leftover_recovery(cluster: Cluster, site: Site) -> bool:
     """Return whether a cluster is an abandoned recovery. It stays one if the service name leads there by mistake."""
     return cluster.stage is Stage.RESTORED and is_abandoned(cluster, site._replace(service=NONE))
 
@@ -142,28 +146,28 @@ def is_left_behind(cluster: Cluster, site: Site) -> bool:
 # -- clusters ----------------------------------------------------------------------------------------------------------
 
 
-def _production(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Seen:
+def _build_production_overview(site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports) -> ClusterOverview:
     production = site.production()
     cluster = site.production_cluster()
-    known = Identities(hosts, reports["cluster_info"], EventLog(None))
+    known = NodeIdentities(hosts, reports["cluster_info"], EventLog(None))
     members = [host for host in hosts if known.name(host.node, host.name, host.address) in production.members]
-    return Seen(
+    return ClusterOverview(
         name=production.cluster,
         kind=RECOVERED if cluster and cluster.purpose else PRODUCTION,
         hosts={host.name: host.address for host in members},
         works=production_works(site),
-        led=is_led_to(production.members, site),
+        led=service_points_to(production.members, site),
     )
 
 
-def _kind(cluster: Cluster, site: Site) -> str:
+def _classify_cluster(cluster: Cluster, site: Site) -> str:
     """Return what a cluster beside production is, or "" if it is production, a rehearsal or somebody else's."""
     if site.is_production(cluster):
         return ""
     if _is_being_called_off(cluster, site):
         return CALLED_OFF
     if cluster.stage is Stage.RESTORED:
-        return ABANDONED if is_left_behind(cluster, site) else RECOVERY
+        return ABANDONED if is_leftover_recovery(cluster, site) else RECOVERY
     if cluster.stage in RECOVERING:
         return BEGUN
     return REPLACED if cluster.generation else ""
@@ -172,20 +176,20 @@ def _kind(cluster: Cluster, site: Site) -> str:
 def _is_being_called_off(cluster: Cluster, site: Site) -> bool:
     """Return whether a recovery has given way to a production that works, and clients are not known to use it."""
     has_given_way = cluster.is_called_off or (cluster.purpose == RECOVERY and was_taken_back(cluster, site))
-    return has_given_way and production_works(site) and not is_led_to(cluster.members, site)
+    return has_given_way and production_works(site) and not service_points_to(cluster.members, site)
 
 
-def _other(cluster: Cluster, site: Site, hosts: t.Sequence[Host]) -> Seen:
+def _build_cluster_overview(cluster: Cluster, site: Site, hosts: t.Sequence[InventoryHost]) -> ClusterOverview:
     own_hosts = [host for host in hosts if site.cluster_on(host.name) == cluster]
     recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
     requests = [site.nodes[host.name].requested_backup for host in own_hosts]
-    return Seen(
+    return ClusterOverview(
         name=cluster.name,
-        kind=_kind(cluster, site),
+        kind=_classify_cluster(cluster, site),
         # A host that the inventory lacks was asked by its address.
         hosts={host.name: host.address or host.name for host in own_hosts},
         works=cluster.has_quorum,
-        led=is_led_to(cluster.members.union(*recorded) - site.production().members, site),
+        led=service_points_to(cluster.members.union(*recorded) - site.production().members, site),
         requested=next(filter(None, requests), ""),
         is_isolated=all(site.nodes[host.name].is_cut_off for host in own_hosts),
         was_chosen=cluster.backup_was_chosen and not cluster.is_old,
@@ -195,22 +199,22 @@ def _other(cluster: Cluster, site: Site, hosts: t.Sequence[Host]) -> Seen:
 # -- unfinished work ---------------------------------------------------------------------------------------------------
 
 
-def _isolated(site: Site) -> list[Seen]:
+def _list_isolated_empty_hosts(site: Site) -> list[ClusterOverview]:
     """Return the hosts on which a recovery ended before it had a cluster, or a wipe before the isolation was lifted."""
     return [
-        Seen(kind=BEGUN, hosts={host: ""}, requested=node.requested_backup)
+        ClusterOverview(kind=BEGUN, hosts={host: ""}, requested=node.requested_backup)
         for host, node in site.nodes.items()
         if node.isolated and not node.cluster
     ]
 
 
-def _undone(site: Site) -> dict[str, str]:
+def _list_unfinished_failover_steps(site: Site) -> dict[str, str]:
     """Return the steps that are left of the failover to production, in words, each with its name."""
     production = site.production_with_quorum()
     if not production or not production.purpose:
         return {}
     hosts = [host for host in site.hosts_with(production.name) if site.nodes[host].name in production.up]
-    steps = plan(Goal("open", hosts[0], may_restore=False), site).steps if hosts else ()
+    steps = build_plan(Goal("open", hosts[0], may_restore=False), site).steps if hosts else ()
     # Only a backup in the store shows that a cluster makes them.
     visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if site.backups else (LIFT_ISOLATION, REDIRECT)
     return {step.summary(site): step.kind.name for step in steps if step.kind in visible}
@@ -238,19 +242,19 @@ def _find_last_delivery(site: Site) -> str:
 def _is_too_small(site: Site) -> bool:
     """Return whether a recovered production has yet to grow."""
     production = site.production_with_quorum()
-    if not production or production != current_recovery(site):
+    if not production or production != find_current_recovery(site):
         return False
     joining = {node.name for node in site.nodes.values() if node.is_joining}
     return len(production.permanent_members - joining - production.unrecorded) < ENOUGH
 
 
-def _can_join(site: Site) -> list[str]:
+def _list_joinable_hosts(site: Site) -> list[str]:
     """Return the hosts that ``expand_cluster`` would add to a recovered production that is too small."""
     production = site.production_with_quorum()
     if not production or not _is_too_small(site):
         return []
     candidates = [host for host, node in site.nodes.items() if node.name not in production.guests]
-    plans = {host: plan(Goal("expand", host), site) for host in candidates}
+    plans = {host: build_plan(Goal("expand", host), site) for host in candidates}
     return [host for host, planned in plans.items() if planned.steps and not _has_hard_refusal(planned)]
 
 

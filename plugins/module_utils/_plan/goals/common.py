@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parts of several goals. Each returns the next step to the state that it names, or None if that holds. Pure."""
+"""Parts of several goals. Each returns the next step of one job, or None if that job is done. Pure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..steps.service_steps import REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS
 
 
-def to_have_config(host: str, site: Site, from_any_host: bool = False) -> Step | None:
+def plan_config_copy(host: str, site: Site, from_any_host: bool = False) -> Step | None:
     """Return the copy of config.yaml to a host that has none, if a member of production, or any host, has one."""
     if not site.lacks_config(host):
         return None
@@ -27,28 +27,28 @@ def to_have_config(host: str, site: Site, from_any_host: bool = False) -> Step |
     return Step(COPY_CONFIG, host, source=source) if source else None
 
 
-def to_have_a_recovery_config(host: str, site: Site) -> Step | None:
+def plan_missing_recovery_config(host: str, site: Site) -> Step | None:
     """Return the derivation of a missing file for a recovery from the host's own config.yaml, without production."""
     configs = site.nodes[host].configs
     is_missing = bool(configs.address) and not configs.of_recovery
     return Step(DERIVE_CONFIG, host, source=host) if is_missing and configs.of_node else None
 
 
-def to_have_a_current_recovery_config(goal: Goal, site: Site, anew: bool) -> Step | None:
+def plan_current_recovery_config(goal: Goal, site: Site, anew: bool) -> Step | None:
     """Return the derivation of the file for a recovery from production's present config.yaml.
 
     :param anew: derive it once although it seems current, because no comparison shows a password that has changed
     """
     if not site.nodes[goal.host].configs.address:
         return None
-    source = next(iter(recovery_config.sources(site)), "")
+    source = next(iter(recovery_config.list_config_sources(site)), "")
     if not source:
-        return to_have_a_recovery_config(goal.host, site)
-    is_due = (anew and not goal.did(DERIVE_CONFIG)) or recovery_config.is_outdated(goal.host, source, site)
+        return plan_missing_recovery_config(goal.host, site)
+    is_due = (anew and not goal.did(DERIVE_CONFIG)) or recovery_config.is_config_outdated(goal.host, source, site)
     return Step(DERIVE_CONFIG, goal.host, source=source) if is_due else None
 
 
-def to_create(goal: Goal, purpose: Purpose, site: Site) -> Step:
+def plan_cluster_creation(goal: Goal, purpose: Purpose, site: Site) -> Step:
     """Return the isolation of an empty host, and after that the creation of a cluster there.
 
     If clients could reach the cluster that was wiped there, the note of its isolation may be outdated.
@@ -67,7 +67,7 @@ def lacks_isolation(host: str, goal: Goal, site: Site) -> bool:
     return not node.is_cut_off or not goal.did(ISOLATE)
 
 
-def to_lift_isolation(cluster: Cluster, site: Site) -> Step | None:
+def plan_lifting_isolation(cluster: Cluster, site: Site) -> Step | None:
     """Return the lifting of the isolation of the next node of a cluster that is isolated."""
     for host in site.hosts_with(cluster.name):
         if site.nodes[host].isolated:
@@ -75,13 +75,13 @@ def to_lift_isolation(cluster: Cluster, site: Site) -> Step | None:
     return None
 
 
-def finishes_redirection(goal: Goal, site: Site) -> bool:
+def must_finish_redirection(goal: Goal, site: Site) -> bool:
     """Return whether steps that no run has ended are repeated although clients have moved. Some may not have."""
     is_done_by_hand = goal.accepts("REDIRECT_FAILED")
     return site.redirection_has_parts and not goal.did(REDIRECT) and not is_done_by_hand
 
 
-def to_record_members(production: Cluster, site: Site) -> Step | None:
+def plan_member_record(production: Cluster, site: Site) -> Step | None:
     """Return the recording of the present members, if the store can do that. On the first day, it need not."""
     if not site.store or not site.store.accepted or not site.can_record or store_knows_members(site):
         return None

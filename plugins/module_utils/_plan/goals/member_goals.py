@@ -8,24 +8,24 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import alike
-from ..facts.goal_facts import sides
-from ..facts.site_facts import current_recovery, is_starting_recovery, serves_clients
+from ..._base.names import may_be_same_node
+from ..facts.goal_facts import find_move_sides
+from ..facts.site_facts import find_current_recovery, is_starting_recovery, serves_clients
 from ..plan_types import Goal, Step
 from ..site import UNACCEPTED, Cluster, Site
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, KEEP_MEMBER, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
 from ..steps.recovery_steps import AWAIT_START
 from ..steps.service_steps import ANNOUNCE, REDIRECT
-from .common import lacks_isolation, to_lift_isolation, to_record_members
+from .common import lacks_isolation, plan_lifting_isolation, plan_member_record
 
 
-def expand(goal: Goal, site: Site) -> Step | None:
+def expand_cluster(goal: Goal, site: Site) -> Step | None:
     """The host is a member of the cluster on another host, by default of the recovery, or that one is large enough.
 
     If clients have been let in, they reach this member like the others.
     """
-    cluster = site.cluster_on(goal.peer) if goal.peer else current_recovery(site)
+    cluster = site.cluster_on(goal.peer) if goal.peer else find_current_recovery(site)
     if not cluster:
         return Step(JOIN, goal.host)
     if is_starting_recovery(cluster):
@@ -34,13 +34,13 @@ def expand(goal: Goal, site: Site) -> Step | None:
     if is_large_enough and site.nodes[goal.host].name not in cluster.members:
         return None
     return (
-        to_be_member(goal.host, goal, cluster, site)
-        or _to_be_reachable(goal.host, cluster, site)
-        or _to_be_announced(goal, cluster, site)
+        plan_membership(goal.host, goal, cluster, site)
+        or _plan_reconnection(goal.host, cluster, site)
+        or _plan_announcement(goal, cluster, site)
     )
 
 
-def _to_be_announced(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+def _plan_announcement(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the step that adds a new member to those that clients use. Commands could lead them to it alone."""
     has_just_joined = goal.did(JOIN, since=(ANNOUNCE,))
     if has_just_joined and site.redirects_by_tasks and serves_clients(cluster, site):
@@ -48,7 +48,7 @@ def _to_be_announced(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     return None
 
 
-def _to_be_reachable(host: str, cluster: Cluster, site: Site) -> Step | None:
+def _plan_reconnection(host: str, cluster: Cluster, site: Site) -> Step | None:
     """Return the lifting of the isolation of a member. Another run may have let clients in while it joined."""
     if site.nodes[host].isolated and _has_let_clients_in(cluster, site):
         return Step(LIFT_ISOLATION, host)
@@ -59,7 +59,7 @@ def _has_let_clients_in(cluster: Cluster, site: Site) -> bool:
     return cluster.was_opened or serves_clients(cluster, site)
 
 
-def replace(goal: Goal, site: Site) -> Step | None:
+def replace_node(goal: Goal, site: Site) -> Step | None:
     """The host is a member of production in place of a broken node.
 
     This is a move of one node. A node that is down is removed first, because no node can join while one is down.
@@ -67,38 +67,40 @@ def replace(goal: Goal, site: Site) -> Step | None:
     production = site.production_with_quorum()
     if not production:
         return Step(AWAIT_QUORUM, cluster=site.production().cluster)
-    broken = _broken_member(goal, production, site)
+    broken = _find_broken_member(goal, production, site)
     if broken and broken not in production.up:
         return Step(REMOVE, node=broken, cluster=production.name)
-    if step := to_grow(goal, [goal.host], production, site):
+    if step := plan_cluster_growth(goal, [goal.host], production, site):
         return step
 
     # A repair needs all members. It is due before the last node with a write leaves, and after one has fetched data.
     repair_is_due = bool(broken) or goal.did(RAISE_COPIES)
-    if repair_is_due and production.members == production.up and (step := to_repair(goal, production)):
+    if repair_is_due and production.members == production.up and (step := plan_database_repair(goal, production)):
         return step
     clients_reach_it = broken in site.service and not site.is_balanced
     if clients_reach_it or not serves_clients(production, site):
         return Step(REDIRECT, goal.host, nodes=production.members - {broken})
     if broken:
-        return to_release_copy(broken, goal, production) or Step(REMOVE, node=broken, cluster=production.name)
+        return plan_lowering_before_removal(broken, goal, production) or Step(
+            REMOVE, node=broken, cluster=production.name
+        )
     return (
-        to_wipe_removed(site.nodes, production, site)
-        or to_lower_copies(goal, production)
-        or to_record_members(production, site)
+        plan_removed_host_wipe(site.nodes, production, site)
+        or plan_lowering_copies(goal, production)
+        or plan_member_record(production, site)
     )
 
 
-def _broken_member(goal: Goal, production: Cluster, site: Site) -> str:
+def _find_broken_member(goal: Goal, production: Cluster, site: Site) -> str:
     """Return the member that people have named as broken, or "" if it has left."""
     others = production.members - goal.dead_nodes - {site.nodes[goal.host].name}
-    return next((member for member in sorted(others) if alike(member, goal.broken_node)), "")
+    return next((member for member in sorted(others) if may_be_same_node(member, goal.broken_node)), "")
 
 
 # -- parts: each returns the next step to the state that it names, or None if that holds -------------------------------
 
 
-def to_be_member(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+def plan_membership(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the next step that makes a host a permanent member of a cluster."""
     node = site.nodes[host]
     if not cluster.has_quorum:
@@ -125,14 +127,14 @@ def to_be_member(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step | 
     return Step(JOIN, host, cluster=cluster.name)
 
 
-def to_grow(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
+def plan_cluster_growth(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
     """Return the next step that makes these hosts members. Each gets its copies of the data before the next joins."""
-    is_under_way = bool(sides(goal, site).leaving or goal.broken_node) or goal.did(JOIN)
+    is_under_way = bool(find_move_sides(goal, site).leaving or goal.broken_node) or goal.did(JOIN)
     # A data centre has fewer copies than nodes on purpose while one of its nodes is about to leave.
     lowering = goal.last(LOWER_COPIES, since=(REMOVE, JOIN))
     copies = cluster.copies
     for host in hosts:
-        if step := to_be_member(host, goal, cluster, site):
+        if step := plan_membership(host, goal, cluster, site):
             return step
         node = site.nodes[host].name
         if not is_under_way or not copies or not copies.lacks(node):
@@ -140,10 +142,10 @@ def to_grow(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) ->
         datacenter = copies.datacenters[node]
         if not lowering or lowering.datacenter != datacenter:
             return Step(RAISE_COPIES, node=node, datacenter=datacenter, copies=len(copies.nodes(datacenter)))
-    return to_lift_isolation(cluster, site)
+    return plan_lifting_isolation(cluster, site)
 
 
-def to_repair(goal: Goal, cluster: Cluster) -> Step | None:
+def plan_database_repair(goal: Goal, cluster: Cluster) -> Step | None:
     """Return a repair, unless this run has made one since data last moved. Its result shows nowhere else.
 
     A repair counts for the members of that time, because another run may have added a node since.
@@ -156,7 +158,7 @@ def to_repair(goal: Goal, cluster: Cluster) -> Step | None:
     return Step(REPAIR, nodes=cluster.members, cluster=cluster.name)
 
 
-def to_release_copy(node: str, goal: Goal, cluster: Cluster) -> Step | None:
+def plan_lowering_before_removal(node: str, goal: Goal, cluster: Cluster) -> Step | None:
     """Return the lowering of the copies for a node whose removal the database has just refused for the first time."""
     removal = Step(REMOVE, node=node, cluster=cluster.name)
     has_failed_once = goal.done.count(removal) == 1 and goal.did(REMOVE, since=(LOWER_COPIES,))
@@ -167,7 +169,7 @@ def to_release_copy(node: str, goal: Goal, cluster: Cluster) -> Step | None:
     return Step(LOWER_COPIES, goal.first_host, datacenter=datacenter, copies=len(copies.nodes(datacenter)) - 1)
 
 
-def to_lower_copies(goal: Goal, cluster: Cluster) -> Step | None:
+def plan_lowering_copies(goal: Goal, cluster: Cluster) -> Step | None:
     """Return the lowering of the copies in a data centre where keyspaces still count on nodes that have left."""
     copies = cluster.copies
     datacenter = copies.datacenter_with_too_many() if copies else ""
@@ -176,7 +178,7 @@ def to_lower_copies(goal: Goal, cluster: Cluster) -> Step | None:
     return Step(LOWER_COPIES, goal.first_host, datacenter=datacenter, copies=len(copies.nodes(datacenter)))
 
 
-def to_wipe_removed(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | None:
+def plan_removed_host_wipe(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | None:
     """Return the wipe of the next of these hosts that has left a cluster, and still has its data."""
     for host in hosts:
         node = site.nodes[host]

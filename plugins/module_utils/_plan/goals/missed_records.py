@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the store has missed while it was silent or read-only. A recovery does not wait for it. Pure."""
+"""Plans the recording of events that the store missed while silent or read-only. No recovery waits for it. Pure."""
 
 from __future__ import annotations
 
-from ..facts.site_facts import current_recovery, is_recovery_with_data, serves_clients
+from ..facts.site_facts import find_current_recovery, is_recovery_with_data, serves_clients
 from ..plan_types import Goal, Step
 from ..site import Cluster, Site
 from ..steps.host_steps import RESET
@@ -18,31 +18,37 @@ _NEVER = frozenset({"status", "ship", "prune", "test_node", "declare"})
 _RESTORING = frozenset({"fail_over", "open", "rehearse"})
 
 
-def to_catch_up(goal: Goal, following: Step | None, site: Site) -> Step | None:
+def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
     """Return the recording of one thing that the store lacks. A run tries that once, and goes on if it fails.
 
     :param following: the next step of the goal itself
     """
     if goal.kind in _NEVER or not site.store or not site.can_record or not site.store.accepted:
         return None
-    missed = (_acceptance(goal, site), _cancellation(goal, site), _restore(goal, following, site))
+    missed = (
+        _plan_approval_record(goal, site),
+        _plan_cancellation_record(goal, site),
+        _plan_restore_record(goal, following, site),
+    )
     return next((step for step in missed if step and step not in goal.done), None)
 
 
-def _acceptance(goal: Goal, site: Site) -> Step | None:
+def _plan_approval_record(goal: Goal, site: Site) -> Step | None:
     """Return the record that a cluster has become production, for the first time or again, as its nodes say."""
     production = site.production_with_quorum()
     if not site.store or not production or not production.generation or not site.store.has_missed(production.name):
         return None
     if not (site.store.knows(production.name) or _is_a_successor(goal, production, site)):
         return None
-    is_meant = goal.kind == "abort" or _is_being_accepted(goal, production, site)
+    is_meant = goal.kind == "abort" or _is_being_approved(goal, production, site)
     if not is_meant and not serves_clients(production, site):
         return None
-    return Step(CATCH_UP, _host_of(production, site), cluster=production.name, generation=production.generation)
+    return Step(
+        CATCH_UP, _choose_cluster_host(production, site), cluster=production.name, generation=production.generation
+    )
 
 
-def _is_being_accepted(goal: Goal, cluster: Cluster, site: Site) -> bool:
+def _is_being_approved(goal: Goal, cluster: Cluster, site: Site) -> bool:
     return goal.kind == "open" and goal.accepted_by_person and site.cluster_on(goal.host) == cluster
 
 
@@ -50,11 +56,11 @@ def _is_a_successor(goal: Goal, cluster: Cluster, site: Site) -> bool:
     """Return whether a cluster that the store does not know belongs there: a person or its backup says so."""
     if not is_recovery_with_data(cluster):
         return False
-    has_its_backup = site.backup_with(cluster.restored) is not None
-    return _is_being_accepted(goal, cluster, site) or (has_its_backup and goal.kind not in _RESTORING)
+    has_its_backup = site.find_backup_with(cluster.restored) is not None
+    return _is_being_approved(goal, cluster, site) or (has_its_backup and goal.kind not in _RESTORING)
 
 
-def _cancellation(goal: Goal, site: Site) -> Step | None:
+def _plan_cancellation_record(goal: Goal, site: Site) -> Step | None:
     """Return the record that a recovery was wiped while production works. All hosts have to say that it is gone."""
     recovery = site.store.recovery if site.store else None
     if not recovery or not recovery.members:
@@ -66,17 +72,17 @@ def _cancellation(goal: Goal, site: Site) -> Step | None:
     return Step(CATCH_UP, node=min(recovery.members), cluster=recovery.cluster)
 
 
-def _restore(goal: Goal, following: Step | None, site: Site) -> Step | None:
+def _plan_restore_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
     """Return the record of the restore into the cluster that a goal is about, unless that is wiped next."""
-    cluster = current_recovery(site) if goal.kind == "expand" else site.cluster_on(goal.host)
+    cluster = find_current_recovery(site) if goal.kind == "expand" else site.cluster_on(goal.host)
     if not cluster or not cluster.restore_is_unrecorded or cluster.generation:
         return None
     if following and following.kind is RESET and following.cluster == cluster.name:
         return None
-    return Step(CATCH_UP, _host_of(cluster, site), cluster=cluster.name)
+    return Step(CATCH_UP, _choose_cluster_host(cluster, site), cluster=cluster.name)
 
 
-def _host_of(cluster: Cluster, site: Site) -> str:
+def _choose_cluster_host(cluster: Cluster, site: Site) -> str:
     """Return the host that has restored a cluster, else one that runs it."""
     running = [host for host in site.hosts_with(cluster.name) if site.nodes[host].name in cluster.up]
     return cluster.restored_on or next(iter(running or site.hosts_with(cluster.name)))

@@ -6,18 +6,24 @@
 
 from __future__ import annotations
 
-from ..facts.goal_facts import may_leave, sides
+from ..facts.goal_facts import find_move_sides, may_leave
 from ..plan_types import Goal, Step
 from ..site import NONE, Backup, Cluster, Site
 from ..steps.host_steps import RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, LOWER_COPIES, REMOVE
 from ..steps.service_steps import CHECK_SERVICE, REDIRECT
 from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, RECORD_MOVE, SHIP, VERIFY
-from .common import finishes_redirection, to_have_config, to_record_members
-from .member_goals import to_grow, to_lower_copies, to_release_copy, to_repair, to_wipe_removed
+from .common import must_finish_redirection, plan_config_copy, plan_member_record
+from .member_goals import (
+    plan_cluster_growth,
+    plan_database_repair,
+    plan_lowering_before_removal,
+    plan_lowering_copies,
+    plan_removed_host_wipe,
+)
 
 
-def move(goal: Goal, site: Site) -> Step | None:
+def move_production(goal: Goal, site: Site) -> Step | None:
     """Production has exactly these members, clients use them, and the hosts that left are prepared DR nodes.
 
     People allow that in three stages. On the way, both sites have the same number of members once. Losing either stops
@@ -26,7 +32,7 @@ def move(goal: Goal, site: Site) -> Step | None:
     production = site.production_with_quorum()
     if not production:
         return Step(AWAIT_QUORUM, cluster=site.production().cluster)
-    stages = _Move(goal, production, site)
+    stages = _MoveStages(goal, production, site)
 
     # Stage 1: new nodes join, as long as the old site keeps its majority. Then a backup is taken.
     step = stages.tidy_up() or stages.join_a_minority() or stages.keep_a_backup()
@@ -46,14 +52,14 @@ def move(goal: Goal, site: Site) -> Step | None:
     return stages.finish()
 
 
-class _Move:
+class _MoveStages:
     """The parts of a move. Each returns its next step, or None if it has nothing to do."""
 
     def __init__(self, goal: Goal, production: Cluster, site: Site) -> None:
         self._goal = goal
         self._production = production
         self._site = site
-        self.members = sides(goal, site)
+        self.members = find_move_sides(goal, site)
 
     # -- stage 1 ------------------------------------------------------------------------------------------------------
     def tidy_up(self) -> Step | None:
@@ -66,7 +72,7 @@ class _Move:
             return Step(RECORD_MEMBERS, cluster=production.name)
         return (
             self._record_the_beginning()
-            or to_wipe_removed(self._old_hosts(), production, self._site)
+            or plan_removed_host_wipe(self._old_hosts(), production, self._site)
             or self._wipe_other_clusters()
         )
 
@@ -100,7 +106,7 @@ class _Move:
         old = len(self.members.leaving)
         if old > 1 and old > len(self.members.staying):
             hosts = hosts[: old - 1]
-        return to_grow(self._goal, hosts, self._production, self._site)
+        return plan_cluster_growth(self._goal, hosts, self._production, self._site)
 
     def keep_a_backup(self) -> Step | None:
         """Get a backup into the store, unless both sites are equal, or stage 3 is next, which takes its own."""
@@ -111,7 +117,7 @@ class _Move:
 
     # -- stage 2 ------------------------------------------------------------------------------------------------------
     def join_the_others(self) -> Step | None:
-        return to_grow(self._goal, self._new_hosts(), self._production, self._site)
+        return plan_cluster_growth(self._goal, self._new_hosts(), self._production, self._site)
 
     def redirect_clients(self) -> Step | None:
         if self._clients_have_moved():
@@ -126,8 +132,8 @@ class _Move:
         last_name_first = sorted(self.members.leaving, reverse=True)
         node = min(last_name_first, key=self._worth_as_dr_node)
         return (
-            to_lower_copies(self._goal, self._production)
-            or to_release_copy(node, self._goal, self._production)
+            plan_lowering_copies(self._goal, self._production)
+            or plan_lowering_before_removal(node, self._goal, self._production)
             or self._repair_and_check()
             or Step(REMOVE, node=node, cluster=self._production.name)
         )
@@ -143,12 +149,12 @@ class _Move:
 
     def finish(self) -> Step | None:
         """Adapt the copies, check the service, give the old hosts a config.yaml, and record the end of the move."""
-        if step := to_lower_copies(self._goal, self._production) or self.check_after_removal():
+        if step := plan_lowering_copies(self._goal, self._production) or self.check_after_removal():
             return step
         for host in self._old_hosts():
-            if step := to_have_config(host, self._site):
+            if step := plan_config_copy(host, self._site):
                 return step
-        if step := to_record_members(self._production, self._site):
+        if step := plan_member_record(self._production, self._site):
             return step
         return self._record_move(NONE) if self._site.move else None
 
@@ -172,11 +178,11 @@ class _Move:
         if self._site.is_balanced:
             return self._goal.did(REDIRECT)
         is_recorded = self._site.move is None or self._site.move.redirected
-        is_unfinished = not is_recorded and finishes_redirection(self._goal, self._site)
+        is_unfinished = not is_recorded and must_finish_redirection(self._goal, self._site)
         return self._site.service <= self.members.staying and not is_unfinished
 
     def _repair_and_check(self) -> Step | None:
-        return to_repair(self._goal, self._production) or self._check_service()
+        return plan_database_repair(self._goal, self._production) or self._check_service()
 
     def _check_service(self) -> Step | None:
         """Write a value and read it as clients do, unless that was done since the last change."""
@@ -197,7 +203,7 @@ class _Move:
         ]
         newest = next((backup for backup in reversed(with_present_key) if self._fits(backup, was_taken)), None)
         if not newest or (needs_new_backup and not was_taken):
-            return to_repair(self._goal, self._production) or Step(BACK_UP, cluster=self._production.name)
+            return plan_database_repair(self._goal, self._production) or Step(BACK_UP, cluster=self._production.name)
         return None if newest.verified else Step(VERIFY, backup=newest.number)
 
     def _fits(self, backup: Backup, was_just_taken: bool) -> bool:

@@ -2,17 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Goals of a disaster: a backup is restored, clients are led there, or the recovery is cancelled. Pure."""
+"""Goals of a disaster: a backup is restored, clients are redirected there, or the recovery is cancelled. Pure."""
 
 from __future__ import annotations
 
 from ..facts.backup_choice import has_another_backup
-from ..facts.client_facts import Use, use_by_clients
+from ..facts.client_facts import ClientUse, judge_client_use
 from ..facts.goal_facts import is_given_up
 from ..facts.site_facts import (
     any_cluster_serves_clients,
+    find_replaced_production,
     is_starting_recovery,
-    replaced_by,
     serves_clients,
     store_knows_members,
     store_takes_backups,
@@ -25,14 +25,14 @@ from ..steps.member_steps import AWAIT_QUORUM
 from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS, VERIFY
 from .common import (
-    finishes_redirection,
-    to_create,
-    to_have_a_recovery_config,
-    to_have_config,
-    to_lift_isolation,
-    to_record_members,
+    must_finish_redirection,
+    plan_cluster_creation,
+    plan_config_copy,
+    plan_lifting_isolation,
+    plan_member_record,
+    plan_missing_recovery_config,
 )
-from .restore_sequence import backup_for, to_have_a_backup, to_have_started, to_restore
+from .restore_sequence import choose_backup_to_restore, plan_backup_verification, plan_restore_step, plan_wait_for_start
 
 
 def fail_over(goal: Goal, site: Site) -> Step | None:
@@ -44,43 +44,43 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     cluster = site.cluster_on(goal.host)
     if not cluster:
         return (
-            to_have_a_backup(goal, RECOVERY, site)
-            or to_have_config(goal.host, site, from_any_host=True)
-            or to_have_a_recovery_config(goal.host, site)
-            or to_create(goal, RECOVERY, site)
+            plan_backup_verification(goal, RECOVERY, site)
+            or plan_config_copy(goal.host, site, from_any_host=True)
+            or plan_missing_recovery_config(goal.host, site)
+            or plan_cluster_creation(goal, RECOVERY, site)
         )
 
     another_is_requested = has_another_backup(cluster, goal.choice, site)
     if is_given_up(goal, cluster, site) or (cluster.stage is Stage.RESTORED and another_is_requested):
-        return _to_verify_again(goal, site) or _to_wipe_all_hosts(cluster, goal.host, site)
+        return _plan_second_verification(goal, site) or _plan_recovery_wipe(cluster, goal.host, site)
 
     is_member = site.nodes[goal.host].name in cluster.permanent_members
     if is_member and cluster.stage in RECOVERING:
-        return to_restore(goal, cluster, site)
+        return plan_restore_step(goal, cluster, site)
 
     is_production = bool(cluster.generation) and site.is_production(cluster)
     works_or_starts = cluster.has_quorum or is_starting_recovery(cluster)
     if is_member and is_production and not another_is_requested and works_or_starts:
-        return to_have_started(goal, cluster, site)
+        return plan_wait_for_start(goal, cluster, site)
     # The host is used for something else. If that is a production with a quorum, the rules always refuse.
     return Step(RESET, goal.host, cluster=cluster.name)
 
 
-def _to_verify_again(goal: Goal, site: Site) -> Step | None:
+def _plan_second_verification(goal: Goal, site: Site) -> Step | None:
     """Return one verification of the backup that replaces a recovery, because it may have been damaged meanwhile."""
-    backup = backup_for(goal, RECOVERY, site)
+    backup = choose_backup_to_restore(goal, RECOVERY, site)
     if not backup or not site.can_record or goal.did(RESET):
         return None
     step = Step(VERIFY, backup=backup.number)
     return None if step in goal.done else step
 
 
-def _to_wipe_all_hosts(recovery: Cluster, confirmed: str, site: Site) -> Step:
+def _plan_recovery_wipe(recovery: Cluster, confirmed: str, site: Site) -> Step:
     """Return the wipe of the next host of a recovery, which would go on there otherwise."""
-    return Step(RESET, _confirmed_last(site.hosts_with(recovery.name), confirmed)[0], cluster=recovery.name)
+    return Step(RESET, _sort_confirmed_last(site.hosts_with(recovery.name), confirmed)[0], cluster=recovery.name)
 
 
-def _confirmed_last(hosts: list[str], confirmed: str) -> list[str]:
+def _sort_confirmed_last(hosts: list[str], confirmed: str) -> list[str]:
     """Return hosts in the order of their wipe. People can name the last one again if the run is interrupted."""
     return sorted(hosts, key=lambda host: (host == confirmed, host))
 
@@ -94,35 +94,35 @@ def open_service(goal: Goal, site: Site) -> Step | None:
         return step
     cluster = site.clusters[site.nodes[goal.host].cluster]
     if goal.accepted_by_person and not site.is_production(cluster):
-        return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
-    if step := to_lift_isolation(cluster, site):
+        return Step(ACCEPT, goal.host, generation=_choose_next_generation(cluster, site))
+    if step := plan_lifting_isolation(cluster, site):
         return step
-    is_unfinished = site.nodes[goal.host].is_redirecting and finishes_redirection(goal, site)
+    is_unfinished = site.nodes[goal.host].is_redirecting and must_finish_redirection(goal, site)
     if is_unfinished or not serves_clients(cluster, site):
         return Step(REDIRECT, goal.host, nodes=cluster.up)
     if not goal.accepted_by_person or not store_takes_backups(site):
         return None
-    if step := to_record_members(cluster, site):
+    if step := plan_member_record(cluster, site):
         return step
     if cluster.makes_backups or goes_without_backups(goal, site):
         return None
     return Step(ENABLE_BACKUPS, goal.host)
 
 
-def _next_generation(cluster: Cluster | None, site: Site) -> int:
+def _choose_next_generation(cluster: Cluster | None, site: Site) -> int:
     """Return a number above that of every production, also if nothing but the recovery knows of the last one."""
     return 1 + max(site.production().generation, cluster.replaces if cluster else 0)
 
 
-def abort(goal: Goal, site: Site) -> Step | None:
+def abort_recovery(goal: Goal, site: Site) -> Step | None:
     """No host that responds has the recovery of the named host or a rehearsal, and none is isolated without a cluster.
 
     If the recovery on the host was accepted, the cluster that it replaced is production again first.
     """
     named = site.cluster_on(goal.host)
-    if named and is_given_up(goal, named, site) and (step := _to_take_back(named, site)):
+    if named and is_given_up(goal, named, site) and (step := _plan_undoing_approval(named, site)):
         return step
-    for host in _confirmed_last(list(site.nodes), goal.host):
+    for host in _sort_confirmed_last(list(site.nodes), goal.host):
         cluster = site.cluster_on(host)
         if cluster and is_given_up(goal, cluster, site):
             return Step(RESET, host, cluster=cluster.name)
@@ -132,41 +132,41 @@ def abort(goal: Goal, site: Site) -> Step | None:
     return None
 
 
-def _to_take_back(recovery: Cluster, site: Site) -> Step | None:
+def _plan_undoing_approval(recovery: Cluster, site: Site) -> Step | None:
     """Return what makes the cluster production again that an accepted recovery has replaced, also in the event log."""
-    replaced = replaced_by(recovery, site)
+    replaced = find_replaced_production(recovery, site)
     if not replaced or not recovery.generation:
         return None
     if site.is_production(replaced):
-        return to_record_members(replaced, site)
-    return Step(ACCEPT, _running_host(replaced, site), generation=_next_generation(replaced, site))
+        return plan_member_record(replaced, site)
+    return Step(ACCEPT, _find_running_host(replaced, site), generation=_choose_next_generation(replaced, site))
 
 
-def _running_host(cluster: Cluster, site: Site) -> str:
+def _find_running_host(cluster: Cluster, site: Site) -> str:
     return next(host for host in site.hosts_with(cluster.name) if site.nodes[host].name in cluster.up)
 
 
-def declare(goal: Goal, site: Site) -> Step | None:
+def declare_production(goal: Goal, site: Site) -> Step | None:
     """The cluster on the host, which clients use, counts as production."""
     cluster = site.cluster_on(goal.host)
     if not cluster or not site.is_production(cluster):
-        return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
+        return Step(ACCEPT, goal.host, generation=_choose_next_generation(cluster, site))
     if not cluster.has_quorum:
         return Step(AWAIT_QUORUM, cluster=cluster.name)
     # People who have led clients there by hand have left the note of the isolation.
-    if use_by_clients(cluster, site) is Use.YES and (step := to_lift_isolation(cluster, site)):
+    if judge_client_use(cluster, site) is ClientUse.YES and (step := plan_lifting_isolation(cluster, site)):
         return step
     may_be_behind_the_balancer = site.is_balanced and not site.served_elsewhere
     if not may_be_behind_the_balancer and not serves_clients(cluster, site) and not goal.did(ACCEPT):
-        return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
+        return Step(ACCEPT, goal.host, generation=_choose_next_generation(cluster, site))
     if cluster.generation and site.store and site.can_record and site.store.has_missed(cluster.name):
         return Step(ACCEPT, goal.host, generation=cluster.generation)
     if site.store and not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=cluster.name)
-    return to_lift_isolation(cluster, site)
+    return plan_lifting_isolation(cluster, site)
 
 
-def status(goal: Goal, site: Site) -> Step | None:
+def plan_status_check(goal: Goal, site: Site) -> Step | None:
     """Clients use production. If they cannot, people are told which nodes to start."""
     if any_cluster_serves_clients(site):
         return None

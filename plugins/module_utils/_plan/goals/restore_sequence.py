@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ..facts.backup_choice import best, doubtful, has_another_backup
-from ..facts.goal_facts import is_said_not_to_open, is_said_to_be_restored
+from ..facts.backup_choice import choose_best_backup, choose_doubtful_backup, has_another_backup
+from ..facts.goal_facts import is_said_not_to_decrypt, is_said_to_be_restored
 from ..plan_types import Goal, Step
 from ..site import CANARY, RECOVERY, REHEARSAL, Backup, Cluster, Purpose, Site
 from ..steps.host_steps import RESET
@@ -15,18 +15,18 @@ from ..steps.recovery_steps import AWAIT_START, CHECK_KEYS, RESTORE
 from ..steps.store_steps import VERIFY
 
 
-def backup_for(goal: Goal, purpose: Purpose | None, site: Site) -> Backup | None:
+def choose_backup_to_restore(goal: Goal, purpose: Purpose | None, site: Site) -> Backup | None:
     """Return the backup that the host gets. If none should open, a recovery is offered one that might."""
     node = site.nodes[goal.host]
-    backup = best(site, node, goal.choice, goal.max_tries)
+    backup = choose_best_backup(site, node, goal.choice, goal.max_tries)
     if backup or purpose == REHEARSAL:
         return backup
-    return doubtful(site, node, goal.choice)
+    return choose_doubtful_backup(site, node, goal.choice)
 
 
-def to_have_a_backup(goal: Goal, purpose: Purpose | None, site: Site) -> Step | None:
+def plan_backup_verification(goal: Goal, purpose: Purpose | None, site: Site) -> Step | None:
     """Return the verification of that backup if it was never read, or a restore that is refused if there is none."""
-    backup = backup_for(goal, purpose, site)
+    backup = choose_backup_to_restore(goal, purpose, site)
     if not backup:
         return Step(RESTORE, goal.host)
     # If the store cannot note a verdict, the restore finds out what is damaged.
@@ -35,28 +35,28 @@ def to_have_a_backup(goal: Goal, purpose: Purpose | None, site: Site) -> Step | 
     return None
 
 
-def to_restore(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+def plan_restore_step(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the next step of restoring a backup into a cluster and checking its keys, or None when both are done.
 
     Its API does not matter before the restore: a new cluster has neither the certificate nor the apps of production.
     """
     if cluster.restored:
-        return to_have_started(goal, cluster, site) or _to_check_keys(goal, cluster, site)
+        return plan_wait_for_start(goal, cluster, site) or _plan_key_check(goal, cluster, site)
     if is_said_to_be_restored(goal, cluster):
-        return to_have_started(goal, cluster, site)
+        return plan_wait_for_start(goal, cluster, site)
     has_begun_another = bool(cluster.restoring) and has_another_backup(cluster, goal.choice, site)
-    if cluster.has_failed or has_begun_another or is_said_not_to_open(goal, cluster):
+    if cluster.has_failed or has_begun_another or is_said_not_to_decrypt(goal, cluster):
         return Step(RESET, goal.host, cluster=cluster.name)
     if cluster.restoring:
-        backup = site.backup_with(cluster.restoring)
-    elif step := to_have_a_backup(goal, cluster.purpose, site):
+        backup = site.find_backup_with(cluster.restoring)
+    elif step := plan_backup_verification(goal, cluster.purpose, site):
         return step
     else:
-        backup = backup_for(goal, cluster.purpose, site)
+        backup = choose_backup_to_restore(goal, cluster.purpose, site)
     return Step(RESTORE, goal.host, backup=backup.number if backup else None)
 
 
-def to_have_started(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the wait for a cluster without a quorum. If only the host is behind, it is waited for once."""
     host_is_behind = bool(cluster.purpose) and site.nodes[goal.host].name not in cluster.up
     if not cluster.has_quorum or (host_is_behind and not goal.did(AWAIT_START)):
@@ -64,7 +64,7 @@ def to_have_started(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     return None
 
 
-def _to_check_keys(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+def _plan_key_check(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the check of the canary, unless it has passed. If it cannot, a person may vouch for a recovery."""
     cannot_pass = CANARY in site.unset or goal.did(CHECK_KEYS, since=(RESTORE,))
     is_vouched_for = cluster.purpose == RECOVERY and goal.accepts("CANARY_NOT_PROVED")

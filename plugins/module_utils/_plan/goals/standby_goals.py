@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..._cluster.parsers import versions
-from ..facts.backup_choice import golden, opens_golden_only
+from ..facts.backup_choice import find_golden_backup, find_golden_only_evidence
 from ..facts.site_facts import store_knows_members
 from ..plan_types import Goal, Step
 from ..site import REHEARSAL, Backup, Cluster, Node, Site, Stage
@@ -15,34 +15,38 @@ from ..steps.host_steps import INSPECT, LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
 from ..steps.recovery_steps import CREATE
 from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, VERIFY
-from .common import to_create, to_have_a_current_recovery_config, to_have_config
-from .restore_sequence import to_have_a_backup, to_restore
-from .store_goals import ship
+from .common import plan_cluster_creation, plan_config_copy, plan_current_recovery_config
+from .restore_sequence import plan_backup_verification, plan_restore_step
+from .store_goals import ship_backups
 
 
-def prepare(goal: Goal, site: Site) -> Step | None:
+def prepare_dr_node(goal: Goal, site: Site) -> Step | None:
     """The host is empty, and the store has a golden backup for it: one from when it was a member of production.
 
     Only such a backup surely opens there. So the host joins as a guest, a backup is taken, and it leaves again.
     """
     node = site.nodes[goal.host]
     production = site.production_cluster()
-    backup = None if why_unprepared(goal, site) else golden(site.backups, node, site.production().cluster)
+    backup = (
+        None
+        if explain_needed_preparation(goal, site)
+        else find_golden_backup(site.backups, node, site.production().cluster)
+    )
 
     if production and _is_arriving_as_a_guest(node, production):
         return Step(JOIN_AS_GUEST, goal.host, cluster=production.name)
     if production and _is_a_guest(node, production):
-        return _as_a_guest(goal, production, backup, site)
-    if step := _to_clean_up(goal, site):
+        return _plan_guest_step(goal, production, backup, site)
+    if step := _plan_clean_up(goal, site):
         return step
     if production and production.lists_wiped(node):
         return Step(REMOVE, node=node.name, cluster=production.name)
     # Before the join, so that no guest stays in production if this is refused.
-    if step := to_have_a_current_recovery_config(goal, site, anew=not backup):
-        return to_have_config(goal.host, site) or step
+    if step := plan_current_recovery_config(goal, site, anew=not backup):
+        return plan_config_copy(goal.host, site) or step
 
     if backup and backup.verified:
-        return to_have_config(goal.host, site)
+        return plan_config_copy(goal.host, site)
     if backup:
         return Step(VERIFY, backup=backup.number)
     if production and not store_knows_members(site):
@@ -58,7 +62,7 @@ def _is_a_guest(node: Node, production: Cluster) -> bool:
     return node.cluster == production.name and node.name in production.guests
 
 
-def _as_a_guest(goal: Goal, production: Cluster, backup: Backup | None, site: Site) -> Step | None:
+def _plan_guest_step(goal: Goal, production: Cluster, backup: Backup | None, site: Site) -> Step | None:
     """Return the next step of a guest: its golden backup is taken, shipped and verified, and then it leaves."""
     node = site.nodes[goal.host]
     # No backup is golden for a guest that stays down, as after a join that has failed half-way.
@@ -67,54 +71,54 @@ def _as_a_guest(goal: Goal, production: Cluster, backup: Backup | None, site: Si
         return Step(REMOVE, node=node.name, cluster=production.name)
     if backup:
         return Step(VERIFY, backup=backup.number)
-    if golden(site.unshipped or (), node, production.name):
-        return ship(goal, site)
+    if find_golden_backup(site.unshipped or (), node, production.name):
+        return ship_backups(goal, site)
     return Step(BACK_UP, cluster=production.name)
 
 
-def why_unprepared(goal: Goal, site: Site) -> str:
+def explain_needed_preparation(goal: Goal, site: Site) -> str:
     """Return why a host has to join production, so that it opens the next backups, too. Empty if it does not."""
     node = site.nodes[goal.host]
     production = site.production_cluster()
-    backup = golden(site.backups, node, site.production().cluster)
-    if not backup and opens_golden_only(site, node):
+    backup = find_golden_backup(site.backups, node, site.production().cluster)
+    if not backup and find_golden_only_evidence(site, node):
         return f"a backup from after the last visit of {goal.host} has not decrypted there"
     if not backup:
         return f"no good backup is from a time when {goal.host} was a member with its present machine and release"
     if backup.number <= goal.prepared_after:
         return "it was requested"
-    if backup.is_old and not goal.prepared_after and opens_golden_only(site, node):
+    if backup.is_old and not goal.prepared_after and find_golden_only_evidence(site, node):
         return f"{goal.host} decrypts no backup from after its last visit, which is too long ago"
     if not production:
         return ""
-    if production.has_quorum and versions.differ(backup.release or node.release, production.release):
+    if production.has_quorum and versions.releases_differ(backup.release or node.release, production.release):
         return f"production was upgraded to DSM {production.release} since the last visit"
     if backup.key_rotations < production.key_rotations:
         return "the master key was rotated since the last visit"
     return ""
 
 
-def rehearse(goal: Goal, site: Site) -> Step | None:
+def rehearse_restore(goal: Goal, site: Site) -> Step | None:
     """The newest backup has opened on the host in this run, and the host is empty again unless that cluster is kept.
 
     What an earlier run has left is wiped first. Going on with it would measure only a part of the recovery time.
     """
     if goal.rehearsal_ended:
-        return None if goal.keep_cluster else _to_clean_up(goal, site)
+        return None if goal.keep_cluster else _plan_clean_up(goal, site)
     cluster = site.cluster_on(goal.host)
     if not cluster:
         return (
-            to_have_a_backup(goal, REHEARSAL, site)
-            or to_have_a_current_recovery_config(goal, site, anew=True)
-            or to_create(goal, REHEARSAL, site)
+            plan_backup_verification(goal, REHEARSAL, site)
+            or plan_current_recovery_config(goal, site, anew=True)
+            or plan_cluster_creation(goal, REHEARSAL, site)
         )
     is_of_this_run = cluster.stage is Stage.REHEARSAL and cluster.is_own and goal.did(CREATE)
     if is_of_this_run and not cluster.keys_proved:
-        return to_restore(goal, cluster, site)
+        return plan_restore_step(goal, cluster, site)
     return Step(RESET, goal.host, cluster=cluster.name)
 
 
-def try_node(goal: Goal, site: Site) -> Step | None:
+def try_dr_node(goal: Goal, site: Site) -> Step | None:
     """This run has created a cluster on the isolated host, and looked at it before and after it wiped the host again.
 
     So the vendor's commands run on the empty DR node before any of them runs in production. The cluster is that of a
@@ -124,19 +128,19 @@ def try_node(goal: Goal, site: Site) -> Step | None:
     has_ended = goal.rehearsal_ended or goal.did(INSPECT)
     if has_ended:
         was_just_wiped = not node.cluster and goal.did(INSPECT) and goal.did(RESET, since=(INSPECT,))
-        return Step(INSPECT, goal.host) if was_just_wiped else _to_clean_up(goal, site)
+        return Step(INSPECT, goal.host) if was_just_wiped else _plan_clean_up(goal, site)
     if not node.cluster:
         return (
-            to_have_config(goal.host, site)
-            or to_have_a_current_recovery_config(goal, site, anew=True)
-            or to_create(goal, REHEARSAL, site)
+            plan_config_copy(goal.host, site)
+            or plan_current_recovery_config(goal, site, anew=True)
+            or plan_cluster_creation(goal, REHEARSAL, site)
         )
     if goal.did(CREATE) and site.clusters[node.cluster].is_own:
         return Step(INSPECT, goal.host, cluster=node.cluster)
     return Step(RESET, goal.host, cluster=node.cluster)
 
 
-def _to_clean_up(goal: Goal, site: Site) -> Step | None:
+def _plan_clean_up(goal: Goal, site: Site) -> Step | None:
     """Return the wipe of the host, and after that the lifting of its isolation."""
     node = site.nodes[goal.host]
     if node.cluster:

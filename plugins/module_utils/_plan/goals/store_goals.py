@@ -6,15 +6,15 @@
 
 from __future__ import annotations
 
-from ..facts.backup_choice import newest_first, worth_keeping
-from ..facts.goal_facts import is_saved
+from ..facts.backup_choice import list_backups_newest_first, list_backups_to_keep
+from ..facts.goal_facts import has_saved_all_writes
 from ..facts.site_facts import is_former_production, store_knows_members
 from ..plan_types import Goal, Step
 from ..site import Site
 from ..steps.store_steps import PRUNE, RECORD_MEMBERS, SHIP, TAKE_LAST_BACKUP, VERIFY
 
 
-def ship(goal: Goal, site: Site) -> Step | None:
+def ship_backups(goal: Goal, site: Site) -> Step | None:
     """The store knows production, has all deliveries, and has read them."""
     if site.store and not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=site.production().cluster)
@@ -32,20 +32,20 @@ def save_former_production(goal: Goal, site: Site) -> Step | None:
     if not former:
         return Step(TAKE_LAST_BACKUP)
     for cluster in former:
-        if not is_saved(goal, cluster, site):
+        if not has_saved_all_writes(goal, cluster, site):
             return Step(TAKE_LAST_BACKUP, cluster=cluster.name, after_backup=site.last_number)
     return None
 
 
-def prune(goal: Goal, site: Site) -> Step | None:
+def prune_backups(goal: Goal, site: Site) -> Step | None:
     """The store has no backups that the retention policy lets go, except those of unknown clusters or worth keeping."""
     if not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=site.production().cluster)
-    kept = worth_keeping(site)
+    kept = list_backups_to_keep(site)
     for backup in kept:
         if backup.is_unread:
             return Step(VERIFY, backup=backup.number)
-    for backup in newest_first(site):
+    for backup in list_backups_newest_first(site):
         if backup.expired and backup not in kept:
             return Step(PRUNE, backup=backup.number)
     return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Says who serves clients, and what else has production's keys. The summary of a disaster or a move begins so. Pure.
+"""Builds the first lines of a failover summary: the active cluster, and other copies of its keys. Pure.
 
 A production that is silent, out of this controller's reach, not trusted or not in the inventory needs another action
 each time, so each has its own words.
@@ -13,33 +13,39 @@ from __future__ import annotations
 import typing as t
 
 from ..._cluster.event_log import EventLog
-from ..facts.site_facts import is_abandoned, is_former_production, list_guests, reached_by_clients, writing_out_of_reach
+from ..facts.site_facts import (
+    is_abandoned,
+    is_former_production,
+    list_guests,
+    list_nodes_clients_reach,
+    list_writers_without_login,
+)
 from ..site import RECOVERING, Cluster, Site, Stage
-from .move_wording import half_done
+from .move_wording import describe_unfinished_move
 
 
-def standing(site: Site, log: EventLog, store: str) -> list[str]:
+def format_active_cluster(site: Site, log: EventLog, store: str) -> list[str]:
     """Return a line about clients and production, one for each guest and other cluster, and one for a move.
 
     :param store: the host of the store
     """
-    used = [cluster for cluster in site.clusters.values() if reached_by_clients(cluster, site)]
-    sentences = [_clients(used, site, log)]
+    used = [cluster for cluster in site.clusters.values() if list_nodes_clients_reach(cluster, site)]
+    sentences = [_describe_clients(used, site, log)]
     if not any(map(site.is_production, used)):
-        sentences.append(_production(site, store))
+        sentences.append(_describe_production(site, store))
     others = [cluster for cluster in site.clusters.values() if cluster not in used and not site.is_production(cluster)]
     lines = [
         " ".join(filter(None, sentences)),
         *map(describe_guest, list_guests(site)),
-        *(_other(cluster, site) for cluster in others),
-        *half_done(site),
+        *(_describe_other_cluster(cluster, site) for cluster in others),
+        *describe_unfinished_move(site),
     ]
     return list(filter(None, lines))
 
 
-def who_failed_over(site: Site, log: EventLog) -> list[str]:
+def list_failover_authors(site: Site, log: EventLog) -> list[str]:
     """Return a line for each cluster that a failover has created, until it has moved or was replaced."""
-    return list(filter(None, (_who_failed_over(cluster, site, log) for cluster in site.clusters.values())))
+    return list(filter(None, (_describe_failover_author(cluster, site, log) for cluster in site.clusters.values())))
 
 
 def describe_guest(host: str) -> str:
@@ -47,15 +53,15 @@ def describe_guest(host: str) -> str:
     return f"{host} is still a member of production, and counts towards the quorum."
 
 
-def hosts_of(nodes: t.Iterable[str], site: Site) -> str:
+def format_host_names(nodes: t.Iterable[str], site: Site) -> str:
     """Return nodes as the inventory calls them, as far as they have told."""
     hosts = {node.name: host for host, node in reversed(site.nodes.items())}
     return ", ".join(sorted(hosts.get(name, name) for name in nodes))
 
 
-def data_of(recovery: Cluster, site: Site) -> str:
+def describe_origin_backup(recovery: Cluster, site: Site) -> str:
     """Return what a recovery was restored from."""
-    backup = site.backup_with(recovery.restored)
+    backup = site.find_backup_with(recovery.restored)
     if not backup:
         return f"backup {recovery.restored}"
     return f"backup {backup.name}, taken {backup.taken_text}" if backup.taken else f"backup {backup.name}"
@@ -64,14 +70,14 @@ def data_of(recovery: Cluster, site: Site) -> str:
 # -- clients -----------------------------------------------------------------------------------------------------------
 
 
-def _clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> str:
+def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> str:
     if len(used) > 1:
-        return f"Clients reach two clusters: {', and '.join(hosts_of(cluster.up, site) for cluster in used)}."
+        return f"Clients reach two clusters: {', and '.join(format_host_names(cluster.up, site) for cluster in used)}."
     if used:
-        reach = _reach(reached_by_clients(used[0], site), site)
-        return f"{reach}{_on_whose_word(used[0], site, log)}. That cluster works."
-    if out_of_reach := writing_out_of_reach(site) & site.service:
-        return f"{_reach(out_of_reach, site)}{_since(site.production().cluster, log)}."
+        reach = _describe_reached_nodes(list_nodes_clients_reach(used[0], site), site)
+        return f"{reach}{_describe_production_status(used[0], site, log)}. That cluster works."
+    if out_of_reach := list_writers_without_login(site) & site.service:
+        return f"{_describe_reached_nodes(out_of_reach, site)}{_describe_approval(site.production().cluster, log)}."
     if site.served_elsewhere or site.service_answers:
         return "Something responds to clients under the service name, and no run can tell which cluster that is."
     production = site.production_cluster()
@@ -80,20 +86,22 @@ def _clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> str:
     return "No cluster is seen to serve clients."
 
 
-def _reach(nodes: frozenset[str], site: Site) -> str:
+def _describe_reached_nodes(nodes: frozenset[str], site: Site) -> str:
     """Behind a load balancer, only a value that a run has written shows where clients are."""
-    return f"{'By the records, clients' if site.service_is_assumed else 'Clients'} reach {hosts_of(nodes, site)}"
+    return (
+        f"{'By the records, clients' if site.service_is_assumed else 'Clients'} reach {format_host_names(nodes, site)}"
+    )
 
 
-def _on_whose_word(cluster: Cluster, site: Site, log: EventLog) -> str:
+def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> str:
     if site.is_production(cluster):
-        return _since(cluster.name, log)
+        return _describe_approval(cluster.name, log)
     if is_former_production(cluster, site):
         return ", which was replaced as production"
     return ", which nobody has accepted as production"
 
 
-def _since(cluster: str, log: EventLog) -> str:
+def _describe_approval(cluster: str, log: EventLog) -> str:
     """Return when a person has made a cluster production, if the store knows."""
     record = log.generation(cluster)
     if not record.get("accepted_by") or not record.get("accepted_at"):
@@ -101,7 +109,7 @@ def _since(cluster: str, log: EventLog) -> str:
     return f", production since {record['accepted_at']}, approved by {record['accepted_by']}"
 
 
-def _who_failed_over(cluster: Cluster, site: Site, log: EventLog) -> str:
+def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> str:
     """Return who began the failover to a cluster. Who approved it is added unless the line about clients has that."""
     began, person = log.find_beginning(cluster.name)
     record = log.generation(cluster.name)
@@ -111,7 +119,7 @@ def _who_failed_over(cluster: Cluster, site: Site, log: EventLog) -> str:
     hosts = site.hosts_with(cluster.name)
     host = cluster.restored_on or (hosts[0] if len(hosts) == 1 else "")
     sentence = f"The failover{f' to {host}' if host else ''} was begun{f' by {person}' if person else ''} at {began}"
-    is_said = site.is_production(cluster) and reached_by_clients(cluster, site)
+    is_said = site.is_production(cluster) and list_nodes_clients_reach(cluster, site)
     if record.get("accepted_by") and not is_said:
         return f"{sentence}, and approved by {record['accepted_by']} at {record['accepted_at']}."
     return f"{sentence}."
@@ -120,11 +128,11 @@ def _who_failed_over(cluster: Cluster, site: Site, log: EventLog) -> str:
 # -- production, unless clients are seen to use it ---------------------------------------------------------------------
 
 
-def _production(site: Site, store: str) -> str:
+def _describe_production(site: Site, store: str) -> str:
     cluster = site.production_cluster()
     if not cluster:
-        return _without_a_login(site, store)
-    production = f"Production ({hosts_of(site.production().members | cluster.members, site)})"
+        return _describe_unreached_production(site, store)
+    production = f"Production ({format_host_names(site.production().members | cluster.members, site)})"
     if cluster.certificate_problem:
         return f"{production} responds. Its certificate is not trusted, so no run can tell whether it works."
     if not cluster.has_quorum:
@@ -134,7 +142,7 @@ def _production(site: Site, store: str) -> str:
     return f"{production} works, and nothing shows that clients are redirected there."
 
 
-def _without_a_login(site: Site, store: str) -> str:
+def _describe_unreached_production(site: Site, store: str) -> str:
     """Return what is known of a production on none of whose hosts this run has logged in."""
     if not site.nodes and not site.store and not site.api_responds:
         return "No host responds: check your own connection first."
@@ -143,15 +151,15 @@ def _without_a_login(site: Site, store: str) -> str:
         return "" if site.store else "Without the store, nothing tells which cluster is production."
     members = recorded - {node.name for node in site.nodes.values()}
     if not members:
-        return f"Production is no longer on {hosts_of(recorded, site)}."
-    production = f"Production ({hosts_of(members, site)})"
-    writing = writing_out_of_reach(site)
+        return f"Production is no longer on {format_host_names(recorded, site)}."
+    production = f"Production ({format_host_names(members, site)})"
+    writing = list_writers_without_login(site)
     if writing & site.reached_by_store:
         return f"{production} works, and answers {store}. Only this controller cannot log in: check your connection."
     if writing:
         return f"{production} works. Only SSH fails, or the inventory lacks its hosts."
     if responding := members & site.api_responds:
-        return f"{production} is not seen to work, but the API port of {hosts_of(responding, site)} responds."
+        return f"{production} is not seen to work, but the API port of {format_host_names(responding, site)} responds."
     if not site.silent:
         return f"{production} is not in the inventory, so it was not asked."
     return f"{production} does not respond, neither here nor to {store}." if site.store else f"{production} is silent."
@@ -160,12 +168,12 @@ def _without_a_login(site: Site, store: str) -> str:
 # -- other clusters ----------------------------------------------------------------------------------------------------
 
 
-def _other(cluster: Cluster, site: Site) -> str:
+def _describe_other_cluster(cluster: Cluster, site: Site) -> str:
     """Return a line about a cluster beside production that clients do not reach. A rehearsal needs none."""
     hosts = ", ".join(sorted(site.hosts_with(cluster.name)))
     if cluster.stage is Stage.RESTORED:
         state = "not needed any more" if is_abandoned(cluster, site) else "not open to clients"
-        return f"The recovery on {hosts} is {state}. It has {data_of(cluster, site)}."
+        return f"The recovery on {hosts} is {state}. It has {describe_origin_backup(cluster, site)}."
     if cluster.stage in RECOVERING:
         return f"A recovery was begun on {hosts}, and its restore is not complete."
     if is_former_production(cluster, site):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The copies of wiped databases that hosts have reported, for people and for the task that deletes them. Pure."""
+"""Lists the copies of wiped databases that hosts keep, for people and for the task that deletes them. Pure."""
 
 from __future__ import annotations
 
@@ -13,12 +13,14 @@ from ..observe.host_reports import NodeReport, Result
 from ..site import Site
 
 
-def lines(reports: t.Mapping[str, NodeReport]) -> list[str]:
+def format_kept_copies(reports: t.Mapping[str, NodeReport]) -> list[str]:
     """Return a line for each copy."""
-    return [_line(host, copy) for host in sorted(reports) for copy in reports[host].get("kept_copies") or ()]
+    return [
+        _describe_kept_copy(host, copy) for host in sorted(reports) for copy in reports[host].get("kept_copies") or ()
+    ]
 
 
-def _line(host: str, copy: Result) -> str:
+def _describe_kept_copy(host: str, copy: Result) -> str:
     if not copy["made_at"]:
         return f"{host} keeps a wiped database whose manifest is damaged, until you delete it: {copy['path']}"
     facts = "; ".join([f"{copy['bytes']} bytes", *copy["notes"]])
@@ -32,7 +34,7 @@ def _line(host: str, copy: Result) -> str:
     return f"{host} keeps {what} until {copy['until'][:10]}: {copy['path']}"
 
 
-def expired(
+def list_expired_copies(
     reports: t.Mapping[str, NodeReport], hosts: t.Container[str], today: str, site: Site
 ) -> list[dict[str, str]]:
     """Return ``host`` and ``path`` of the copies on these hosts that are spare, and expired by two clocks.

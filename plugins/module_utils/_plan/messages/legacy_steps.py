@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Steps as results have always shown them to the playbooks of users: ``do``, ``on`` and ``what``. Pure."""
+"""Gives steps the released form that playbooks of users read in results: ``do``, ``on`` and ``what``. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..plan_types import Step, joined
+from ..plan_types import Step, join_names
 
 #: The value of ``do`` for the steps that have another name in the code
 _DO = {
@@ -27,14 +27,14 @@ _DO = {
 }
 
 
-def released_name(step: Step) -> str:
+def name_legacy_step(step: Step) -> str:
     return _DO.get(step.kind.name, step.kind.name)
 
 
-def as_released(step: Step) -> dict[str, t.Any]:
+def build_legacy_step(step: Step) -> dict[str, t.Any]:
     """Return a step with its ``name``, and with ``do``, ``on`` and ``what``."""
-    on = step.subject or joined(step.nodes)
-    what: str | int = step.cluster or step.datacenter or step.purpose or step.source or joined(step.nodes)
+    on = step.subject or join_names(step.nodes)
+    what: str | int = step.cluster or step.datacenter or step.purpose or step.source or join_names(step.nodes)
     if step.kind.name in ("restore", "verify", "prune", "accept"):
         what = step.backup or step.generation
-    return {"name": step.kind.name, "do": released_name(step), "on": on, "what": what}
+    return {"name": step.kind.name, "do": name_legacy_step(step), "on": on, "what": what}

@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import THIS_RUN, YOUR_NAME, command
-from ..facts.goal_facts import Sides, sides, sides_of
-from ..plan_types import Goal, Plan, joined
-from ..planner import expected_after, plan
+from ..._base.output.playbook_commands import THIS_RUN, YOUR_NAME, format_command
+from ..facts.goal_facts import MoveSides, find_move_sides, split_members_for_move
+from ..plan_types import Goal, Plan, join_names
+from ..planner import build_plan, predict_site
 from ..site import Site
 
 #: The variables that allow each stage of a move
@@ -21,12 +21,12 @@ _FAILBACK = ("A failback", "at home", "at the DR site")
 _PLANNED_MOVE = ("A move of production", "at the new site", "at the old one")
 
 
-def half_done(site: Site) -> list[str]:
+def describe_unfinished_move(site: Site) -> list[str]:
     """Return what people should know of a move that has begun and not ended, or nothing."""
     if not site.move:
         return []
     name, new_site, old_site = _PLANNED_MOVE if site.move.target else _FAILBACK
-    members = sides_of(site.move.hosts, site.production().members, site)
+    members = split_members_for_move(site.move.hosts, site.production().members, site)
     if not members.leaving:
         return [f"{name} lacks its last steps: all nodes of production are {new_site}."]
     arrived = len(members.staying)
@@ -37,21 +37,21 @@ def half_done(site: Site) -> list[str]:
     return [f"{name} is half done: {nodes}.{danger}"]
 
 
-def way_on(site: Site) -> str:
+def describe_next_move_command(site: Site) -> str:
     """Return the sentence with the command that goes on with a move, or "" if there is none or no quorum for it."""
     move = site.move
     if not move or not site.production_with_quorum():
         return ""
     goal = Goal("move", hosts=move.hosts, move_to=move.target, dead_nodes=move.dead)
-    members = sides(goal, site)
+    members = find_move_sides(goal, site)
     # A node that has left may still have to be wiped.
     goal = goal._replace(may_leave=move.leaving | members.leaving)
-    first_stage = plan(goal._replace(redirect_clients=False, accepted_by_person=False), site)
-    what, stage = _next_stage(members, first_stage, site)
-    return f"{what}: {_command(goal, site, first_stage, stage)}"
+    first_stage = build_plan(goal._replace(redirect_clients=False, accepted_by_person=False), site)
+    what, stage = _choose_next_stage(members, first_stage, site)
+    return f"{what}: {_format_move_command(goal, site, first_stage, stage)}"
 
 
-def _next_stage(members: Sides, first_stage: Plan, site: Site) -> tuple[str, dict[str, str]]:
+def _choose_next_stage(members: MoveSides, first_stage: Plan, site: Site) -> tuple[str, dict[str, str]]:
     """Return the earliest stage that has work left, in words and with its variables."""
     if not members.leaving:
         return "Finish the move", _LEAVE
@@ -67,75 +67,75 @@ def _next_stage(members: Sides, first_stage: Plan, site: Site) -> tuple[str, dic
     return "Go on with the move, and redirect clients", _REDIRECT
 
 
-def _clients_have_moved(members: Sides, site: Site) -> bool:
+def _clients_have_moved(members: MoveSides, site: Site) -> bool:
     """Return whether clients reach no node that leaves. Behind a load balancer, only the record of the move tells."""
     if site.is_balanced:
         return site.move is not None and site.move.redirected
     return site.service <= members.staying
 
 
-def answer(goal: Goal, site: Site, planned: Plan) -> list[str]:
+def format_run_result(goal: Goal, site: Site, planned: Plan) -> list[str]:
     """Return the result of a run, or in check mode the command that carries out the plan."""
     if goal.kind == "move":
-        return _of_a_move(goal, site, planned)
+        return _format_move_result(goal, site, planned)
     if goal.kind == "fail_over":
-        return _of_a_last_backup_on(goal.host, site)
+        return _describe_restored_last_backup(goal.host, site)
     if goal.kind == "save_former" and not planned.steps:
-        return _of_the_last_backup(site)
+        return _describe_saved_last_backup(site)
     return []
 
 
-def _of_a_move(goal: Goal, site: Site, planned: Plan) -> list[str]:
-    members = sides(goal, site)
+def _format_move_result(goal: Goal, site: Site, planned: Plan) -> list[str]:
+    members = find_move_sides(goal, site)
     new_site = ", ".join(goal.hosts)
     if planned.steps:
-        former = ", ".join(_of_the_former_production(planned))
+        former = ", ".join(_list_wiped_former_hosts(planned))
         wipes = f" That wipes the former production on {former}." if former else ""
         return [
             f"Production can move to {new_site}.{wipes}",
-            f"To do it: {_command(goal, site, planned, _stage(goal))}",
+            f"To do it: {_format_move_command(goal, site, planned, _choose_stage_variables(goal))}",
         ]
     if not members.leaving:
-        return _arrived(goal, site) if goal.done else [f"Production runs on {new_site}. Nothing to do."]
+        return _format_finished_move(goal, site) if goal.done else [f"Production runs on {new_site}. Nothing to do."]
 
     runs = f"Production also runs on {', '.join(sorted(members.staying))}."
-    clients = _clients(site, members.staying)
-    leave = f"To let {', '.join(sorted(members.leaving))} leave: {_command(goal, site, planned, _LEAVE)}"
+    clients = _describe_clients(site, members.staying)
+    leave = f"To let {', '.join(sorted(members.leaving))} leave: {_format_move_command(goal, site, planned, _LEAVE)}"
     if goal.redirect_clients:
         return [f"{runs} These nodes have the majority. {clients} The move can still be undone.", leave]
     if members.new_site_has_majority and _clients_have_moved(members, site):
         return [f"{runs} {clients}", leave]
-    redirect = f"To redirect them: {_command(goal, site, planned, _REDIRECT)}"
+    redirect = f"To redirect them: {_format_move_command(goal, site, planned, _REDIRECT)}"
     return [f"{runs} {clients} This run has not redirected them.", redirect]
 
 
-def _stage(goal: Goal) -> dict[str, str]:
+def _choose_stage_variables(goal: Goal) -> dict[str, str]:
     """Return the variables of the last stage that a run is allowed."""
     if not goal.redirect_clients:
         return _JOIN
     return _LEAVE if goal.accepted_by_person else _REDIRECT
 
 
-def _command(goal: Goal, site: Site, planned: Plan, stage: dict[str, str]) -> str:
+def _format_move_command(goal: Goal, site: Site, planned: Plan, stage: dict[str, str]) -> str:
     """Return the command of this move for a stage."""
     variables = {
         "dsm_move_to": goal.move_to,
-        "dsm_confirm": joined(goal.may_leave or sides(goal, site).leaving),
-        "dsm_also_dead": joined(goal.dead_nodes),
-        "dsm_attested_by": YOUR_NAME if _of_the_former_production(planned) else "",
+        "dsm_confirm": join_names(goal.may_leave or find_move_sides(goal, site).leaving),
+        "dsm_also_dead": join_names(goal.dead_nodes),
+        "dsm_attested_by": YOUR_NAME if _list_wiped_former_hosts(planned) else "",
         **stage,
     }
     given = {name: value for name, value in variables.items() if value}
-    return command("move_production" if goal.move_to else "fail_back", **given)
+    return format_command("move_production" if goal.move_to else "fail_back", **given)
 
 
-def _of_the_former_production(planned: Plan) -> list[str]:
+def _list_wiped_former_hosts(planned: Plan) -> list[str]:
     """Return the hosts whose former production a plan wipes."""
     reasons = (*planned.accepted, *planned.refusals)
     return sorted({refusal.about for refusal in reasons if refusal.code == "RETIRED_MEMBER"})
 
 
-def _clients(site: Site, staying: frozenset[str]) -> str:
+def _describe_clients(site: Site, staying: frozenset[str]) -> str:
     """Return a sentence that says where clients are, as far as the run sees that."""
     if site.is_balanced:
         check = f"check that it uses {', '.join(sorted(staying))} before the other nodes leave"
@@ -143,7 +143,7 @@ def _clients(site: Site, staying: frozenset[str]) -> str:
     return f"Clients reach {', '.join(sorted(site.service)) or 'no node'}."
 
 
-def _arrived(goal: Goal, site: Site) -> list[str]:
+def _format_finished_move(goal: Goal, site: Site) -> list[str]:
     new_site = ", ".join(goal.hosts)
     left = ", ".join(sorted((goal.may_leave or frozenset()) - goal.dead_nodes))
     clients = "" if site.is_balanced else f" Clients reach {', '.join(sorted(site.service))}."
@@ -155,31 +155,31 @@ def _arrived(goal: Goal, site: Site) -> list[str]:
     ]
 
 
-def _of_a_last_backup_on(host: str, site: Site) -> list[str]:
+def _describe_restored_last_backup(host: str, site: Site) -> list[str]:
     """Return what follows if a host has the last backup of a former production, while the present one works."""
     cluster = site.cluster_on(host)
-    backup = site.backup_with(cluster.restored) if cluster else None
+    backup = site.find_backup_with(cluster.restored) if cluster else None
     if not backup or not backup.is_last or not site.production_with_quorum():
         return []
-    wipe = command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
+    wipe = format_command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
     return [
         f"{host} has the last backup of a former production, in isolation. Use its keys there, then wipe it: {wipe}"
     ]
 
 
-def _of_the_last_backup(site: Site) -> list[str]:
+def _describe_saved_last_backup(site: Site) -> list[str]:
     last = [backup.name for backup in site.backups if backup.is_last]
     kept = [f"The store keeps {name} as the last backup of the former production." for name in last[-1:]]
     return [*kept, "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md)."]
 
 
-def alarm(goal: Goal, site: Site, planned: Plan) -> str:
+def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> str:
     """Return what a run says first if it ends before its next plan, while both sites have as many members."""
-    if sides(goal, site).are_equal:
+    if find_move_sides(goal, site).are_equal:
         are = "ARE"
-    elif not planned.refusals and sides(goal, expected_after(planned.steps[:1], site)).are_equal:
+    elif not planned.refusals and find_move_sides(goal, predict_site(planned.steps[:1], site)).are_equal:
         are = "MAY BE"
     else:
         return ""
-    again = command(THIS_RUN, dsm_open_service="true")
+    again = format_command(THIS_RUN, dsm_open_service="true")
     return f"BOTH SITES {are} EQUAL: losing either one stops writes. Repair what has failed, and go on at once: {again}"

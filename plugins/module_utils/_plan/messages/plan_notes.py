@@ -2,18 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What people should know about a plan besides its steps and refusals. Pure."""
+"""Writes the notes and warnings of a plan: what people should know besides its steps and refusals. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import command
+from ..._base.output.playbook_commands import format_command
 from ..facts import recovery_config
-from ..facts.goal_facts import holds_last_writes, sides, why_it_needs_a_token
-from ..facts.site_facts import current_recovery, has_last_backup, lacks_last_backup, store_takes_backups
+from ..facts.goal_facts import explain_wipe_token, find_move_sides, holds_last_writes
+from ..facts.site_facts import find_current_recovery, has_last_backup, lacks_last_backup, store_takes_backups
 from ..plan_types import Goal, Plan, Step
-from ..rules.setup_rules import goes_without_backups, how_to_enable_backups
+from ..rules.setup_rules import describe_enabling_backups, goes_without_backups
 from ..site import NO_MAJORITY, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.member_steps import JOIN, JOIN_AS_GUEST
@@ -21,51 +21,51 @@ from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS
 from ..steps.store_steps import TAKE_LAST_BACKUP
 from . import data_loss
-from .remedies import Action, Remedy
+from .remedies import Remedy, RemedyAction
 
-_SAVE_FORMER = Remedy(Action.SAVE_FORMER).text
+_SAVE_FORMER = Remedy(RemedyAction.SAVE_FORMER).text
 
 
-def about_silent_hosts(site: Site) -> list[str]:
+def describe_silent_hosts(site: Site) -> list[str]:
     return [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
 
 
-def about_the_site(goal: Goal, site: Site) -> list[str]:
+def list_site_notes(goal: Goal, site: Site) -> list[str]:
     """Return the notes that do not depend on a step."""
-    notes = about_silent_hosts(site)
+    notes = describe_silent_hosts(site)
     if site.store is None and goal.kind != "test_node":
         notes.append("The store does not respond. It may have newer backups.")
     # Until its keys are checked, a rehearsal may still prove another scheduled backup.
     if goal.kind == "prepare" or (goal.kind == "rehearse" and goal.did(CHECK_KEYS)):
-        notes += data_loss.how_often_to_prepare(site, goal.host)
+        notes += data_loss.describe_preparation_interval(site, goal.host)
     recovery = site.cluster_on(goal.host)
     if goal.is_failover and recovery and recovery.stage is Stage.RESTORED:
-        notes += data_loss.what_it_has(goal, recovery, site)
+        notes += data_loss.describe_restored_backup(goal, recovery, site)
         if not recovery.keys_proved and goal.did(CHECK_KEYS, since=(RESTORE,)):
             notes.append(f"The keys on {goal.host} are not proved: the check of the canary has failed.")
     return notes
 
 
-def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
+def list_step_notes(goal: Goal, step: Step, site: Site) -> list[str]:
     """Return the notes about a step, on the site as it is before that step."""
     if step.kind is RESTORE:
-        return list(data_loss.of_a_restore(site, site.nodes[step.host], step.backup, goal.choice))
+        return list(data_loss.format_restore_notes(site, site.nodes[step.host], step.backup, goal.choice))
     if step.kind is CREATE:
-        return recovery_config.notes(step.host, site)
+        return recovery_config.list_config_notes(step.host, site)
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
-        return _about_the_last_backup(step, site)
+        return _describe_missing_last_backup(step, site)
     if step.kind in (JOIN, JOIN_AS_GUEST):
-        return about_joins([step])
+        return list_join_notes([step])
     return []
 
 
-def about_joins(steps: t.Iterable[Step]) -> list[str]:
+def list_join_notes(steps: t.Iterable[Step]) -> list[str]:
     """Return what people have to do while these steps run."""
     hosts = [step.host for step in steps if step.kind in (JOIN, JOIN_AS_GUEST)]
     return [f"With Secure Node Join, a system administrator has to approve {host} while it joins." for host in hosts]
 
 
-def _about_the_last_backup(reset: Step, site: Site) -> list[str]:
+def _describe_missing_last_backup(reset: Step, site: Site) -> list[str]:
     """Return the note for a host of a former production. If it has an earlier last backup, the refusal says so."""
     former = site.cluster_on(reset.host)
     if former and has_last_backup(former, site):
@@ -73,16 +73,20 @@ def _about_the_last_backup(reset: Step, site: Site) -> list[str]:
     return [f"The former production has no last backup yet. Keep its other nodes until it has: {_SAVE_FORMER}"]
 
 
-def warning(goal: Goal, planned: Plan, site: Site) -> str:
+def choose_plan_warning(goal: Goal, planned: Plan, site: Site) -> str:
     """Return the one thing that people should read first, or ""."""
-    if two_clusters := _production_is_alive(goal, site) or _production_works_beside(goal, site):
-        return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
+    if two_clusters := _warn_of_living_production(goal, site) or _warn_of_two_clusters(goal, site):
+        return f"{two_clusters} {_warn_of_waived_backups(goal, site)}".strip()
     if planned.refusals:
-        return _former_is_not_saved(goal, site) or _majority_moves_at_once(goal, site)
-    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _majority_moves_at_once(goal, site)
+        return _warn_of_unsaved_former(goal, site) or _warn_of_majority_move(goal, site)
+    return (
+        warn_of_unsaved_recovery(goal, planned, site)
+        or _warn_of_no_backups(goal, site)
+        or _warn_of_majority_move(goal, site)
+    )
 
 
-def before_first_backup(goal: Goal, planned: Plan) -> str:
+def warn_before_first_backup(goal: Goal, planned: Plan) -> str:
     """Return what a run says first if it fails while it enables the backups of a cluster that clients use already."""
     is_next = bool(planned.steps) and planned.steps[0].kind is ENABLE_BACKUPS
     if goal.kind != "open" or not is_next or planned.refusals:
@@ -90,18 +94,18 @@ def before_first_backup(goal: Goal, planned: Plan) -> str:
     return (
         f"CLIENTS ARE SERVED WITHOUT A BACKUP: they reach {goal.host}, whose first backup is not in the store. "
         "If the destination is lost, change dsm_recovery_backup and dsm_recovery_sources. "
-        f"Repair what has failed, then: {Remedy(Action.OPEN, goal.host).text}"
+        f"Repair what has failed, then: {Remedy(RemedyAction.OPEN, goal.host).text}"
     )
 
 
-def about_accepting(planned: Plan) -> list[str]:
+def warn_of_accepted_wipes(planned: Plan) -> list[str]:
     """Return the warning that accepting the refusals of a plan leads to a wipe."""
     against_wipes = [refusal for refusal in planned.refusals if refusal.wipes and not refusal.is_hard]
     hosts = dict.fromkeys(refusal.step.host for refusal in against_wipes if refusal.step)
     return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if hosts else []
 
 
-def _production_is_alive(goal: Goal, site: Site) -> str:
+def _warn_of_living_production(goal: Goal, site: Site) -> str:
     """Return the warning for people who begin a recovery while production responds."""
     cluster = site.cluster_on(goal.host)
     if not goal.is_failover or (cluster and site.is_production(cluster)):
@@ -120,9 +124,9 @@ def _production_is_alive(goal: Goal, site: Site) -> str:
     return ""
 
 
-def _production_works_beside(goal: Goal, site: Site) -> str:
+def _warn_of_two_clusters(goal: Goal, site: Site) -> str:
     """Return the warning for people who add nodes to a recovery while production takes writes."""
-    recovery = current_recovery(site) if goal.kind == "expand" else None
+    recovery = find_current_recovery(site) if goal.kind == "expand" else None
     if not recovery or recovery.stage is not Stage.RESTORED or not site.production_with_quorum():
         return ""
     # The operator chose this backup to discard later writes, for example after data corruption.
@@ -130,22 +134,22 @@ def _production_works_beside(goal: Goal, site: Site) -> str:
         return ""
     return (
         "TWO CLUSTERS RUN: production works, and the recovery lacks what clients wrote there since its backup. Before "
-        f"you switch production off, see which cluster clients use: {command('cluster_status')}"
+        f"you switch production off, see which cluster clients use: {format_command('cluster_status')}"
     )
 
 
-def _majority_moves_at_once(goal: Goal, site: Site) -> str:
+def _warn_of_majority_move(goal: Goal, site: Site) -> str:
     """Return the warning for people who move a single node. It cannot keep the majority through the first stage."""
-    members = sides(goal, site)
+    members = find_move_sides(goal, site)
     if len(members.leaving) != 1 or members.staying or goal.done:
         return ""
     return (
         f"THE MAJORITY MOVES AT ONCE: production only has {min(members.leaving)}, so from the first join on, losing "
-        f"the other site stops it. To avoid that, add nodes here first: {Remedy(Action.EXPAND).text}"
+        f"the other site stops it. To avoid that, add nodes here first: {Remedy(RemedyAction.EXPAND).text}"
     )
 
 
-def _former_is_not_saved(goal: Goal, site: Site) -> str:
+def _warn_of_unsaved_former(goal: Goal, site: Site) -> str:
     """Return the warning for people whom a refusal may send to reinstall a host, which wipes it."""
     named = dict.fromkeys((goal.host, *goal.hosts))
     hosts = [host for host in named if holds_last_writes(host, goal, site) and _was_never_saved(host, site)]
@@ -157,17 +161,17 @@ def _former_is_not_saved(goal: Goal, site: Site) -> str:
     )
 
 
-def is_not_saved(goal: Goal, planned: Plan, site: Site) -> str:
+def warn_of_unsaved_recovery(goal: Goal, planned: Plan, site: Site) -> str:
     """Return the warnings for people who wipe a recovery while the store cannot keep its data, or record that."""
     warnings = []
     kinds = {step.kind for step in planned.steps}
-    needs_a_token = any(step.kind is RESET and why_it_needs_a_token(goal, step.host, site) for step in planned.steps)
+    needs_a_token = any(step.kind is RESET and explain_wipe_token(goal, step.host, site) for step in planned.steps)
     if needs_a_token and TAKE_LAST_BACKUP not in kinds and not goal.last_backups:
         warnings.append("NO LAST BACKUP: what clients wrote to the recovery is only left in the copies on its nodes.")
     if goal.kind == "abort" and ACCEPT in kinds and not site.can_record:
         warnings.append(
             "THE STORE IS OUTDATED: it goes on taking the recovery for production, and would restore its backups. "
-            f"As soon as it can be written: {Remedy(Action.ABORT, goal.host).text}"
+            f"As soon as it can be written: {Remedy(RemedyAction.ABORT, goal.host).text}"
         )
     return " ".join(warnings)
 
@@ -177,21 +181,21 @@ def _was_never_saved(host: str, site: Site) -> bool:
     return cluster is not None and lacks_last_backup(cluster, site)
 
 
-def _no_backups_are_made(goal: Goal, site: Site) -> str:
+def _warn_of_no_backups(goal: Goal, site: Site) -> str:
     """Return the warning for people who lead clients to a cluster whose backups the run does not enable."""
     cluster = site.cluster_on(goal.host)
     if goal.kind != "open" or (cluster and cluster.makes_backups):
         return ""
-    again = Remedy(Action.OPEN, goal.host).text
+    again = Remedy(RemedyAction.OPEN, goal.host).text
     if not goal.accepted_by_person:
         return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not accepted as production. To accept it: {again}"
     if store_takes_backups(site):
-        return _backups_are_left_out(goal, site)
-    why = _why_store_is_no_use(site)
+        return _warn_of_waived_backups(goal, site)
+    why = _describe_store_problem(site)
     return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
 
 
-def _why_store_is_no_use(site: Site) -> str:
+def _describe_store_problem(site: Site) -> str:
     if site.store is None:
         return "does not respond"
     if site.store.log_is_damaged:
@@ -199,9 +203,9 @@ def _why_store_is_no_use(site: Site) -> str:
     return f"cannot be used ({site.store.problem or 'it is empty'})"
 
 
-def _backups_are_left_out(goal: Goal, site: Site) -> str:
+def _warn_of_waived_backups(goal: Goal, site: Site) -> str:
     """Return the warning for people who have accepted that the backup settings of the recovery cannot be used."""
     if goal.kind != "open" or not goes_without_backups(goal, site):
         return ""
-    remedy = how_to_enable_backups(goal.host, site)
+    remedy = describe_enabling_backups(goal.host, site)
     return f"NO BACKUPS ARE MADE: what clients write on {goal.host} will have no copy. What to do: {remedy}"

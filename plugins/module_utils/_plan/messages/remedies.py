@@ -11,12 +11,12 @@ import shlex
 import typing as t
 
 from ..._base.output.playbook_commands import ACCEPTED, ATTESTED, YOUR_NAME
-from ..._base.output.rerun_offers import Offer, adding
+from ..._base.output.rerun_offers import Offer, build_offer
 from ..._base.reasons import Reason
 from ..._base.settings import variables
 
 
-class _Again:
+class _RerunWords:
     """Words that offer to repeat the run. The options for these variables follow them."""
 
     def __init__(self, words: str, **added: str) -> None:
@@ -25,22 +25,22 @@ class _Again:
 
     def offer(self, fields: t.Mapping[str, str]) -> Offer:
         added = {name: value.format(**fields) for name, value in self._added.items()}
-        return adding(self._words.format(**fields), **added)
+        return build_offer(self._words.format(**fields), **added)
 
 
-def _starting_over(words: str, **added: str) -> _Again:
-    return _Again(words, **added, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
+def _offer_start_over(words: str, **added: str) -> _RerunWords:
+    return _RerunWords(words, **added, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
 
 
 _RUN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
 _DECLARE = f"{_RUN}declare_production {ATTESTED}"
 _ABORT = _RUN + "abort_recovery -e dsm_confirm={hosts} " + ATTESTED
-_AGAIN = _Again("run this again")
-_GIVE_UP = _starting_over("Only to wipe the recovery and begin again, add")
+_AGAIN = _RerunWords("run this again")
+_GIVE_UP = _offer_start_over("Only to wipe the recovery and begin again, add")
 _START = "start {hosts}: nodes that are only down rejoin on reboot"
 #: People paste the first command. So this stands between what they do by hand, and a way that gives something up.
 _THEN_AGAIN = (". Then ", _AGAIN, ". ")
-_KUBECONFIG = variables.default_of("dsm_kubeconfig")
+_KUBECONFIG = variables.find_variable_default("dsm_kubeconfig")
 _PODS = f"find out why DSM does not start: ssh {{hosts}} sudo kubectl --kubeconfig {_KUBECONFIG} get pods"
 _LEAD_AWAY = (
     "take clients off the cluster on {hosts} first: point the service name to another address, or take its nodes out "
@@ -48,7 +48,7 @@ _LEAD_AWAY = (
 )
 
 
-class Action(enum.Enum):
+class RemedyAction(enum.Enum):
     """What people do, with its words. ``{hosts}`` and ``{detail}`` are the fields of :class:`Remedy`.
 
     The words of an action that repeats the run are several parts, and that offer is one of them.
@@ -115,16 +115,19 @@ class Action(enum.Enum):
     )
     SHIP_AND_START_OVER = (
         f"copy it to the store: {_RUN}ship_backups. ",
-        _starting_over("Then, to wipe the recovery and restore that backup, add"),
+        _offer_start_over("Then, to wipe the recovery and restore that backup, add"),
     )
 
     # -- run the same playbook in another way
     ASK_DATABASE_AGAIN = (
-        _Again("run this again when nodetool responds in each database pod"),
+        _RerunWords("run this again when nodetool responds in each database pod"),
         ". Cassandra before 4.0 never tells",
     )
-    ATTEST = (_Again("if you know that no client wrote there, add", dsm_attested_by=YOUR_NAME),)
-    EARLIER_BACKUP = ("choose another DR node, ", _Again("or an earlier backup with", dsm_backup_id="before:{detail}"))
+    ATTEST = (_RerunWords("if you know that no client wrote there, add", dsm_attested_by=YOUR_NAME),)
+    EARLIER_BACKUP = (
+        "choose another DR node, ",
+        _RerunWords("or an earlier backup with", dsm_backup_id="before:{detail}"),
+    )
     FINISH_OTHER_RUN = "let that run finish, or run the same playbook for {hosts}"
     OTHER_HOST = "choose another host than {hosts}"
     OTHER_HOST_OR_REPAIR = (
@@ -135,10 +138,10 @@ class Action(enum.Enum):
     OTHER_STORE = (
         "start the store or mount its disk",
         *_THEN_AGAIN,
-        _Again("Or use the second store with", dsm_store_group="{detail}"),
+        _RerunWords("Or use the second store with", dsm_store_group="{detail}"),
     )
-    START_OVER = (_starting_over("to wipe it and restore that backup, add"),)
-    START_OVER_WITH = (_starting_over("to wipe {hosts} and restore that backup, add", dsm_backup_id="{detail}"),)
+    START_OVER = (_offer_start_over("to wipe it and restore that backup, add"),)
+    START_OVER_WITH = (_offer_start_over("to wipe {hosts} and restore that backup, add", dsm_backup_id="{detail}"),)
     VOUCH_FOR_KEYS = (
         "{detail}. A backup only knows the API key of its time. If that is gone, log in at {hosts} and check a few "
         "keys before you accept this"
@@ -165,7 +168,7 @@ class Action(enum.Enum):
     START_OR_LOSE = (
         "start {hosts}: it rejoins on reboot",
         *_THEN_AGAIN,
-        _Again("If it never comes back, add", dsm_also_dead="{listed}"),
+        _RerunWords("If it never comes back, add", dsm_also_dead="{listed}"),
     )
     START_OR_OPEN = (
         "start {hosts}",
@@ -205,7 +208,7 @@ class Action(enum.Enum):
     REPAIR_OR_LOSE = (
         "on {hosts}, see why its database is down (kubectl get pods)",
         *_THEN_AGAIN,
-        _Again("If it never comes back, add", dsm_also_dead="{listed}"),
+        _RerunWords("If it never comes back, add", dsm_also_dead="{listed}"),
     )
     REPAIR_STORE = "start the store, or mount its disk"
     SET = "set {detail} in the inventory"
@@ -229,20 +232,20 @@ class Action(enum.Enum):
 
 
 _STARTS_HOSTS = (
-    Action.SAVE_FORMER_APART,
-    Action.START,
-    Action.START_APART,
-    Action.START_FORMER,
-    Action.START_OR_GIVE_UP,
-    Action.START_OR_LOSE,
-    Action.START_OR_OPEN,
+    RemedyAction.SAVE_FORMER_APART,
+    RemedyAction.START,
+    RemedyAction.START_APART,
+    RemedyAction.START_FORMER,
+    RemedyAction.START_OR_GIVE_UP,
+    RemedyAction.START_OR_LOSE,
+    RemedyAction.START_OR_OPEN,
 )
 
 
 class Remedy(t.NamedTuple):
     """An action, and what it is about."""
 
-    action: Action
+    action: RemedyAction
     hosts: str = ""  # separated by commas
     detail: str = ""
     #: Words before those of the action, with a way that people should consider first
@@ -258,8 +261,8 @@ class Remedy(t.NamedTuple):
     def text(self) -> str:
         """How to go on, as a command if there is one."""
         text = self.first + "".join(part.text if isinstance(part, Offer) else part for part in self._parts())
-        if self.action is Action.SET and self.detail in variables.BY_NAME:
-            return f"{text}: {variables.wanted(self.detail)}"
+        if self.action is RemedyAction.SET and self.detail in variables.BY_NAME:
+            return f"{text}: {variables.describe_variable(self.detail)}"
         return text
 
     @property
@@ -276,14 +279,14 @@ class Remedy(t.NamedTuple):
         }
         words = self.action.value
         parts = words if isinstance(words, tuple) else (words,)
-        return [part.offer(fields) if isinstance(part, _Again) else part.format(**fields) for part in parts]
+        return [part.offer(fields) if isinstance(part, _RerunWords) else part.format(**fields) for part in parts]
 
 
-def in_words(*parts: str | Offer) -> Remedy:
+def build_remedy(*parts: str | Offer) -> Remedy:
     """Return a remedy that only one refusal has."""
     text = "".join(part.text if isinstance(part, Offer) else part for part in parts)
-    return Remedy(Action.OTHER, detail=text, offered=tuple(part for part in parts if isinstance(part, Offer)))
+    return Remedy(RemedyAction.OTHER, detail=text, offered=tuple(part for part in parts if isinstance(part, Offer)))
 
 
-def of_a_module(reason: Reason) -> Remedy:
-    return Remedy(Action.OTHER, detail=reason.remedy, offered=reason.offers)
+def build_module_remedy(reason: Reason) -> Remedy:
+    return Remedy(RemedyAction.OTHER, detail=reason.remedy, offered=reason.offers)

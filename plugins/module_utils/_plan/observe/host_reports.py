@@ -15,14 +15,14 @@ import typing as t
 Result = t.Mapping[str, t.Any]
 
 
-class HostIdentity(t.TypedDict, total=False):
+class ReportedIdentity(t.TypedDict, total=False):
     name: str
     serial: str | None
     addresses: list[str]
     on_loopback: list[str]
 
 
-class Member(t.TypedDict, total=False):
+class ReportedMember(t.TypedDict, total=False):
     """A node as its cluster lists it."""
 
     name: str
@@ -39,11 +39,11 @@ class ClusterView(t.TypedDict, total=False):
     uid: str
     version: str | None
     generation: int | None
-    nodes: list[Member]
+    nodes: list[ReportedMember]
     health: dict[str, Result]  # the answer to each health check
 
 
-class Marker(t.TypedDict, total=False):
+class ReportedMarker(t.TypedDict, total=False):
     """What a host notes when this collection creates a cluster there, or lets it join such a cluster."""
 
     fingerprint: str | None  # None until the creation has ended
@@ -58,7 +58,7 @@ class Marker(t.TypedDict, total=False):
     opened: bool
 
 
-class Journal(t.TypedDict, total=False):
+class ReportedJournal(t.TypedDict, total=False):
     """What a host notes about its last restore."""
 
     fingerprint: str
@@ -72,7 +72,7 @@ class Journal(t.TypedDict, total=False):
     replaces: int
 
 
-class Schedule(t.TypedDict, total=False):
+class ReportedSchedule(t.TypedDict, total=False):
     """What config.yaml says about backups."""
 
     configured: bool
@@ -83,15 +83,15 @@ class Schedule(t.TypedDict, total=False):
 class NodeReport(t.TypedDict, total=False):
     """The result of ``cluster_info``."""
 
-    host: HostIdentity
+    host: ReportedIdentity
     membership: t.Literal["none", "member", "leftover", "unknown"]
     fingerprint: str | None
     generation: int | None
     release: str | None
     cluster: ClusterView | None
-    marker: Marker | None
-    restore: Journal | None
-    schedule: Schedule | None  # None if the host has no config.yaml
+    marker: ReportedMarker | None
+    restore: ReportedJournal | None
+    schedule: ReportedSchedule | None  # None if the host has no config.yaml
     create_config: Result | None
     misfits: list[Result]
     joining: bool
@@ -106,7 +106,7 @@ class NodeReport(t.TypedDict, total=False):
     plain_secrets: str | None
 
 
-class Endpoint(t.TypedDict, total=False):
+class ReportedEndpoint(t.TypedDict, total=False):
     """An address of the API, as ``health_info`` has found it."""
 
     name: str
@@ -117,10 +117,10 @@ class Endpoint(t.TypedDict, total=False):
 
 
 class HealthReport(t.TypedDict):
-    endpoints: list[Endpoint]
+    endpoints: list[ReportedEndpoint]
 
 
-class Reports(t.TypedDict, total=False):
+class ModuleReports(t.TypedDict, total=False):
     """The last results in this run, by module, and by the host that has run it."""
 
     cluster_info: t.Mapping[str, NodeReport]
@@ -135,33 +135,33 @@ class Reports(t.TypedDict, total=False):
     restore: t.Mapping[str, Result]
 
 
-def view_of(report: NodeReport) -> ClusterView:
+def read_cluster_view(report: NodeReport) -> ClusterView:
     return report.get("cluster") or ClusterView()
 
 
-def members_in(report: NodeReport) -> list[Member]:
-    return view_of(report).get("nodes") or []
+def read_listed_members(report: NodeReport) -> list[ReportedMember]:
+    return read_cluster_view(report).get("nodes") or []
 
 
-def marker_of(report: NodeReport) -> Marker:
-    return report.get("marker") or Marker()
+def read_cluster_marker(report: NodeReport) -> ReportedMarker:
+    return report.get("marker") or ReportedMarker()
 
 
-def journal_of(report: NodeReport) -> Journal:
-    return report.get("restore") or Journal()
+def read_restore_journal(report: NodeReport) -> ReportedJournal:
+    return report.get("restore") or ReportedJournal()
 
 
-def every_address(report: NodeReport) -> list[str]:
+def list_host_addresses(report: NodeReport) -> list[str]:
     """Return the addresses of a host, with those that it holds for a service."""
-    host = report.get("host") or HostIdentity()
+    host = report.get("host") or ReportedIdentity()
     return [*host.get("addresses", ()), *host.get("on_loopback", ())]
 
 
-def endpoints_in(reports: Reports) -> list[Endpoint]:
+def list_reported_endpoints(reports: ModuleReports) -> list[ReportedEndpoint]:
     """Return the endpoints that any host has queried."""
     return [endpoint for report in reports["health_info"].values() for endpoint in report["endpoints"]]
 
 
-def first_address(node: Result) -> str:
+def read_first_address(node: Result) -> str:
     """Return the first address of a listed or recorded node without its prefix length, or ""."""
     return str(next(iter(node.get("addresses") or ()), "")).partition("/")[0]

@@ -12,15 +12,15 @@ from __future__ import annotations
 import typing as t
 from collections import Counter
 
-from ..._base.names import spelling, spellings
+from ..._base.names import normalise_name, normalise_names
 from ..._base.reasons import Reason
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import MemberRecord
 from ..site import CONFIG_PATH, SealTarget
-from .host_reports import HostIdentity, NodeReport, Result, members_in, view_of
+from .host_reports import NodeReport, ReportedIdentity, Result, read_cluster_view, read_listed_members
 
 
-class Host(t.NamedTuple):
+class InventoryHost(t.NamedTuple):
     """What the inventory says about a host."""
 
     name: str
@@ -35,13 +35,13 @@ class Host(t.NamedTuple):
     recovery_address_owner: str = ""  # a store or a delivery host that has the address for a recovery on this host
 
 
-class Identities:
+class NodeIdentities:
     """All nodes that were mentioned in this run.
 
     :param reports: results of ``cluster_info``, by the names of the hosts in the inventory
     """
 
-    def __init__(self, hosts: t.Iterable[Host], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
+    def __init__(self, hosts: t.Iterable[InventoryHost], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
         self._log = log
         self._by_alias: dict[str, str] = {}
         self._by_host: dict[str, str] = {}
@@ -52,9 +52,9 @@ class Identities:
 
         # The first source that names an address wins.
         for report in reports.values():
-            for member in members_in(report):
+            for member in read_listed_members(report):
                 self._learn(str(member["name"]), *(member.get("addresses") or ()))
-        self._learn_recorded([*log.members(), *log.members(log.newest)], _shared_addresses(reports.values()))
+        self._learn_recorded([*log.members(), *log.members(log.newest)], _find_shared_addresses(reports.values()))
         self._members = frozenset(self._by_alias.values())
         for host in hosts:
             self._learn_host(host, reports.get(host.name) or NodeReport())
@@ -64,13 +64,15 @@ class Identities:
         listed = set(self._by_alias.values())
         for node in nodes:
             name = str(node["name"])
-            addresses = [address for address in node.get("addresses") or () if spelling(str(address)) not in shared]
+            addresses = [
+                address for address in node.get("addresses") or () if normalise_name(str(address)) not in shared
+            ]
             is_superseded = name in listed and len(addresses) > 1
             self._learn(name, *([] if is_superseded else addresses))
 
-    def _learn_host(self, host: Host, report: NodeReport) -> None:
+    def _learn_host(self, host: InventoryHost, report: NodeReport) -> None:
         """Learn which node a host of the inventory leads to. Two hosts with the same serial number are one node."""
-        own = report.get("host") or HostIdentity()
+        own = report.get("host") or ReportedIdentity()
         serial = str(own.get("serial") or "")
         name = self._by_serial.get(serial) or self._node_of(host, own)
         listed_as = self.name(host.node, host.name)
@@ -79,11 +81,11 @@ class Identities:
         self._by_host[host.name] = name
         self._learn(name, host.node, host.name, host.address)
         if own:
-            self._seal_targets[name] = SealTarget(serial, reported_release(report))
+            self._seal_targets[name] = SealTarget(serial, read_reported_release(report))
         if serial:
             self._by_serial[serial] = name
 
-    def _node_of(self, host: Host, own: HostIdentity) -> str:
+    def _node_of(self, host: InventoryHost, own: ReportedIdentity) -> str:
         """Return the node of a host. Its own word counts more than the inventory, whose address may be wrong."""
         own_name = str(own.get("name") or "")
         if own_name and self.name(own_name) in self._members:
@@ -93,18 +95,18 @@ class Identities:
 
     def _learn(self, name: str, *aliases: str) -> None:
         for alias in filter(None, (name, *aliases)):
-            self._by_alias.setdefault(spelling(str(alias)), name)
+            self._by_alias.setdefault(normalise_name(str(alias)), name)
 
     def knows(self, text: str) -> bool:
         """Return whether a name or an address belongs to a node."""
-        return spelling(text) in self._by_alias
+        return normalise_name(text) in self._by_alias
 
     def name(self, *texts: str) -> str:
         """Return the name in Kubernetes of the node with one of these names or addresses, else the first of them."""
         given = [text for text in texts if text]
-        return next((self._by_alias[spelling(text)] for text in given if self.knows(text)), given[0])
+        return next((self._by_alias[normalise_name(text)] for text in given if self.knows(text)), given[0])
 
-    def of_host(self, host: str) -> str:
+    def name_node_of_host(self, host: str) -> str:
         """Return the name in Kubernetes of the node that a host of the inventory leads to."""
         return self._by_host.get(host) or self.name(host)
 
@@ -119,7 +121,7 @@ class Identities:
         """
         name = self.name(node)
         reported = self._seal_targets.get(name, SealTarget(""))
-        recorded = self._log.joined(node) or self._log.left(node)
+        recorded = self._log.find_last_join(node) or self._log.find_last_removal(node)
         return SealTarget(
             machine or reported.machine or str(recorded.get("platform_id") or name),
             release or reported.release or str(recorded.get("version") or ""),
@@ -127,22 +129,22 @@ class Identities:
 
     def seal_target_as_member(self, node: str, release: str) -> SealTarget:
         """Return what a node was as a member. If it has left, its machine may have been exchanged since."""
-        left = self._log.left(node)
+        left = self._log.find_last_removal(node)
         has_left = bool(left.get("out")) or (bool(left) and self.name(node) not in self._members)
         machine = str(left.get("platform_id") or f"former {node}") if has_left else ""
         return self.seal_target(node, machine, release)
 
 
-def _shared_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:
+def _find_shared_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:
     """Return the addresses that hosts with different names have."""
     hosts = {str(report["host"].get("name")): report["host"] for report in reports if report.get("host")}
     held: Counter[str] = Counter()
     for host in hosts.values():
-        held.update(spellings(host.get("addresses") or ()))
+        held.update(normalise_names(host.get("addresses") or ()))
     return frozenset(address for address, count in held.items() if count > 1)
 
 
-def reported_release(report: NodeReport) -> str:
+def read_reported_release(report: NodeReport) -> str:
     """Return the release that a host reports. An API that responds on a host that is no member may be of another."""
-    by_api = view_of(report).get("version") if report.get("membership") == "member" else ""
+    by_api = read_cluster_view(report).get("version") if report.get("membership") == "member" else ""
     return str(report.get("release") or by_api or "")

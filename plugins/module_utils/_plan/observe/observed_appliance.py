@@ -9,17 +9,17 @@ from __future__ import annotations
 import typing as t
 
 from ..._base import names
-from ..._base.output.playbook_commands import prepare
+from ..._base.output.playbook_commands import format_prepare_command
 from ..._base.reasons import Reason
-from ..._base.settings.appliance import named
+from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.guards import virtual_address
 from ..._lifecycle.survey import config_outline
 from ..facts.node_configs import NodeConfigs
-from .host_reports import Endpoint, HostIdentity, NodeReport, Result, marker_of
-from .node_identities import Host, Identities
+from .host_reports import NodeReport, ReportedEndpoint, ReportedIdentity, Result, read_cluster_marker
+from .node_identities import InventoryHost, NodeIdentities
 
 
-def misfits(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
+def find_common_mismatches(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
     """Return what all members of a cluster have found. What only some of them see is a failure, not a setting."""
     found = [report.get("misfits") or () for report in members if report.get("cluster")]
     common = [Reason.from_dict(fields) for fields in next(iter(found), ())]
@@ -29,8 +29,11 @@ def misfits(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
     return tuple(common)
 
 
-def config_problems(
-    host: Host, reports: t.Mapping[str, NodeReport], endpoints: t.Iterable[Endpoint], known: Identities
+def check_creation_config(
+    host: InventoryHost,
+    reports: t.Mapping[str, NodeReport],
+    endpoints: t.Iterable[ReportedEndpoint],
+    known: NodeIdentities,
 ) -> tuple[Reason, ...]:
     """Return what speaks against the file from which a cluster would be created on a host.
 
@@ -40,87 +43,101 @@ def config_problems(
     if not config:
         return ()
     if config["is_own"] and not config["readable"]:
-        remedy = f"put the config.yaml of the recovery there, or correct {named('recovery_config_path')}"
-        if recovery_address(reports[host.name]):
+        remedy = (
+            f"put the config.yaml of the recovery there, or correct {format_appliance_keys('recovery_config_path')}"
+        )
+        if read_recovery_address(reports[host.name]):
             remedy = (
                 f"put production's config.yaml at {host.config_path} there, from which the run makes it. "
-                f"While production runs: {prepare(host.name)}"
+                f"While production runs: {format_prepare_command(host.name)}"
             )
         return (Reason("CONFIG_MISSING", f"there is no {config['path']}", remedy),)
     # A host without a file gets a copy from another one.
     copied = (report.get("create_config") or {} for report in reports.values())
     source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)
     # A trial on the host is wiped before the next cluster is created there, and gives its addresses back.
-    staying = [report for report in reports.values() if not _are_of_one_trial(report, reports[host.name])]
+    staying = [report for report in reports.values() if not _share_unapproved_cluster(report, reports[host.name])]
     members = [report for report in staying if _is_member(report)]
     others = [report for report in staying if not _is_member(report)]
-    virtual = _virtual(host, endpoints, _held(members) - _held(others), known)
-    return tuple(virtual_address.reasons(config["path"], source["addresses"], virtual, ()))
+    virtual = _list_virtual_candidates(
+        host, endpoints, _list_held_addresses(members) - _list_held_addresses(others), known
+    )
+    return tuple(virtual_address.check_service_address(config["path"], source["addresses"], virtual, ()))
 
 
-def configs(
-    host: Host, reports: t.Mapping[str, NodeReport], endpoints: t.Iterable[Endpoint], known: Identities
+def read_node_configs(
+    host: InventoryHost,
+    reports: t.Mapping[str, NodeReport],
+    endpoints: t.Iterable[ReportedEndpoint],
+    known: NodeIdentities,
 ) -> NodeConfigs:
     """Return what a host has reported about its files, and what is known about the addresses for its recovery."""
     config = reports[host.name].get("create_config") or {}
-    found = NodeConfigs(of_node=config_outline.from_result(config.get("of_node") or ()))
+    found = NodeConfigs(of_node=config_outline.read_outline(config.get("of_node") or ()))
     if not config.get("is_own"):
         return found
-    address = recovery_address(reports[host.name])
-    members = [report for report in reports.values() if _is_member(report) and not _has_a_trial(report)]
+    address = read_recovery_address(reports[host.name])
+    members = [report for report in reports.values() if _is_member(report) and not _has_unapproved_cluster(report)]
     others = [report for report in reports.values() if report not in members]
     return found._replace(
-        of_recovery=config_outline.from_result(config.get("of_recovery") or ()),
+        of_recovery=config_outline.read_outline(config.get("of_recovery") or ()),
         recovery_path=config["path"],
         address=address,
-        address_owner=host.recovery_address_owner or _owner(address, reports, known),
-        virtual=_virtual(host, endpoints, _held(members) - _held(others), known),
+        address_owner=host.recovery_address_owner or _find_address_owner(address, reports, known),
+        virtual=_list_virtual_candidates(
+            host, endpoints, _list_held_addresses(members) - _list_held_addresses(others), known
+        ),
     )
 
 
-def recovery_address(report: Result) -> str:
+def read_recovery_address(report: Result) -> str:
     """Return the address that runs put into the file for a recovery on a host, or an empty text."""
     return str((report.get("create_config") or {}).get("recovery_address") or "")
 
 
-def owner_among(addresses: t.Iterable[tuple[str, str]], report: Result) -> str:
+def find_recovery_address_owner(addresses: t.Iterable[tuple[str, str]], report: Result) -> str:
     """Return which of these hosts, each with an address, has the address for a recovery on the host of a report."""
-    wanted = names.address(recovery_address(report))
-    return next((host for host, address in addresses if wanted and names.address(address) == wanted), "")
+    wanted = names.parse_address(read_recovery_address(report))
+    return next((host for host, address in addresses if wanted and names.parse_address(address) == wanted), "")
 
 
-def _virtual(host: Host, endpoints: t.Iterable[Endpoint], held: frozenset[str], known: Identities) -> frozenset[str]:
+def _list_virtual_candidates(
+    host: InventoryHost, endpoints: t.Iterable[ReportedEndpoint], held: frozenset[str], known: NodeIdentities
+) -> frozenset[str]:
     """Return the addresses that may be the virtual one.
 
     :param held: by members only. The service name may lead to a proxy, and a bridge has its address on all hosts.
     """
     service = [host.service_address, *(str(endpoint["address"]) for endpoint in endpoints if endpoint.get("service"))]
-    return names.spellings(address for address in (*service, *held) if address and not known.knows(address))
+    return names.normalise_names(address for address in (*service, *held) if address and not known.knows(address))
 
 
-def _owner(address: str, reports: t.Mapping[str, NodeReport], known: Identities) -> str:
+def _find_address_owner(address: str, reports: t.Mapping[str, NodeReport], known: NodeIdentities) -> str:
     """Return the node that has an address. A trial rightly holds that of the recovery."""
     if not address:
         return ""
     if known.knows(address):
         return known.name(address)
-    lasting = {host: report for host, report in reports.items() if not _has_a_trial(report)}
-    return next((host for host, report in lasting.items() if names.spelling(address) in _held([report])), "")
+    lasting = {host: report for host, report in reports.items() if not _has_unapproved_cluster(report)}
+    return next(
+        (host for host, report in lasting.items() if names.normalise_name(address) in _list_held_addresses([report])),
+        "",
+    )
 
 
-def _held(reports: t.Iterable[NodeReport]) -> frozenset[str]:
-    identities = (report.get("host") or HostIdentity() for report in reports)
-    return names.spellings(address for identity in identities for address in identity.get("addresses") or ())
+def _list_held_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:
+    identities = (report.get("host") or ReportedIdentity() for report in reports)
+    return names.normalise_names(address for identity in identities for address in identity.get("addresses") or ())
 
 
 def _is_member(report: NodeReport) -> bool:
     return report.get("membership") == "member"
 
 
-def _has_a_trial(report: NodeReport) -> bool:
+def _has_unapproved_cluster(report: NodeReport) -> bool:
     """Return whether a host has a cluster that this collection has created, and that has not become production."""
-    return bool(marker_of(report)) and not report.get("generation")
+    return bool(read_cluster_marker(report)) and not report.get("generation")
 
 
-def _are_of_one_trial(report: NodeReport, other: NodeReport) -> bool:
-    return _has_a_trial(other) and report.get("fingerprint") == other.get("fingerprint")
+def _share_unapproved_cluster(report: NodeReport, other: NodeReport) -> bool:
+    return _has_unapproved_cluster(other) and report.get("fingerprint") == other.get("fingerprint")

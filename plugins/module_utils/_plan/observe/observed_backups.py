@@ -10,17 +10,17 @@ import datetime
 import posixpath
 import typing as t
 
-from ..._base.output.playbook_commands import command
-from ..._base.reasons import Reason, passed_on
+from ..._base.output.playbook_commands import format_command
+from ..._base.reasons import Reason, read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import AttemptRecord, SealRecord
 from ..._store.backups import backup_time
-from ..._store.backups.backup_time import Taken
+from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.suspects import IN_DOUBT
-from ..facts.backup_requests import utc
+from ..facts.backup_requests import parse_zoned_time
 from ..site import LAST_BACKUP, NO_TARGETS, THREE_DAYS, Backup, SealTarget
 from .host_reports import Result
-from .node_identities import Identities
+from .node_identities import NodeIdentities
 
 Targets = t.FrozenSet[SealTarget]
 VERDICTS = {"ok": True, "failed": False}
@@ -28,7 +28,7 @@ VERDICTS = {"ok": True, "failed": False}
 _NO_PROBLEM = ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY", "SUSPECT")
 
 
-class Times(t.NamedTuple):
+class TimeSettings(t.NamedTuple):
     """Times in UTC, and seconds."""
 
     rotated_at: str = ""  # when production got its present master key, "" if never
@@ -37,32 +37,36 @@ class Times(t.NamedTuple):
     target_data_loss: float = THREE_DAYS
 
 
-NO_TIMES = Times()
+NO_TIMES = TimeSettings()
 
 
-def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, times: Times) -> tuple[Backup, ...]:
+def read_stored_backups(
+    catalogue: t.Iterable[Result], log: EventLog, known: NodeIdentities, times: TimeSettings
+) -> tuple[Backup, ...]:
     """Return the published backups, oldest first.
 
     :param catalogue: ``backups`` as ``backup_info`` returns them
     """
-    published = _distinct(catalogue)
-    makers = _makers(sorted(published, key=_sequence))
-    rotated = utc(times.rotated_at)
-    now = utc(times.now)
-    seals = _Seals(known, log, f"{rotated:%Y-%m-%dT%H:%M:%SZ}" if rotated else "")
+    published = _merge_equal_backups(catalogue)
+    makers = _find_source_clusters(sorted(published, key=_read_sequence))
+    rotated = parse_zoned_time(times.rotated_at)
+    now = parse_zoned_time(times.now)
+    seals = _SealTracker(known, log, f"{rotated:%Y-%m-%dT%H:%M:%SZ}" if rotated else "")
     found = []
     for entry in published:
-        taken = backup_time.of_described(entry)
-        key_rotations = key_rotations_at(makers[entry["id"]], taken, log, rotated)
-        sealed_for, may_open_on = seals.of_next(entry, key_rotations, log.exchanged_after(taken.text if taken else ""))
+        taken = backup_time.read_result_time(entry)
+        key_rotations = count_key_rotations(makers[entry["id"]], taken, log, rotated)
+        sealed_for, may_open_on = seals.find_next_targets(
+            entry, key_rotations, log.list_exchanged_after(taken.text if taken else "")
+        )
         backup = Backup(
             number=int(entry["sequence"]),
             cluster=makers[entry["id"]],
-            release=_release(entry),
+            release=_read_release(entry),
             sealed_for=sealed_for,
             may_open_on=may_open_on,
-            opened_on=_tried_on(entry, log.proofs, known),
-            failed_on=_tried_on(entry, log.failed_attempts, known),
+            opened_on=_list_attempt_targets(entry, log.proofs, known),
+            failed_on=_list_attempt_targets(entry, log.failed_attempts, known),
             verified=VERDICTS.get(entry["verdict"]),
             content=str(entry["digest"]),
             key_rotations=key_rotations,
@@ -71,7 +75,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
             is_old=bool(taken and now and taken.age(now.timestamp()) > times.max_age),
             name=str(entry["id"]),
             is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
-            suspect=_suspect(entry),
+            suspect=_describe_suspicion(entry),
             is_in_doubt=any(why.get("code") == IN_DOUBT for why in entry.get("suspect") or ()),
         )
         found.append(backup)
@@ -80,14 +84,14 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
 
 def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:
     """Mark what replaced clusters have made beside production. Clients may have used them, until people saved them."""
-    replaced_at = utc(str(log.generation(log.production).get("accepted_at") or ""))
+    replaced_at = parse_zoned_time(str(log.generation(log.production).get("accepted_at") or ""))
     settled = {log.production, *(backup.cluster for backup in backups if backup.is_last)}
     for backup in backups:
         came_later = replaced_at and backup.taken and backup.taken.latest > replaced_at.timestamp()
         yield backup._replace(is_divergent=True) if came_later and backup.cluster not in settled else backup
 
 
-def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup, ...] | None:
+def read_unshipped_backups(result: Result, log: EventLog, known: NodeIdentities) -> tuple[Backup, ...] | None:
     """Return deliveries that the store lacks, or None if none is known and no delivery host responds.
 
     They are sealed for the members that a run recorded when it started a backup, if they arrived after that.
@@ -100,13 +104,13 @@ def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup,
         # The host has responded if the store doubts whose backups it has.
         return () if result.get("error_code") == "SHARED_DIRECTORY" else None
     started = log.last_backup_start
-    since = utc(str(started.get("snapshot_started") or ""))
+    since = parse_zoned_time(str(started.get("snapshot_started") or ""))
     members = frozenset(map(known.seal_target, known.names(started.get("members") or ())))
     found = []
     for entry in listing.get("backups") or ():
         if entry["already"]:
             continue
-        taken = backup_time.of_described(entry)
+        taken = backup_time.read_result_time(entry)
         came_after = bool(since and taken and not taken.may_be_before(since.timestamp()))
         delivery = Backup(
             number=0,
@@ -114,7 +118,7 @@ def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup,
             sealed_for=members if came_after else NO_TARGETS,
             size=int(entry["bytes"]),
             taken=taken,
-            suspect=_suspect(entry),
+            suspect=_describe_suspicion(entry),
         )
         found.append(delivery)
     return (*found, *left)
@@ -126,21 +130,25 @@ def _read_waiting(entry: Result) -> Backup:
         number=0,
         cluster=str(entry["fingerprint"]),
         size=int(entry["bytes"]),
-        taken=backup_time.of_described(entry),
+        taken=backup_time.read_result_time(entry),
         suspect="it was seen at its source, and could not be shipped",
         can_be_fetched=bool(entry["can_be_fetched"]),
     )
 
 
-def delivery_problems(result: Result) -> tuple[Reason, ...]:
+def read_delivery_problems(result: Result) -> tuple[Reason, ...]:
     """Return why the store cannot read the delivery host. One without a finished backup is no problem."""
     if not result.get("failed"):
         return ()
-    reasons = passed_on(result, "the store says", "STORE_NOT_READY", f"ship the backups: {command('ship_backups')}")
+    reasons = read_failure_reasons(
+        result, "the store says", "STORE_NOT_READY", f"ship the backups: {format_command('ship_backups')}"
+    )
     return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
 
 
-def key_rotations_at(cluster: str, taken: Taken | None, log: EventLog, rotated: datetime.datetime | None) -> int:
+def count_key_rotations(
+    cluster: str, taken: BackupTime | None, log: EventLog, rotated: datetime.datetime | None
+) -> int:
     """Return 1 if a cluster had the rotated master key at a time, else 0.
 
     A cluster that became production after the rotation has the master key of the backup that it was restored from.
@@ -148,21 +156,21 @@ def key_rotations_at(cluster: str, taken: Taken | None, log: EventLog, rotated: 
     if rotated is None or taken is None or taken.is_before(rotated.timestamp()):
         return 0
     record = log.generation(cluster)
-    accepted = utc(str(record.get("accepted_at") or ""))
+    accepted = parse_zoned_time(str(record.get("accepted_at") or ""))
     source = str(record.get("backup") or "")
     if not source or accepted is None or accepted < rotated:
         return 1
     shipped = log.backups.get(source) or {}
-    return int(not backup_time.of_record(source, shipped).is_before(rotated.timestamp()))
+    return int(not backup_time.read_record_time(source, shipped).is_before(rotated.timestamp()))
 
 
-def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
+def _merge_equal_backups(catalogue: t.Iterable[Result]) -> list[Result]:
     """Return the published backups, oldest first, each with the ``ids`` of all its copies.
 
     A backup that was fetched again keeps the time and the facts of its first copy. Its best copy is used.
     """
     by_content: dict[str, list[Result]] = {}
-    for entry in sorted((entry for entry in catalogue if entry["published"]), key=_sequence):
+    for entry in sorted((entry for entry in catalogue if entry["published"]), key=_read_sequence):
         by_content.setdefault(str(entry["digest"]), []).append(entry)
     found: list[Result] = []
     for copies in by_content.values():
@@ -176,23 +184,23 @@ def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
             "ids": [str(entry["id"]) for entry in copies],
         }
         found.append(merged)
-    position = backup_time.positions(map(backup_time.arrival_of, found))
-    return sorted(found, key=lambda entry: position[_sequence(entry)])
+    position = backup_time.compute_backup_positions(map(backup_time.read_arrival, found))
+    return sorted(found, key=lambda entry: position[_read_sequence(entry)])
 
 
-def _sequence(entry: Result) -> int:
+def _read_sequence(entry: Result) -> int:
     return int(entry["sequence"])
 
 
-def _release(entry: Result) -> str:
+def _read_release(entry: Result) -> str:
     return str(entry.get("version") or "")
 
 
-def _suspect(entry: Result) -> str:
+def _describe_suspicion(entry: Result) -> str:
     return ", and ".join(why["message"] for why in entry.get("suspect") or ())
 
 
-def _makers(published: t.Sequence[Result]) -> dict[str, str]:
+def _find_source_clusters(published: t.Sequence[Result]) -> dict[str, str]:
     """Return the cluster that made each backup, by its ID. ``published``: in the order of their arrival.
 
     The store records who was production when a backup was shipped. Until a new production delivers to a directory of
@@ -200,47 +208,49 @@ def _makers(published: t.Sequence[Result]) -> dict[str, str]:
     """
     first_user: dict[tuple[str, str], str] = {}
     has_own_directory_since: dict[str, int] = {}
-    directories = [_directory(entry) for entry in published]
+    directories = [_read_delivery_directory(entry) for entry in published]
     for entry, directory in zip(published, directories):
         recorded = str(entry["fingerprint"])
         if first_user.setdefault(directory, recorded) == recorded:
-            has_own_directory_since.setdefault(recorded, _sequence(entry))
+            has_own_directory_since.setdefault(recorded, _read_sequence(entry))
     makers = {}
     for entry, directory in zip(published, directories):
         recorded = str(entry["fingerprint"])
-        came_before = _sequence(entry) < has_own_directory_since.get(recorded, 0)
+        came_before = _read_sequence(entry) < has_own_directory_since.get(recorded, 0)
         makers[str(entry["id"])] = first_user[directory] if came_before else recorded
     return makers
 
 
-def _directory(entry: Result) -> tuple[str, str]:
+def _read_delivery_directory(entry: Result) -> tuple[str, str]:
     """Return the host and the directory that a backup was delivered to."""
     source = entry.get("source") or {}
     return str(source.get("host") or ""), posixpath.dirname(str(source.get("path") or ""))
 
 
-class _Seals:
+class _SealTracker:
     """Goes through backups from the oldest to the newest, and finds whose sealed copies of the master key they have.
 
     :param rotated_at: when the master key was rotated, "" if never. Only the members of that time got the new one.
     """
 
-    def __init__(self, known: Identities, log: EventLog, rotated_at: str) -> None:
+    def __init__(self, known: NodeIdentities, log: EventLog, rotated_at: str) -> None:
         self._known = known
-        self._left_before_rotation = log.left_before(rotated_at) if rotated_at else []
-        left_since_rotation = log.left_since(rotated_at) if rotated_at else []
-        self._unprepared_leavers = [node for node in left_since_rotation if not log.joined(node)]
+        self._left_before_rotation = log.list_removed_before(rotated_at) if rotated_at else []
+        left_since_rotation = log.list_removed_since(rotated_at) if rotated_at else []
+        self._unprepared_leavers = [node for node in left_since_rotation if not log.find_last_join(node)]
         self._so_far: dict[int, Targets] = {}
         self._last_facts: object = None
         self._sure = NO_TARGETS
 
-    def of_next(self, entry: Result, key_rotations: int, exchanged: t.Sequence[str]) -> tuple[Targets, Targets]:
+    def find_next_targets(
+        self, entry: Result, key_rotations: int, exchanged: t.Sequence[str]
+    ) -> tuple[Targets, Targets]:
         """Return where the next backup surely opens, and where it may open.
 
         :param exchanged: the nodes whose machine may have been exchanged since the backup was taken
         """
-        kinds = [_certainty(pair, _release(entry)) for pair in entry.get("pairs") or ()]
-        facts = (key_rotations, _release(entry), entry.get("members"), entry.get("sealed_for"), kinds, exchanged)
+        kinds = [_read_certainty(pair, _read_release(entry)) for pair in entry.get("pairs") or ()]
+        facts = (key_rotations, _read_release(entry), entry.get("members"), entry.get("sealed_for"), kinds, exchanged)
         # Thousands of backups in a row have the same answer.
         if facts != self._last_facts:
             self._last_facts = facts
@@ -263,10 +273,12 @@ class _Seals:
 
     def _recorded(self, entry: Result, kinds: t.Container[str], without: t.Iterable[str] = ()) -> Targets:
         """Return the nodes that the manifest of a backup names, if their certainty is one of ``kinds``."""
-        pairs = [pair for pair in entry.get("pairs") or () if _certainty(pair, _release(entry)) in kinds]
+        pairs = [pair for pair in entry.get("pairs") or () if _read_certainty(pair, _read_release(entry)) in kinds]
         nodes = {str(pair["node"]) for pair in pairs} - set(without)
         records = {str(record["node"]): record for record in entry.get("sealed_for") or ()}
-        return frozenset(_target(record, entry, self._known) for node, record in records.items() if node in nodes)
+        return frozenset(
+            _read_seal_target(record, entry, self._known) for node, record in records.items() if node in nodes
+        )
 
     def _unrecorded_members(self, entry: Result, exchanged: t.Iterable[str]) -> Targets:
         """Return the members that joined without this collection. Nothing records their machine of that time.
@@ -275,10 +287,10 @@ class _Seals:
         """
         recorded = {self._known.name(str(record["node"])) for record in entry.get("sealed_for") or ()}
         members = self._known.names(entry.get("members") or ()) - recorded - set(map(self._known.name, exchanged))
-        return frozenset(self._known.seal_target_as_member(name, _release(entry)) for name in members)
+        return frozenset(self._known.seal_target_as_member(name, _read_release(entry)) for name in members)
 
 
-def _certainty(pair: Result, release: str) -> str:
+def _read_certainty(pair: Result, release: str) -> str:
     """Return how sure it is that a node opens a backup. A member has the release of its cluster."""
     doubts = {reason["code"] for reason in pair.get("reasons") or ()}
     if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"}:
@@ -286,12 +298,12 @@ def _certainty(pair: Result, release: str) -> str:
     return str(pair["kind"])
 
 
-def _tried_on(entry: Result, records: t.Iterable[AttemptRecord], known: Identities) -> Targets:
+def _list_attempt_targets(entry: Result, records: t.Iterable[AttemptRecord], known: NodeIdentities) -> Targets:
     """Return the nodes that records of the event log name for a backup: where it opened, or where it did not."""
-    return frozenset(_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
+    return frozenset(_read_seal_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
 
 
-def _target(record: AttemptRecord | SealRecord, entry: Result, known: Identities) -> SealTarget:
+def _read_seal_target(record: AttemptRecord | SealRecord, entry: Result, known: NodeIdentities) -> SealTarget:
     """Return the node of a record. Without a release of its own, it had that of the backup."""
     machine = str(record.get("platform_id") or "")
-    return known.seal_target(str(record["node"]), machine, str(record.get("version") or _release(entry)))
+    return known.seal_target(str(record["node"]), machine, str(record.get("version") or _read_release(entry)))

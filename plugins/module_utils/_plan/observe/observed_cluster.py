@@ -9,16 +9,16 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ..._base.names import spellings
+from ..._base.names import normalise_names
 from ..._cluster.event_log import EventLog
 from ..._cluster.quorum import is_majority
 from ..._lifecycle import restore_rules
-from ..._lifecycle.guards.member_responses import is_healthy_member, moving
+from ..._lifecycle.guards.member_responses import is_healthy_member, list_changing_nodes
 from ..._store.backups import backup_time
-from ..._store.backups.backup_time import Taken
+from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.manifest import BACKUP_ID
-from ..facts.backup_requests import utc
-from ..facts.replica_count import Copies, Keyspace
+from ..facts.backup_requests import parse_zoned_time
+from ..facts.replica_count import Keyspace, ReplicaLayout
 from ..site import (
     NO_MAJORITY,
     NONE,
@@ -33,53 +33,63 @@ from ..site import (
     Cluster,
     ClusterState,
     Purpose,
-    Waiver,
+    WaivedPeriod,
 )
 from . import observed_appliance
-from .host_reports import ClusterView, Endpoint, Journal, Marker, NodeReport, Result, journal_of, members_in, view_of
-from .node_identities import Identities
-from .observed_backups import Times, key_rotations_at
+from .host_reports import (
+    ClusterView,
+    NodeReport,
+    ReportedEndpoint,
+    ReportedJournal,
+    ReportedMarker,
+    Result,
+    read_cluster_view,
+    read_listed_members,
+    read_restore_journal,
+)
+from .node_identities import NodeIdentities
+from .observed_backups import TimeSettings, count_key_rotations
 from .observed_service import READS
 
 #: Stands for the backup of a recovery if nothing that responds names it
 UNKNOWN_BACKUP = "(unknown)"
 
 
-class ThisRun(t.NamedTuple):
+class RunIdentity(t.NamedTuple):
     """What tells the clusters of this run from those of others."""
 
     process: str = ""  # as the marker of a cluster has it
     found: t.Collection[str] | None = None  # the fingerprint that each host had when it first reported, "" if none
 
 
-NO_RUN = ThisRun()
+NO_RUN = RunIdentity()
 
 
-class Sources(t.NamedTuple):
+class ObservationSources(t.NamedTuple):
     """What a run knows besides the reports of the hosts of one cluster."""
 
     reports: t.Mapping[str, NodeReport]  # of all hosts
-    known: Identities
+    known: NodeIdentities
     log: EventLog
     ledger: Result  # empty if the store is silent
     generations: t.Mapping[str, int]  # of the clusters that became production, as the event log has them
-    endpoints: t.Sequence[Endpoint]
+    endpoints: t.Sequence[ReportedEndpoint]
     backups: t.Sequence[Backup]
     contents: t.Mapping[str, str]  # of backups, by their IDs
     copies: Result
-    times: Times
-    this_run: ThisRun
+    times: TimeSettings
+    this_run: RunIdentity
 
     def recorded_guests(self, cluster: str) -> frozenset[str]:
         """Return the nodes that joined a cluster only to be prepared. Earlier joins were to another one."""
         generation = self.log.generation(cluster)
         is_successor = generation.get("backup") or generation.get("since", 0) == generation.get("sequence")
         since = generation["sequence"] if is_successor else 0
-        recent = [guest for guest in self.log.guests if self.log.joined(guest).get("sequence", since) >= since]
+        recent = [guest for guest in self.log.guests if self.log.find_last_join(guest).get("sequence", since) >= since]
         return frozenset(map(self.known.name, recent))
 
 
-class _Restore(t.NamedTuple):
+class _RestoreProgress(t.NamedTuple):
     """How far the restore into a cluster has come. Backups are named by their IDs."""
 
     restored: str = ""
@@ -93,24 +103,28 @@ class ObservedCluster:
     :param reports: of the hosts that have its state on their disk
     """
 
-    def __init__(self, name: str, reports: t.Mapping[str, NodeReport], sources: Sources) -> None:
+    def __init__(self, name: str, reports: t.Mapping[str, NodeReport], sources: ObservationSources) -> None:
         self._name = name
         self._reports = reports
         self._sources = sources
         self._known = sources.known
         self._log = sources.log
         self._of_members = {host: report for host, report in reports.items() if report["membership"] == "member"}
-        self._responding = frozenset(map(self._known.of_host, reports))
+        self._responding = frozenset(map(self._known.name_node_of_host, reports))
         # Only a quorum can tell who belongs to the cluster.
         healthy = [report for report in self._of_members.values() if is_healthy_member(report)]
-        self._view: ClusterView | None = view_of(healthy[0]) if healthy else None
-        self._markers = [report["marker"] or Marker() for report in reports.values() if _has_marker(report, name)]
-        self._marker = self._markers[0] if self._markers else Marker()
-        restorers = (host for host, report in reports.items() if journal_of(report).get("fingerprint") == name)
+        self._view: ClusterView | None = read_cluster_view(healthy[0]) if healthy else None
+        self._markers = [
+            report["marker"] or ReportedMarker() for report in reports.values() if _has_marker(report, name)
+        ]
+        self._marker = self._markers[0] if self._markers else ReportedMarker()
+        restorers = (
+            host for host, report in reports.items() if read_restore_journal(report).get("fingerprint") == name
+        )
         self._restored_on = next(restorers, "")
-        self._journal: Journal = journal_of(reports.get(self._restored_on, NodeReport()))
+        self._journal: ReportedJournal = read_restore_journal(reports.get(self._restored_on, NodeReport()))
 
-    def described(self) -> Cluster:
+    def build_cluster(self) -> Cluster:
         """Return the cluster as the planner sees it."""
         cluster = self._with_quorum(self._view) if self._view else self._without_quorum()
         restore = self._restore()
@@ -138,7 +152,7 @@ class ObservedCluster:
             backup_config_problem=self._backup_config_problem(),
             certificate_problem=self._certificate_problem(),
             copies=self._copies(),
-            misfits=observed_appliance.misfits(self._of_members.values()),
+            misfits=observed_appliance.find_common_mismatches(self._of_members.values()),
         )
 
     # -- members ------------------------------------------------------------------------------------------------------
@@ -160,7 +174,7 @@ class ObservedCluster:
             release=self._release(self._responding.intersection(members) or self._responding),
             guests=frozenset(guests),
             datacenters=frozenset(str(member.get("datacenter") or "") for member in members.values()),
-            changing=frozenset(map(self._known.name, moving(view))),
+            changing=frozenset(map(self._known.name, list_changing_nodes(view))),
             unrecorded=frozenset(members) - self._recorded_members() if self._can_record_members() else NONE,
             listed=self._known.names(listed),
         )
@@ -168,10 +182,10 @@ class ObservedCluster:
     def _without_quorum(self) -> Cluster:
         """Return the hosts with its data as its members. Each may have the last copy, even if nothing runs there."""
         members = self._responding - self._removed()
-        listed = NONE.union(*(self._known.names(members_in(report)) for report in self._of_members.values()))
+        listed = NONE.union(*(self._known.names(read_listed_members(report)) for report in self._of_members.values()))
         is_recorded = self._name in (self._log.production, self._log.newest)
         expected = listed or (self._recorded_members() if is_recorded else NONE)
-        state, why = _state(members, expected, self._certificate_problem())
+        state, why = _judge_state_without_quorum(members, expected, self._certificate_problem())
         endpoints = [endpoint for endpoint in self._sources.endpoints if endpoint["name"] in self._of_members]
         return Cluster(
             self._name,
@@ -191,9 +205,11 @@ class ObservedCluster:
         if self._name != self._log.production:
             return NONE
         left = [
-            self._known.of_host(host) for host, report in self._reports.items() if report["membership"] == "leftover"
+            self._known.name_node_of_host(host)
+            for host, report in self._reports.items()
+            if report["membership"] == "leftover"
         ]
-        return frozenset(node for node in left if self._log.has_left(spellings([node])))
+        return frozenset(node for node in left if self._log.has_left(normalise_names([node])))
 
     def _recorded_members(self) -> frozenset[str]:
         return self._known.names(self._log.members(self._name if self._name == self._log.newest else None))
@@ -216,12 +232,12 @@ class ObservedCluster:
     def _certificate_problem(self) -> str:
         """Return why the certificate of a member cannot be verified, or ""."""
         for report in self._of_members.values():
-            answer = _health(report, "quorum")
+            answer = _read_health_check(report, "quorum")
             if answer.get("failure") == "tls":
                 return str(answer.get("why") or "unknown")
         return ""
 
-    def _copies(self) -> Copies | None:
+    def _copies(self) -> ReplicaLayout | None:
         """Return where the data is, if the database has told all of that."""
         copies = self._sources.copies
         if copies.get("cluster") != self._name or not copies["datacenters"] or not copies["keyspaces"]:
@@ -233,7 +249,7 @@ class ObservedCluster:
             Keyspace(name, keyspace["replication"], frozenset(map(self._known.name, keyspace["holders"])))
             for name, keyspace in copies["keyspaces"].items()
         ]
-        return Copies(datacenters, tuple(keyspaces))
+        return ReplicaLayout(datacenters, tuple(keyspaces))
 
     # -- where it comes from ------------------------------------------------------------------------------------------
     def _generation(self) -> int:
@@ -260,8 +276,8 @@ class ObservedCluster:
         """Return 1 if it is production, and has the master key of the rotation that people have noted."""
         if self._name != self._log.production:
             return 0
-        rotated = utc(self._sources.times.rotated_at)
-        return key_rotations_at(self._name, Taken.at(math.inf), self._log, rotated)
+        rotated = parse_zoned_time(self._sources.times.rotated_at)
+        return count_key_rotations(self._name, BackupTime.at(math.inf), self._log, rotated)
 
     def _purpose(self) -> Purpose | None:
         """Return why this collection created it, as its nodes or the event log say."""
@@ -272,22 +288,22 @@ class ObservedCluster:
         # A recovery that was cancelled is worth no more than a rehearsal.
         return REHEARSAL if is_rehearsal or self._log.is_called_off(self._name) else RECOVERY
 
-    def _restore(self) -> _Restore:
+    def _restore(self) -> _RestoreProgress:
         if recorded := self._log.restored(self._name):
-            return _Restore(restored=recorded)
+            return _RestoreProgress(restored=recorded)
         state = self._journal.get("state")
         # The run that restored it may have stopped waiting before DSM had started.
         if state == restore_rules.RESTORED or (state == restore_rules.DONE and self._view):
-            return _Restore(restored=self._journal["candidate"])
+            return _RestoreProgress(restored=self._journal["candidate"])
         if state == restore_rules.FAILED:
-            return _Restore(has_failed=True)
+            return _RestoreProgress(has_failed=True)
         if self._journal:
-            return _Restore(restoring=self._journal["candidate"])
+            return _RestoreProgress(restoring=self._journal["candidate"])
         # Only the node on which a recovery was created knows whether it is still empty.
         if self._markers and all(map(_has_joined, self._markers)):
-            return _Restore(restored=UNKNOWN_BACKUP)
+            return _RestoreProgress(restored=UNKNOWN_BACKUP)
         is_half_created = bool(self._marker) and self._marker.get("fingerprint") is None and not self._view
-        return _Restore(has_failed=is_half_created)
+        return _RestoreProgress(has_failed=is_half_created)
 
     def _content(self, backup: str) -> str:
         """Return the content of a backup. If this store does not have it, its ID stands for it."""
@@ -297,22 +313,26 @@ class ObservedCluster:
         """Return a backup as far as its ID describes it. This store may not have it."""
         if not BACKUP_ID.match(backup_id):
             return UNKNOWN_ORIGIN
-        taken = backup_time.of_record(backup_id, self._log.backups.get(backup_id) or {})
+        taken = backup_time.read_record_time(backup_id, self._log.backups.get(backup_id) or {})
         return UNKNOWN_ORIGIN._replace(content=self._content(backup_id), name=backup_id, taken=taken)
 
     def _passed_over(self) -> tuple[Backup, ...]:
         newest_known = self._journal.get("newest_known")
-        return (Backup(number=0, cluster="", taken=Taken.at(newest_known)),) if newest_known else ()
+        return (Backup(number=0, cluster="", taken=BackupTime.at(newest_known)),) if newest_known else ()
 
-    def _waiver(self) -> Waiver:
+    def _waiver(self) -> WaivedPeriod:
         """Return what the person gave up who chose its backup."""
-        last_good = utc(self._journal.get("before") or "")
+        last_good = parse_zoned_time(self._journal.get("before") or "")
         since = last_good.timestamp() if last_good else -math.inf
         # A recovery that has been left for a day may be from another emergency.
         if last_good and not self._is_old():
-            return Waiver(since, until=math.inf)
+            return WaivedPeriod(since, until=math.inf)
         newest_known = self._journal.get("newest_known")
-        return Waiver(since, until=newest_known) if self._journal.get("chosen") and newest_known else Waiver(since)
+        return (
+            WaivedPeriod(since, until=newest_known)
+            if self._journal.get("chosen") and newest_known
+            else WaivedPeriod(since)
+        )
 
     def _is_own(self) -> bool:
         process = self._sources.this_run.process
@@ -325,8 +345,8 @@ class ObservedCluster:
 
     def _is_old(self) -> bool:
         """Return whether it was created more than a day ago."""
-        created = utc(str(self._marker.get("created_at") or ""))
-        now = utc(self._sources.times.now)
+        created = parse_zoned_time(str(self._marker.get("created_at") or ""))
+        now = parse_zoned_time(self._sources.times.now)
         return created is not None and now is not None and (now - created).days >= 1
 
     # -- backups ------------------------------------------------------------------------------------------------------
@@ -351,7 +371,9 @@ class ObservedCluster:
         return is_configured if self._has_config() else has_delivered
 
 
-def _state(responding: frozenset[str], expected: frozenset[str], certificate_problem: str) -> tuple[ClusterState, str]:
+def _judge_state_without_quorum(
+    responding: frozenset[str], expected: frozenset[str], certificate_problem: str
+) -> tuple[ClusterState, str]:
     """Return the state of a cluster of which no member reports a quorum, and what was seen."""
     if certificate_problem:
         return UNKNOWN, f"its API certificate is not trusted: {certificate_problem}"
@@ -369,11 +391,11 @@ def _has_marker(report: NodeReport, cluster: str) -> bool:
     return marker is not None and bool(marker) and marker.get("fingerprint") in (None, cluster)
 
 
-def _has_joined(marker: Marker) -> bool:
+def _has_joined(marker: ReportedMarker) -> bool:
     """Return whether a node has joined a cluster that this collection created on another one."""
     return marker.get("created_on") not in (None, marker.get("host"))
 
 
-def _health(report: NodeReport, check: str) -> Result:
+def _read_health_check(report: NodeReport, check: str) -> Result:
     """Return the answer of a member to one of its own health checks."""
-    return (view_of(report).get("health") or {}).get(check) or {}
+    return (read_cluster_view(report).get("health") or {}).get(check) or {}

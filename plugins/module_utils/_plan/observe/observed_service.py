@@ -11,8 +11,8 @@ from __future__ import annotations
 import typing as t
 
 from ..site import NONE, Site, Stage
-from .host_reports import Endpoint, Result
-from .node_identities import Identities
+from .host_reports import ReportedEndpoint, Result
+from .node_identities import NodeIdentities
 
 #: States of an endpoint that answers read requests.
 READS = frozenset(("full", "degraded", "read_only"))
@@ -20,14 +20,16 @@ READS = frozenset(("full", "degraded", "read_only"))
 WRITES = frozenset(("full", "degraded"))
 
 
-class ServiceName:
+class ObservedServiceName:
     """What a run has seen of the service name.
 
     :param endpoints: as ``health_info`` returns them, from all hosts that were asked
     :param canaries: results of ``canary``, by the address or name that it was sent to
     """
 
-    def __init__(self, endpoints: t.Sequence[Endpoint], canaries: t.Mapping[str, Result], known: Identities) -> None:
+    def __init__(
+        self, endpoints: t.Sequence[ReportedEndpoint], canaries: t.Mapping[str, Result], known: NodeIdentities
+    ) -> None:
         self._canaries = canaries
         self._known = known
         self._endpoints = endpoints
@@ -54,8 +56,8 @@ class ServiceName:
         else:
             service = proved
         return site._replace(
-            api_responds=responding(self._endpoints, self._known),
-            api_writes=responding((one for one in self._endpoints if one["state"] in WRITES), self._known),
+            api_responds=find_responding_nodes(self._endpoints, self._known),
+            api_writes=find_responding_nodes((one for one in self._endpoints if one["state"] in WRITES), self._known),
             service=service,
             is_balanced=not is_direct,
             service_is_assumed=assumed,
@@ -67,7 +69,7 @@ class ServiceName:
 
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
         """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
-        recorded = _by_the_records(site, redirected)
+        recorded = _find_recorded_service_nodes(site, redirected)
         would_serve = any(cluster.has_quorum and recorded & cluster.up for cluster in site.clusters.values())
         return NONE if self._has_no_node() and would_serve else recorded
 
@@ -76,7 +78,7 @@ class ServiceName:
         is_down = any(endpoint["state"] == "down" for endpoint in self._of_service)
         return is_down and not any(map(_may_serve, self._of_service))
 
-    def _is_node(self, endpoint: Endpoint) -> bool:
+    def _is_node(self, endpoint: ReportedEndpoint) -> bool:
         return self._known.knows(str(endpoint["address"]))
 
     def _took_canary(self) -> frozenset[str]:
@@ -103,32 +105,36 @@ class ServiceName:
         return same, not same
 
 
-def responding(endpoints: t.Iterable[Endpoint], known: Identities) -> frozenset[str]:
+def find_responding_nodes(endpoints: t.Iterable[ReportedEndpoint], known: NodeIdentities) -> frozenset[str]:
     """Return the nodes whose API accepts connections at their own address."""
     found = set()
     for endpoint in filter(_is_connected, endpoints):
         if not endpoint["service"]:
-            found.add(known.of_host(str(endpoint["name"])))
+            found.add(known.name_node_of_host(str(endpoint["name"])))
         elif known.knows(str(endpoint["address"])):
             found.add(known.name(str(endpoint["address"])))
     return frozenset(found)
 
 
-def silent_to(from_store: t.Sequence[Endpoint], from_all: t.Sequence[Endpoint], known: Identities) -> frozenset[str]:
+def find_nodes_silent_to_store(
+    from_store: t.Sequence[ReportedEndpoint], from_all: t.Sequence[ReportedEndpoint], known: NodeIdentities
+) -> frozenset[str]:
     """Return the nodes whose API port answers others, and not the store.
 
     Silence alone shows nothing: the store may reach no API at all. So another node has to answer it, if only to refuse.
     """
 
-    def answering(endpoints: t.Sequence[Endpoint]) -> frozenset[str]:
+    def answering(endpoints: t.Sequence[ReportedEndpoint]) -> frozenset[str]:
         of_nodes = (endpoint for endpoint in endpoints if not endpoint["service"])
-        return frozenset(known.of_host(str(endpoint["name"])) for endpoint in of_nodes if _has_answered(endpoint))
+        return frozenset(
+            known.name_node_of_host(str(endpoint["name"])) for endpoint in of_nodes if _has_answered(endpoint)
+        )
 
     answering_the_store = answering(from_store)
     return answering(from_all) - answering_the_store if answering_the_store else NONE
 
 
-def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
+def _find_recorded_service_nodes(site: Site, redirected: frozenset[str]) -> frozenset[str]:
     """Return the nodes that clients were led to last: those of a recovery that was opened, else of production."""
     production = site.production()
     for cluster in site.clusters.values():
@@ -141,15 +147,15 @@ def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
     return production.members - site.nodes_without(production.cluster)
 
 
-def _is_connected(endpoint: Endpoint) -> bool:
+def _is_connected(endpoint: ReportedEndpoint) -> bool:
     return any(answer["connected"] for answer in endpoint["answers"].values())
 
 
-def _has_answered(endpoint: Endpoint) -> bool:
+def _has_answered(endpoint: ReportedEndpoint) -> bool:
     return any(answer["connected"] or answer["failure"] == "refused" for answer in endpoint["answers"].values())
 
 
-def _may_serve(endpoint: Endpoint) -> bool:
+def _may_serve(endpoint: ReportedEndpoint) -> bool:
     """Return whether an endpoint serves requests, or hides that behind a certificate that is not trusted."""
     answers = endpoint["answers"].values()
     return endpoint["state"] in READS or any(

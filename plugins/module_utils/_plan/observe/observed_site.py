@@ -12,29 +12,35 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import Reason, passed_on
+from ..._base.reasons import Reason, read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import FoldedLog
-from ..._store.backups.backup_time import Taken
+from ..._store.backups.backup_time import BackupTime
 from ..facts import move_record
-from ..facts.backup_requests import contents
-from ..site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Backup, Cluster, Node, Site, Stage, Store
+from ..facts.backup_requests import index_backup_digests
+from ..site import CONFIG, NEVER, UNKNOWN_CLUSTER, Backup, Cluster, Node, ProductionGeneration, Site, Stage, Store
 from . import observed_appliance
-from .host_reports import NodeReport, Reports, Result, endpoints_in, marker_of
-from .node_identities import Host, Identities, reported_release
-from .observed_backups import NO_TIMES, Times, delivery_problems, stored, unshipped
-from .observed_cluster import NO_RUN, ObservedCluster, Sources, ThisRun
-from .observed_service import ServiceName, responding, silent_to
+from .host_reports import ModuleReports, NodeReport, Result, list_reported_endpoints, read_cluster_marker
+from .node_identities import InventoryHost, NodeIdentities, read_reported_release
+from .observed_backups import (
+    NO_TIMES,
+    TimeSettings,
+    read_delivery_problems,
+    read_stored_backups,
+    read_unshipped_backups,
+)
+from .observed_cluster import NO_RUN, ObservationSources, ObservedCluster, RunIdentity
+from .observed_service import ObservedServiceName, find_nodes_silent_to_store, find_responding_nodes
 
 
-def observed(
-    hosts: t.Iterable[Host],
-    reports: Reports,
+def build_observed_site(
+    hosts: t.Iterable[InventoryHost],
+    reports: ModuleReports,
     store: str = "",
     unset: t.Iterable[str] = (),
-    times: Times = NO_TIMES,
+    times: TimeSettings = NO_TIMES,
     production: t.Iterable[Result] = (),
-    this_run: ThisRun = NO_RUN,
+    this_run: RunIdentity = NO_RUN,
 ) -> Site:
     """Return the observation.
 
@@ -43,27 +49,34 @@ def observed(
     :param unset: variables without a value
     :param production: endpoints that people list as nodes of production, each with its ``name`` or ``address``
     """
-    return _Observer(tuple(hosts), reports, store, times, this_run).site(frozenset(unset), production)
+    return _SiteBuilder(tuple(hosts), reports, store, times, this_run).site(frozenset(unset), production)
 
 
-def remembered(folded: FoldedLog, backups: t.Iterable[Result], times: Times = NO_TIMES) -> Site:
+def build_site_from_store(folded: FoldedLog, backups: t.Iterable[Result], times: TimeSettings = NO_TIMES) -> Site:
     """Return what the store knows while no host is asked.
 
     :param folded: the state of its event log
     :param backups: as ``backup_info`` returns them
     """
-    reports = Reports(
+    reports = ModuleReports(
         cluster_info={},
         backup_ship={},
         health_info={},
         ledger={"": {"folded": folded}},
         backup_info={"": {"backups": list(backups)}},
     )
-    return observed((), reports, times=times)
+    return build_observed_site((), reports, times=times)
 
 
-class _Observer:
-    def __init__(self, hosts: tuple[Host, ...], reports: Reports, store: str, times: Times, this_run: ThisRun) -> None:
+class _SiteBuilder:
+    def __init__(
+        self,
+        hosts: tuple[InventoryHost, ...],
+        reports: ModuleReports,
+        store: str,
+        times: TimeSettings,
+        this_run: RunIdentity,
+    ) -> None:
         self._hosts = hosts
         self._reports = reports
         self._store_host = store
@@ -74,18 +87,18 @@ class _Observer:
         ledger = reports["ledger"].get(store) or {}
         catalogue = reports["backup_info"].get(store, {}).get("backups") or ()
         self._log = EventLog(ledger.get("folded"))
-        self._known = Identities(hosts, of_nodes, self._log)
-        self._cluster_on = {host: _cluster_on(host, report) for host, report in of_nodes.items()}
+        self._known = NodeIdentities(hosts, of_nodes, self._log)
+        self._cluster_on = {host: _read_cluster_name(host, report) for host, report in of_nodes.items()}
         accepted = [record for record in self._log.generations if record["accepted"]]
-        self._sources = Sources(
+        self._sources = ObservationSources(
             reports=of_nodes,
             known=self._known,
             log=self._log,
             ledger=ledger,
             generations={str(record["fingerprint"]): int(record["generation"]) for record in accepted},
-            endpoints=endpoints_in(reports),
-            backups=stored(catalogue, self._log, self._known, times),
-            contents=contents(catalogue),
+            endpoints=list_reported_endpoints(reports),
+            backups=read_stored_backups(catalogue, self._log, self._known, times),
+            contents=index_backup_digests(catalogue),
             copies=reports.get("cluster_copies", {}).get("", {}).get("copies") or {},
             times=times,
             this_run=this_run,
@@ -102,33 +115,33 @@ class _Observer:
             in_other_store=tuple(self._list_other_store()),
             staged=tuple(self._staged(clusters)),
             # Nothing was ever shipped to a new store, which therefore cannot be compared with the deliveries.
-            unshipped=unshipped(deliveries, self._log, self._known) if self._log.production else (),
+            unshipped=read_unshipped_backups(deliveries, self._log, self._known) if self._log.production else (),
             silent=frozenset(host.name for host in self._hosts if host.name not in self._cluster_on),
             unset=unset | self._missing_files(),
-            delivery_problems=delivery_problems(deliveries),
+            delivery_problems=read_delivery_problems(deliveries),
             target_data_loss=self._sources.times.target_data_loss,
             prepare_every_days=max(1, round(self._sources.times.max_age / 86400)),
             canary_since=self._canary_since(),
             listed_as_production=frozenset(map(self._known.name, listed)),
         )
-        site = site._replace(move=move_record.read(self._log, site.production().cluster))
+        site = site._replace(move=move_record.read_recorded_move(self._log, site.production().cluster))
         site = site._replace(canary_problems=self._canary_problems(site))
-        service_name = ServiceName(self._sources.endpoints, self._canaries, self._known)
+        service_name = ObservedServiceName(self._sources.endpoints, self._canaries, self._known)
         of_store = self._reports["health_info"].get(self._store_host)
         from_store = of_store["endpoints"] if of_store else []
         firewalled = {node.name for node in site.nodes.values() if node.firewall == "holds"}
         site = site._replace(
-            reached_by_store=responding(from_store, self._known),
-            seen_isolated=silent_to(from_store, self._sources.endpoints, self._known) | firewalled,
+            reached_by_store=find_responding_nodes(from_store, self._known),
+            seen_isolated=find_nodes_silent_to_store(from_store, self._sources.endpoints, self._known) | firewalled,
         )
         return service_name.added_to(site, self._redirected())
 
     # -- hosts and clusters -------------------------------------------------------------------------------------------
-    def _node(self, host: Host) -> Node:
+    def _node(self, host: InventoryHost) -> Node:
         report = self._sources.reports[host.name]
-        name = self._known.of_host(host.name)
+        name = self._known.name_node_of_host(host.name)
         target = self._known.seal_target(name)
-        against_restore = _reasons(self._reports.get("restore", {}).get(host.name, {}))
+        against_restore = _read_reasons(self._reports.get("restore", {}).get(host.name, {}))
         return Node(
             name,
             target.machine,
@@ -140,27 +153,29 @@ class _Observer:
             free_bytes=report.get("free"),
             kept_copies=tuple(str(copy["path"]) for copy in report.get("kept_copies") or ()),
             identity_problems=host.identity_problems,
-            join_problems=_reasons(self._reports.get("cluster_join", {}).get(host.name, {})),
+            join_problems=_read_reasons(self._reports.get("cluster_join", {}).get(host.name, {})),
             restore_problems=tuple(reason for reason in against_restore if "SECRETS" in reason.code),
             command_problems=host.command_problems,
             config_path=host.config_path,
             requested_backup=str(report.get("requested") or ""),
             confused_with=self._known.confused.get(host.name, ""),
-            config_problems=observed_appliance.config_problems(
+            config_problems=observed_appliance.check_creation_config(
                 host, self._sources.reports, self._sources.endpoints, self._known
             ),
             state_files=tuple(report.get("state_files") or ()),
-            reports_release=bool(reported_release(report)),
+            reports_release=bool(read_reported_release(report)),
             is_joining=bool(report.get("joining")),
-            is_redirecting=bool(marker_of(report).get("redirecting")),
+            is_redirecting=bool(read_cluster_marker(report).get("redirecting")),
             uses_firewall=host.uses_firewall,
             firewall=report.get("firewall"),
-            configs=observed_appliance.configs(host, self._sources.reports, self._sources.endpoints, self._known),
+            configs=observed_appliance.read_node_configs(
+                host, self._sources.reports, self._sources.endpoints, self._known
+            ),
         )
 
     def _cluster(self, name: str) -> Cluster:
         reports = {host: report for host, report in self._sources.reports.items() if self._cluster_on[host] == name}
-        return ObservedCluster(name, reports, self._sources).described()
+        return ObservedCluster(name, reports, self._sources).build_cluster()
 
     def _missing_files(self) -> set[str]:
         """Return the config.yaml of the hosts that have looked for it in vain."""
@@ -169,7 +184,7 @@ class _Observer:
 
     def _redirected(self) -> frozenset[str]:
         """Return the clusters whose nodes have noted that clients were redirected to them."""
-        markers = {host: marker_of(report) for host, report in self._sources.reports.items()}
+        markers = {host: read_cluster_marker(report) for host, report in self._sources.reports.items()}
         opened = {self._cluster_on[host] for host, marker in markers.items() if marker.get("opened")}
         unfinished = {self._cluster_on[host] for host, marker in markers.items() if marker.get("redirecting")}
         return frozenset(opened - unfinished)
@@ -186,7 +201,9 @@ class _Observer:
             problem=self._sources.ledger.get("unwritable", ""),
             log_is_damaged=bool(self._sources.ledger.get("problems")),
             production=self._log.production or "",
-            recovery=Accepted(0, recovery, self._known.names(self._log.members(recovery))) if recovery else None,
+            recovery=ProductionGeneration(0, recovery, self._known.names(self._log.members(recovery)))
+            if recovery
+            else None,
             last_good_time=self._log.find_last_good_time(recovery),
             cannot_list_backups=has_backups and self._store_host not in self._reports["backup_info"],
         )
@@ -198,7 +215,7 @@ class _Observer:
         for host, result in self._reports["backup_info"].items():
             if host != self._store_host:
                 catalogue = [entry for entry in result.get("backups") or () if entry.get("cluster_id") == cluster_id]
-                there = stored(catalogue, self._log, self._known, self._sources.times)
+                there = read_stored_backups(catalogue, self._log, self._known, self._sources.times)
                 yield from (backup for backup in there if backup.content not in good_here)
 
     def _staged(self, clusters: t.Mapping[str, Cluster]) -> t.Iterator[Backup]:
@@ -210,7 +227,7 @@ class _Observer:
                 continue
             name = note["copy"]["id"]
             # The run that has copied it has found that it should open there.
-            target = frozenset({self._known.seal_target(self._known.of_host(host))})
+            target = frozenset({self._known.seal_target(self._known.name_node_of_host(host))})
             yield Backup(
                 number=int(name.partition("-")[0]),
                 cluster=note["cluster"],
@@ -218,12 +235,12 @@ class _Observer:
                 may_open_on=target,
                 verified=True,
                 content=self._sources.contents.get(name, name),
-                taken=Taken(*note["taken"]) if note["taken"] else None,
+                taken=BackupTime(*note["taken"]) if note["taken"] else None,
                 name=name,
                 staged_on=host,
             )
 
-    def _accepted(self, name: str, living: Cluster | None) -> Accepted:
+    def _accepted(self, name: str, living: Cluster | None) -> ProductionGeneration:
         """Return a cluster that became production as the store knows it. If it responds, its own labels count."""
         recorded = self._log.members() if name == self._log.production else self._log.generation(name).get("members")
         guests = self._sources.recorded_guests(name)
@@ -231,7 +248,7 @@ class _Observer:
             # An old copy of the store may have missed that a guest has become a permanent member.
             guests = (guests - living.permanent_members) | living.guests
         generation = living.generation if living else self._sources.generations[name]
-        return Accepted(generation, name, self._known.names(recorded or ()) - guests)
+        return ProductionGeneration(generation, name, self._known.names(recorded or ()) - guests)
 
     # -- the canary ---------------------------------------------------------------------------------------------------
     def _canary_since(self) -> str:
@@ -252,19 +269,19 @@ class _Observer:
             if not result.get("failed") or self._known.name(address) in with_other_keys:
                 continue
             if result["checked"] or result["wrote"]:
-                found += passed_on(result, "it cannot be written", "CANARY_NOT_WRITTEN", remedy)
+                found += read_failure_reasons(result, "it cannot be written", "CANARY_NOT_WRITTEN", remedy)
             elif self._known.knows(address):
-                found += passed_on(result, "it cannot be checked", "CANARY_NOT_PROVED", remedy)
+                found += read_failure_reasons(result, "it cannot be checked", "CANARY_NOT_PROVED", remedy)
         return tuple(found)
 
 
-def _cluster_on(host: str, report: NodeReport) -> str:
+def _read_cluster_name(host: str, report: NodeReport) -> str:
     """Return the cluster whose state is on a host. Data of an unknown one does not make an empty host."""
     if fingerprint := report.get("fingerprint"):
         return str(fingerprint)
     return "" if report["membership"] == "none" else f"{UNKNOWN_CLUSTER}{host}"
 
 
-def _reasons(result: Result) -> tuple[Reason, ...]:
+def _read_reasons(result: Result) -> tuple[Reason, ...]:
     """Return what a module has found in check mode."""
     return tuple(Reason.from_dict(reason) for reason in result.get("reasons") or ())

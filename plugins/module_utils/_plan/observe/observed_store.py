@@ -8,21 +8,25 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.parsers.json_documents import Problem
+from ..._base.parsers.json_documents import DocumentProblem
 from ..._cluster.event_log import EventLog
-from ..._store.backups.backup_status import Entry
-from ..._store.backups.node_compatibility import describe
-from ..._store.ledger.ledger_state import Folded
-from ..facts.backup_choice import needed_backups, newest_first
-from ..site import Accepted, Backup, SealTarget, Site, Store
-from .node_identities import Identities
-from .observed_backups import VERDICTS, Times, stored
+from ..._store.backups.backup_status import BackupEntry
+from ..._store.backups.node_compatibility import build_backup_result
+from ..._store.ledger.ledger_state import EventLogState
+from ..facts.backup_choice import list_backups_newest_first, list_needed_backups
+from ..site import Backup, ProductionGeneration, SealTarget, Site, Store
+from .node_identities import NodeIdentities
+from .observed_backups import VERDICTS, TimeSettings, read_stored_backups
 
-_NEWEST = Problem("NEWEST", "the newest that a recovery would try")
-_UNKNOWN = Problem("UNKNOWN_CLUSTER", "its cluster was never accepted as production: accept it, or release the backup")
+_NEWEST = DocumentProblem("NEWEST", "the newest that a recovery would try")
+_UNKNOWN = DocumentProblem(
+    "UNKNOWN_CLUSTER", "its cluster was never accepted as production: accept it, or release the backup"
+)
 
 
-def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[str, list[Problem]]:
+def list_reasons_to_keep(
+    entries: t.Sequence[BackupEntry], state: EventLogState, rotated_at: str
+) -> dict[str, list[DocumentProblem]]:
     """Return the reasons to keep backups, by their IDs.
 
     The planner is asked twice: about the store as a recovery would see it, and about the records alone, in case its
@@ -30,23 +34,29 @@ def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[s
 
     :param entries: oldest first; of equal backups, the best copy comes last
     """
-    site = for_recovery(entries, state, rotated_at)
-    known = {backup.name for backup in newest_first(site)}
+    site = build_site_for_recovery(entries, state, rotated_at)
+    known = {backup.name for backup in list_backups_newest_first(site)}
     found = {backup.name: [_UNKNOWN] for backup in site.backups if backup.name not in known}
-    found.update(_reasons(site))
+    found.update(_explain_needed_backups(site))
     released = {entry.id for entry in entries if entry.notes.released}
-    return {**{name: why for name, why in found.items() if name not in released}, **_reasons(as_recorded(entries))}
+    return {
+        **{name: why for name, why in found.items() if name not in released},
+        **_explain_needed_backups(build_site_from_manifests(entries)),
+    }
 
 
-def for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
-    """Return the site as a recovery would see it if only the store responded. ``entries``: as for :func:`needed`."""
+def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogState, rotated_at: str) -> Site:
+    """Return the site as a recovery would see it if only the store responded.
+
+    ``entries``: as for :func:`list_reasons_to_keep`.
+    """
     log = EventLog(state.as_dict())
     # Equal backups count as one, which is as old as the first of them.
     last_copy_first = sorted(entries, key=lambda entry: (entry.first, entry.id), reverse=True)
     first = {entry.content: entry for entry in last_copy_first}
     catalogue = [
         dict(
-            describe(entry.manifest, entry.pairs),
+            build_backup_result(entry.manifest, entry.pairs),
             **first[content].arrival,
             taken=first[content].taken,
             published=True,
@@ -56,13 +66,13 @@ def for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> 
         for content, entry in {entry.content: entry for entry in entries}.items()
         if content and entry.manifest
     ]
-    backups = stored(catalogue, log, Identities((), {}, log), Times(rotated_at))
+    backups = read_stored_backups(catalogue, log, NodeIdentities((), {}, log), TimeSettings(rotated_at))
     records = [record for record in state.generations if record["accepted"]]
-    accepted = tuple(Accepted(record["generation"], record["fingerprint"]) for record in records)
+    accepted = tuple(ProductionGeneration(record["generation"], record["fingerprint"]) for record in records)
     return Site({}, {}, Store(backups, accepted))
 
 
-def as_recorded(entries: t.Sequence[Entry]) -> Site:
+def build_site_from_manifests(entries: t.Sequence[BackupEntry]) -> Site:
     """Return a site where each backup opens on the nodes that its own manifest or event names."""
     backups = []
     for number, entry in enumerate(entries):
@@ -74,11 +84,15 @@ def as_recorded(entries: t.Sequence[Entry]) -> Site:
     return Site({}, {}, Store(tuple(backups)))
 
 
-def _reasons(site: Site) -> dict[str, list[Problem]]:
+def _explain_needed_backups(site: Site) -> dict[str, list[DocumentProblem]]:
     machines: dict[str, set[str]] = {}
-    for backup, target in needed_backups(site):
+    for backup, target in list_needed_backups(site):
         machines.setdefault(backup.name, set()).update([target.machine] if target else [])
     return {
-        name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can decrypt") if those else _NEWEST]
+        name: [
+            DocumentProblem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can decrypt")
+            if those
+            else _NEWEST
+        ]
         for name, those in machines.items()
     }

@@ -8,16 +8,22 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import alike
-from ..._base.output.playbook_commands import command
-from ..._base.output.rerun_offers import adding
-from ..facts.backup_choice import best, has_another_backup
-from ..facts.goal_facts import is_given_up, may_leave, sides
-from ..facts.newer_data import refuse_loss
+from ..._base.names import may_be_same_node
+from ..._base.output.playbook_commands import format_command
+from ..._base.output.rerun_offers import build_offer
+from ..facts.backup_choice import choose_best_backup, has_another_backup
+from ..facts.goal_facts import find_move_sides, is_given_up, may_leave
+from ..facts.newer_data import check_data_loss
 from ..facts.replica_count import ENOUGH
-from ..facts.site_facts import current_recovery, is_abandoned, replaced_by, serves_clients, was_taken_back
-from ..messages.remedies import Action, Remedy, in_words
-from ..plan_types import DELAY, Goal, Refusal, joined
+from ..facts.site_facts import (
+    find_current_recovery,
+    find_replaced_production,
+    is_abandoned,
+    serves_clients,
+    was_taken_back,
+)
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..plan_types import DELAY, Goal, Refusal, join_names
 from ..site import RECOVERING, Cluster, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import RESTORE
@@ -26,7 +32,7 @@ from ..steps.recovery_steps import RESTORE
 RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "save_former", "prune", "status"})
 
 
-def against_the_goal(goal: Goal, site: Site) -> list[Refusal]:
+def check_goal(goal: Goal, site: Site) -> list[Refusal]:
     """Return the reasons of the first rule that has any. Each rule relies on those before it."""
     rules = (
         hosts_respond,
@@ -50,33 +56,37 @@ def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     silent = named - site.nodes.keys()
     for host in sorted(silent):
         remedy = (
-            Remedy(Action.START_OR_LOSE, joined(silent)) if goal.kind == "move" else _without_host(host, goal, site)
+            Remedy(RemedyAction.START_OR_LOSE, join_names(silent))
+            if goal.kind == "move"
+            else _advise_on_silent_host(host, goal, site)
         )
         yield Refusal("NODE_UNREADABLE", host, f"{host} does not respond", remedy)
 
 
-def _without_host(host: str, goal: Goal, site: Site) -> Remedy:
+def _advise_on_silent_host(host: str, goal: Goal, site: Site) -> Remedy:
     """Return how to go on while a host of the goal is silent. A recovery may have a quorum on other hosts."""
-    recovery = current_recovery(site) if goal.kind == "open" else None
+    recovery = find_current_recovery(site) if goal.kind == "open" else None
     if recovery and recovery.has_quorum and host in recovery.members:
-        return Remedy(Action.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
+        return Remedy(RemedyAction.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
     if goal.is_failover:
-        return _without_dr_node(host, goal, site)
+        return _advise_on_silent_dr_node(host, goal, site)
     if goal.kind == "expand" and host == goal.host:
-        return Remedy(Action.START_STANDBY, host)
-    return Remedy(Action.START, host)
+        return Remedy(RemedyAction.START_STANDBY, host)
+    return Remedy(RemedyAction.START, host)
 
 
-def _without_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
+def _advise_on_silent_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
     """Return how a failover goes on whose host is silent. That may have been all there was of production."""
-    prepared = [name for name, node in site.nodes.items() if not node.cluster and best(site, node, goal.choice)]
+    prepared = [
+        name for name, node in site.nodes.items() if not node.cluster and choose_best_backup(site, node, goal.choice)
+    ]
     if prepared:
-        return Remedy(Action.START_OR_FAIL_OVER, host, prepared[0])
+        return Remedy(RemedyAction.START_OR_FAIL_OVER, host, prepared[0])
     production = site.production()
     has_replaced_another = production.generation > 1 and host in production.members
     if has_replaced_another and not site.production_cluster():
-        return Remedy(Action.START_OR_GO_BACK, host)
-    return Remedy(Action.START_STANDBY, host)
+        return Remedy(RemedyAction.START_OR_GO_BACK, host)
+    return Remedy(RemedyAction.START_STANDBY, host)
 
 
 def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -86,7 +96,9 @@ def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     cluster = site.cluster_on(goal.host)
     if not cluster or cluster.is_of_another_run:
         why = f"somebody else has wiped {goal.host} since this run restored a backup there"
-        remedy = in_words(f"find out who has, and whether a recovery is still needed: {command('cluster_status')}")
+        remedy = build_remedy(
+            f"find out who has, and whether a recovery is still needed: {format_command('cluster_status')}"
+        )
         yield Refusal("NODE_IN_USE", goal.host, why, remedy)
 
 
@@ -101,21 +113,21 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     accepted = cluster if cluster and cluster.purpose and cluster.generation else None
     if accepted and _can_give_way(goal, accepted, site):
         return
-    recoveries = hosts_of_recoveries(site, RECOVERING) or ([] if cluster else _hosts_of_taken_back(site))
+    recoveries = list_recovery_hosts(site, RECOVERING) or ([] if cluster else _list_taken_back_hosts(site))
     if recoveries and goal.host not in recoveries and not (cluster and cluster.stage is Stage.REHEARSAL):
         why = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
-        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(Action.ABORT_ON_SPARE, recoveries[0]))
+        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(RemedyAction.ABORT_ON_SPARE, recoveries[0]))
     elif accepted:
-        yield _is_no_recovery_any_more(goal.host, accepted, site)
+        yield _refuse_cancelling_approved(goal.host, accepted, site)
 
 
-def hosts_of_recoveries(site: Site, stages: t.Container[Stage] = (Stage.RESTORED,)) -> list[str]:
+def list_recovery_hosts(site: Site, stages: t.Container[Stage] = (Stage.RESTORED,)) -> list[str]:
     """Return the hosts that have a recovery that nobody has accepted, by default a restored one."""
     recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage in stages}
     return [host for host, node in site.nodes.items() if node.cluster in recoveries]
 
 
-def _hosts_of_taken_back(site: Site) -> list[str]:
+def _list_taken_back_hosts(site: Site) -> list[str]:
     """Return the hosts that still have an accepted recovery whose predecessor is production again."""
     taken_back = {cluster.name for cluster in site.clusters.values() if was_taken_back(cluster, site)}
     return [host for host, node in site.nodes.items() if node.cluster in taken_back]
@@ -124,22 +136,22 @@ def _hosts_of_taken_back(site: Site) -> list[str]:
 def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:
     """Return whether clients are not known to use an accepted recovery, and the cluster that it replaced runs."""
     is_used = bool(site.service & accepted.members) and not site.service_is_assumed
-    return not is_used and is_given_up(goal, accepted, site) and replaced_by(accepted, site) is not None
+    return not is_used and is_given_up(goal, accepted, site) and find_replaced_production(accepted, site) is not None
 
 
-def _is_no_recovery_any_more(host: str, accepted: Cluster, site: Site) -> Refusal:
+def _refuse_cancelling_approved(host: str, accepted: Cluster, site: Site) -> Refusal:
     if not site.is_production(accepted):
         why = f"the cluster on {host} is a former production, and no recovery any more"
-        action = Action.RETIRE
-    elif replaced_by(accepted, site):
+        action = RemedyAction.RETIRE
+    elif find_replaced_production(accepted, site):
         why = f"the cluster on {host} is production, and the service name points there"
-        action = Action.LEAD_AWAY
+        action = RemedyAction.LEAD_AWAY
     elif serves_clients(accepted, site):
         why = f"the cluster on {host} is production, and serves clients"
-        action = Action.LEAVE_IT
+        action = RemedyAction.LEAVE_IT
     else:
         why = f"the cluster on {host} is production, and the one that it replaced does not work"
-        action = Action.RESTORE_ANOTHER
+        action = RemedyAction.RESTORE_ANOTHER
     return Refusal("NOT_A_RECOVERY", host, why, Remedy(action, host))
 
 
@@ -156,7 +168,7 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if recovery.stage is Stage.RESTORED and production.purpose and responding and is_abandoned(recovery, site):
         hosts = ", ".join(sorted(production.up))
         why = f"the failover is already done: production runs on {hosts}"
-        yield Refusal("PRODUCTION_RESTORED", goal.host, why, Remedy(Action.ABORT_AS_TOO_LATE, goal.host, hosts))
+        yield Refusal("PRODUCTION_RESTORED", goal.host, why, Remedy(RemedyAction.ABORT_AS_TOO_LATE, goal.host, hosts))
 
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -167,7 +179,7 @@ def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     # People who ask for another backup are told what it takes to wipe the recovery.
     if goal.start_over or has_another_backup(recovery, goal.choice, site) or serves_clients(recovery, site):
         return
-    if refusal := refuse_loss(goal, goal.host, recovery, site):
+    if refusal := check_data_loss(goal, goal.host, recovery, site):
         yield refusal
 
 
@@ -175,13 +187,13 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """Clients use the cluster that became production last, if the goal relies on that."""
     if goal.kind not in RELY_ON_PRODUCTION and not goal.peer:
         return
-    remedy = _if_clients_are_elsewhere(site)
+    remedy = _advise_on_clients_elsewhere(site)
     production = site.production_with_quorum()
     if not remedy and production and not serves_clients(production, site):
         if goal.kind == "move":
-            remedy = in_words(f"point the service name to {joined(production.up)} only")
+            remedy = build_remedy(f"point the service name to {join_names(production.up)} only")
         elif goal.kind == "replace" and _may_be_any_cluster(goal, production):
-            remedy = Remedy(Action.FIND_CLIENTS)
+            remedy = Remedy(RemedyAction.FIND_CLIENTS)
     if remedy:
         why = "clients do not use the cluster that became production last"
         yield Refusal("CLIENTS_ELSEWHERE", "service", why, remedy)
@@ -189,37 +201,37 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 def _may_be_any_cluster(goal: Goal, production: Cluster) -> bool:
     """Return whether a cluster only counts as production because it responds: it has no record, and no broken node."""
-    has_the_broken_node = any(alike(member, goal.broken_node) for member in production.members)
+    has_the_broken_node = any(may_be_same_node(member, goal.broken_node) for member in production.members)
     return not production.generation and not has_the_broken_node and not goal.done
 
 
-def _if_clients_are_elsewhere(site: Site) -> Remedy | None:
+def _advise_on_clients_elsewhere(site: Site) -> Remedy | None:
     """Return how to go on if clients use another cluster than production, or may do so."""
     production = site.production()
-    if used := _host_of_the_cluster_in_use(site):
-        return None if site.nodes[used].cluster == production.cluster else Remedy(Action.DECLARE, used)
+    if used := _find_serving_host(site):
+        return None if site.nodes[used].cluster == production.cluster else Remedy(RemedyAction.DECLARE, used)
 
     # A failover can be interrupted after the new production was accepted, and before clients are led there.
     hosts = site.hosts_with(production.cluster)
     if any(site.nodes[host].isolated for host in hosts):
-        return Remedy(Action.OPEN, hosts[0])
+        return Remedy(RemedyAction.OPEN, hosts[0])
 
     # Behind a load balancer, people may have led clients to a recovery by hand.
     a_recovery_runs = any(cluster.has_quorum and cluster.stage is Stage.RESTORED for cluster in site.clusters.values())
     if site.service_answers and a_recovery_runs and not site.production_with_quorum():
-        return Remedy(Action.FIND_CLIENTS)
+        return Remedy(RemedyAction.FIND_CLIENTS)
 
     # Guests belong to production, but only a cluster with a quorum lists them.
     unlisted = set() if site.production_with_quorum() else {site.nodes[host].name for host in hosts}
     if site.service <= production.members | unlisted or not production.members:
         return None
     # A recovery that clients found and that does not work is no reason to leave them there.
-    if hosts and site.service <= _known_nodes(site):
-        return Remedy(Action.OPEN, hosts[0])
-    return Remedy(Action.FIND_CLIENTS, joined(site.service))
+    if hosts and site.service <= _list_known_nodes(site):
+        return Remedy(RemedyAction.OPEN, hosts[0])
+    return Remedy(RemedyAction.FIND_CLIENTS, join_names(site.service))
 
 
-def _host_of_the_cluster_in_use(site: Site) -> str:
+def _find_serving_host(site: Site) -> str:
     """Return a host of the cluster that clients use, if possible one that they reach. It is empty if there is none."""
     for host in sorted(site.nodes, key=lambda name: site.nodes[name].name not in site.service):
         cluster = site.cluster_on(host)
@@ -228,7 +240,7 @@ def _host_of_the_cluster_in_use(site: Site) -> str:
     return ""
 
 
-def _known_nodes(site: Site) -> set[str]:
+def _list_known_nodes(site: Site) -> set[str]:
     """Return the nodes that respond, and those that were members of any production."""
     responding = {node.name for node in site.nodes.values()}
     return responding.union(*(accepted.members for accepted in site.accepted()))
@@ -245,21 +257,21 @@ def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
             why = (
                 f"the inventory calls {host} like the member {node.confused_with}, and its address leads to {node.name}"
             )
-            yield Refusal("NAME_TAKEN", host, why, in_words(f"correct ansible_host or dsm_node_name of {host}"))
+            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"correct ansible_host or dsm_node_name of {host}"))
         elif production and node.name in production.up and node.cluster != production.name:
             why = f"{host} has the name {node.name}, like a member of production that is up"
-            yield Refusal("NAME_TAKEN", host, why, in_words(f"give {host} another host name"))
+            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"give {host} another host name"))
 
 
 def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A person has named each node that a move wipes, and three machines stay."""
-    leaving = sides(goal, site).leaving - goal.dead_nodes
+    leaving = find_move_sides(goal, site).leaving - goal.dead_nodes
     if not leaving:
         return
     staying = {site.nodes[host].name for host in goal.hosts}
-    wrongly_named = joined(node for node in staying if goal.may_leave and may_leave(goal, node, site))
-    not_named = joined(node for node in leaving if not may_leave(goal, node, site))
-    confirm = in_words(adding("write", dsm_confirm=joined(leaving)))
+    wrongly_named = join_names(node for node in staying if goal.may_leave and may_leave(goal, node, site))
+    not_named = join_names(node for node in leaving if not may_leave(goal, node, site))
+    confirm = build_remedy(build_offer("write", dsm_confirm=join_names(leaving)))
     if wrongly_named:
         yield Refusal(
             "CONFIRM_OTHER_HOST", "", f"dsm_confirm names {wrongly_named}, where production moves to", confirm
@@ -267,6 +279,6 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     elif not_named:
         yield Refusal("CONFIRM_MISSING", "", f"{not_named} would leave and be wiped, which is not confirmed", confirm)
     if len(staying) < ENOUGH:
-        why = f"production would only have {joined(staying)}, and needs three machines to survive the loss of one"
-        remedy = in_words("add hosts to the group that it moves to")
+        why = f"production would only have {join_names(staying)}, and needs three machines to survive the loss of one"
+        remedy = build_remedy("add hosts to the group that it moves to")
         yield Refusal("BELOW_MINIMUM", site.production().cluster, why, remedy, DELAY)

@@ -8,22 +8,22 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import command
-from ..messages.remedies import Action, Remedy, in_words
+from ..._base.output.playbook_commands import format_command
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DELAY, Goal, Refusal, Step
 from ..site import Site
-from .shared_refusals import found_by_module, untrusted_certificate
+from .shared_refusals import build_module_refusals, refuse_untrusted_certificate
 
 
 def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host has the serial number and the address that the inventory says."""
-    yield from found_by_module(step.host, site.nodes[step.host].identity_problems)
+    yield from build_module_refusals(step.host, site.nodes[step.host].identity_problems)
 
 
 def commands_are_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The commands of the step name no other host, and its task files can run. A command acts on the host it names."""
     problems = site.nodes[step.host].command_problems
-    yield from found_by_module(step.host, [reason for name, reason in problems if name in step.kind.needs])
+    yield from build_module_refusals(step.host, [reason for name, reason in problems if name in step.kind.needs])
 
 
 def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -33,7 +33,7 @@ def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     path = site.nodes[step.host].config_path
     why = f"{step.host} has no {path} that can be read. "
     why += f"The run can copy that of {step.source}, which may differ from production's"
-    yield Refusal("CONFIG_MISSING", step.host, why, Remedy(Action.PUT_CONFIG, step.host, path), DELAY)
+    yield Refusal("CONFIG_MISSING", step.host, why, Remedy(RemedyAction.PUT_CONFIG, step.host, path), DELAY)
 
 
 def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -42,10 +42,10 @@ def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Itera
         return
     production = site.production_cluster()
     if production and production.certificate_problem:
-        yield untrusted_certificate(production)
+        yield refuse_untrusted_certificate(production)
     else:
         why = f"production does not work, so that {step.host} may be needed"
-        yield Refusal("PRODUCTION_SILENT", step.host, why, Remedy(Action.FAIL_OVER, step.host))
+        yield Refusal("PRODUCTION_SILENT", step.host, why, Remedy(RemedyAction.FAIL_OVER, step.host))
 
 
 def can_be_spared_for_a_test(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -57,4 +57,6 @@ def can_be_spared_for_a_test(goal: Goal, step: Step, site: Site) -> t.Iterator[R
     if production and (production.has_quorum or production.certificate_problem or production.misfits):
         return
     why = f"nothing shows that production works, so that {step.host} may be needed"
-    yield Refusal("PRODUCTION_SILENT", step.host, why, in_words(f"find out why: {command('cluster_status')}"))
+    yield Refusal(
+        "PRODUCTION_SILENT", step.host, why, build_remedy(f"find out why: {format_command('cluster_status')}")
+    )

@@ -12,11 +12,11 @@ from ..._cluster import topology
 from ..._cluster.parsers import versions
 from ..._cluster.quorum import is_majority
 from ..._lifecycle.guards.membership_guards import NO_REMOVAL_WITHOUT_QUORUM
-from ..facts.goal_facts import sides
-from ..messages.remedies import Action, Remedy, in_words
-from ..plan_types import DELAY, Goal, Refusal, Step, joined
+from ..facts.goal_facts import find_move_sides
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..plan_types import DELAY, Goal, Refusal, Step, join_names
 from ..site import NONE, REHEARSAL, Cluster, Node, Site
-from .shared_refusals import bring_back, found_by_module, untrusted_certificate
+from .shared_refusals import advise_regaining_quorum, build_module_refusals, refuse_untrusted_certificate
 
 #: What module ``cluster_join`` says about a host that has a cluster. A plan wipes such a host first.
 _HAS_A_CLUSTER = ("LEFTOVER", "FOREIGN_MEMBER", "MEMBERSHIP_UNKNOWN")
@@ -29,87 +29,87 @@ def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         return
     if not step.cluster and goal.kind == "expand":
         why = "no recovery with a majority responds, so there is nothing to join"
-        yield Refusal("NO_HEALTHY_MEMBER", step.host, why, Remedy(Action.FAIL_OVER))
+        yield Refusal("NO_HEALTHY_MEMBER", step.host, why, Remedy(RemedyAction.FAIL_OVER))
     elif not step.cluster:
         why = "nothing that responds tells which cluster this is"
-        yield Refusal("CLUSTER_UNKNOWN", step.host, why, Remedy(Action.WAIT))
+        yield Refusal("CLUSTER_UNKNOWN", step.host, why, Remedy(RemedyAction.WAIT))
     elif goal.kind in ("move", "replace") and not (cluster and cluster.has_quorum):
         why = "production has no majority that responds"
-        yield Refusal("QUORUM_LOST", step.cluster, why, in_words(NO_REMOVAL_WITHOUT_QUORUM))
+        yield Refusal("QUORUM_LOST", step.cluster, why, build_remedy(NO_REMOVAL_WITHOUT_QUORUM))
     elif cluster and cluster.certificate_problem:
-        yield untrusted_certificate(cluster)
+        yield refuse_untrusted_certificate(cluster)
     elif step.cluster == site.production().cluster:
-        yield _production_has_no_quorum(cluster, site)
+        yield _refuse_production_without_quorum(cluster, site)
     else:
-        yield _other_cluster_has_no_quorum(step.cluster, cluster)
+        yield _refuse_other_without_quorum(step.cluster, cluster)
 
 
-def _other_cluster_has_no_quorum(name: str, cluster: Cluster | None) -> Refusal:
+def _refuse_other_without_quorum(name: str, cluster: Cluster | None) -> Refusal:
     """Return the refusal for a cluster that is not production. Once it has started, it may serve beside production."""
     if not cluster:
-        remedy = Remedy(Action.ABORT)
+        remedy = Remedy(RemedyAction.ABORT)
     elif cluster.missing:
-        remedy = Remedy(Action.START_APART, joined(cluster.missing))
+        remedy = Remedy(RemedyAction.START_APART, join_names(cluster.missing))
     else:
-        remedy = bring_back(cluster)
-    members = joined(cluster.members) if cluster else ""
-    return Refusal("NO_HEALTHY_MEMBER", name, _no_majority("the cluster", members, cluster), remedy)
+        remedy = advise_regaining_quorum(cluster)
+    members = join_names(cluster.members) if cluster else ""
+    return Refusal("NO_HEALTHY_MEMBER", name, _describe_lost_majority("the cluster", members, cluster), remedy)
 
 
-def _production_has_no_quorum(cluster: Cluster | None, site: Site) -> Refusal:
+def _refuse_production_without_quorum(cluster: Cluster | None, site: Site) -> Refusal:
     """Return what is known about a production without a quorum. ``cluster`` is None if none of its nodes responds."""
     production = site.production()
-    members = joined(production.members)
-    responding = joined(site.api_responds & production.members)
+    members = join_names(production.members)
+    responding = join_names(site.api_responds & production.members)
     if members and production.members <= site.nodes_without(production.cluster):
         why = f"production ({members}) was wiped"
-        remedy = Remedy(Action.FIND_CLIENTS)
+        remedy = Remedy(RemedyAction.FIND_CLIENTS)
     elif responding:
         why = f"{responding}: its API responds, and nothing tells which cluster that is"
-        remedy = Remedy(Action.FIND_CLIENTS, responding)
+        remedy = Remedy(RemedyAction.FIND_CLIENTS, responding)
     elif site.service_answers and not cluster:
         why = f"no node of production ({members or 'unknown'}) responds, but something does under the service name"
-        remedy = Remedy(Action.FIND_CLIENTS_OR_START, members)
+        remedy = Remedy(RemedyAction.FIND_CLIENTS_OR_START, members)
     else:
-        why = _no_majority("production", members, cluster)
-        remedy = bring_back(cluster) if cluster else Remedy(Action.START, members)
+        why = _describe_lost_majority("production", members, cluster)
+        remedy = advise_regaining_quorum(cluster) if cluster else Remedy(RemedyAction.START, members)
     return Refusal("NO_HEALTHY_MEMBER", production.cluster, why, remedy)
 
 
-def _no_majority(name: str, members: str, cluster: Cluster | None) -> str:
+def _describe_lost_majority(name: str, members: str, cluster: Cluster | None) -> str:
     can_read = " and can only read" if cluster and cluster.serves_reads else ""
     return f"{name} ({members or 'unknown'}) has no majority{can_read}"
 
 
 def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """No member of the cluster is down, unless people have given it up. DSM lets nobody join meanwhile."""
-    if down := _awaited_members(goal, step, site):
-        why = f"{joined(down)}: down in that cluster"
-        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, _bring_back_members(down, goal, site))
+    if down := _list_awaited_members(goal, step, site):
+        why = f"{join_names(down)}: down in that cluster"
+        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, _advise_on_down_members(down, goal, site))
 
 
-def _bring_back_members(down: frozenset[str], goal: Goal, site: Site) -> Remedy:
+def _advise_on_down_members(down: frozenset[str], goal: Goal, site: Site) -> Remedy:
     """Return what helps members that are down. Only those that do not respond need to be started."""
     responding = {host: node for host, node in site.nodes.items() if node.name in down}
     empty = [host for host, node in responding.items() if not node.cluster and not node.is_joining]
     if empty and goal.kind != "replace":
-        return Remedy(Action.REJOIN, empty[0])
+        return Remedy(RemedyAction.REJOIN, empty[0])
     if len(responding) >= len(down) and not empty:
-        return Remedy(Action.REPAIR_OR_LOSE, joined(down))
-    return Remedy(Action.START_OR_LOSE, joined(down))
+        return Remedy(RemedyAction.REPAIR_OR_LOSE, join_names(down))
+    return Remedy(RemedyAction.START_OR_LOSE, join_names(down))
 
 
-def _awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
+def _list_awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
     """Return the members that are down in a cluster with a quorum, and that a run waits for."""
     cluster = site.clusters.get(step.cluster)
     if not cluster or not cluster.has_quorum or cluster.certificate_problem:
         return NONE
     if goal.kind == "expand" and not goal.peer:
         return NONE  # A recovery that has lost a node needs another one all the more.
-    return _down(cluster, step, site) - goal.dead_nodes
+    return _list_down_members(cluster, step, site) - goal.dead_nodes
 
 
-def _down(cluster: Cluster, step: Step, site: Site) -> frozenset[str]:
+def _list_down_members(cluster: Cluster, step: Step, site: Site) -> frozenset[str]:
     """Return the members that are down. The host of a step that finishes its join is not up yet."""
     node = site.nodes.get(step.host)
     arriving = {node.name} if node and node.is_joining else NONE
@@ -119,22 +119,22 @@ def _down(cluster: Cluster, step: Step, site: Site) -> frozenset[str]:
 def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """While members are dead, the others are a majority even with a guest in the count. Else it could never leave."""
     cluster = site.clusters.get(step.cluster)
-    if not cluster or not cluster.has_quorum or cluster.certificate_problem or _awaited_members(goal, step, site):
+    if not cluster or not cluster.has_quorum or cluster.certificate_problem or _list_awaited_members(goal, step, site):
         return
-    dead = joined(_down(cluster, step, site))
+    dead = join_names(_list_down_members(cluster, step, site))
     guest = {site.nodes[step.host].name}
     if dead and not is_majority(len(cluster.up - guest), len(cluster.members | guest)):
         why = f"{dead}: down in production, which would depend on {step.host}, and could not remove it again"
-        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Remedy(Action.REPLACE, dead))
+        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Remedy(RemedyAction.REPLACE, dead))
 
 
 def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """No other node is joining or leaving. Two changes at once can lose data."""
     cluster = site.clusters.get(step.cluster)
-    changing = joined(cluster.changing - {site.nodes[step.host].name}) if cluster else ""
+    changing = join_names(cluster.changing - {site.nodes[step.host].name}) if cluster else ""
     if changing:
         why = f"{changing} is joining or leaving the cluster: another run works on it, or a run was interrupted"
-        yield Refusal("MEMBERSHIP_CHANGING", step.cluster, why, Remedy(Action.FINISH_OTHER_RUN, changing), DELAY)
+        yield Refusal("MEMBERSHIP_CHANGING", step.cluster, why, Remedy(RemedyAction.FINISH_OTHER_RUN, changing), DELAY)
 
 
 def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -145,13 +145,13 @@ def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     size = len(cluster.permanent_members)
     if size < goal.minimum_size:
         why = f"production has {size} of at least {goal.minimum_size} nodes, so {step.host} could not leave it again"
-        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(Action.EXPAND), DELAY)
+        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
 
 
 def host_can_join(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host has found nothing against a join. One that fails may leave it half-way."""
     problems = site.nodes[step.host].join_problems
-    yield from found_by_module(step.host, [reason for reason in problems if reason.code not in _HAS_A_CLUSTER])
+    yield from build_module_refusals(step.host, [reason for reason in problems if reason.code not in _HAS_A_CLUSTER])
 
 
 def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -159,14 +159,14 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     cluster = site.clusters.get(step.cluster)
     node = site.nodes[step.host]
     release = node.release
-    if not cluster or not cluster.release or versions.same(cluster.release, release):
+    if not cluster or not cluster.release or versions.is_same_release(cluster.release, release):
         return
     if release and node.reports_release:
         why = f"{step.host} has DSM {release}, and the cluster has {cluster.release}"
-        yield Refusal("VERSION", step.host, why, Remedy(Action.INSTALL, step.host, cluster.release))
+        yield Refusal("VERSION", step.host, why, Remedy(RemedyAction.INSTALL, step.host, cluster.release))
     elif _stays_in_production(goal, step, cluster, site) and not _was_seen_before_its_wipe(node, cluster, site):
         why = f"the DSM release of {step.host} is unknown, and the cluster has {cluster.release}"
-        yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(Action.SET, step.host, "dsm_version_argv"), DELAY)
+        yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_version_argv"), DELAY)
 
 
 def _stays_in_production(goal: Goal, step: Step, cluster: Cluster, site: Site) -> bool:
@@ -178,7 +178,9 @@ def _stays_in_production(goal: Goal, step: Step, cluster: Cluster, site: Site) -
 def _was_seen_before_its_wipe(node: Node, cluster: Cluster, site: Site) -> bool:
     """Return whether a machine had the release of the cluster when the move began. An empty one does not tell."""
     seen = site.move.machines if site.move else ()
-    return any(machine == node.machine and versions.same(cluster.release, release) for machine, release in seen)
+    return any(
+        machine == node.machine and versions.is_same_release(cluster.release, release) for machine, release in seen
+    )
 
 
 def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -189,10 +191,12 @@ def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     label = site.nodes[step.host].datacenter
     if label:
-        yield from found_by_module(step.host, topology.unusable([label]) + topology.spelling({label, *labels}))
+        yield from build_module_refusals(
+            step.host, topology.check_label_syntax([label]) + topology.check_label_case({label, *labels})
+        )
     else:
         why = f"the other nodes have data centre labels, and dsm_datacenter is not set for {step.host}"
-        yield Refusal("DATACENTER_MISSING", step.host, why, Remedy(Action.SET, step.host, "dsm_datacenter"))
+        yield Refusal("DATACENTER_MISSING", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_datacenter"))
 
 
 def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -202,15 +206,15 @@ def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     if cluster.purpose == REHEARSAL:
         why = f"{goal.peer} has the cluster of a rehearsal"
-        yield Refusal("NOT_RESTORED", goal.peer, why, Remedy(Action.FAIL_OVER, goal.peer))
+        yield Refusal("NOT_RESTORED", goal.peer, why, Remedy(RemedyAction.FAIL_OVER, goal.peer))
     elif site.nodes[goal.peer].name in cluster.guests:
         why = f"{goal.peer} is a member of production only until its preparation ends"
-        yield Refusal("NODE_IN_PRODUCTION", goal.peer, why, Remedy(Action.PREPARE, goal.peer))
+        yield Refusal("NODE_IN_PRODUCTION", goal.peer, why, Remedy(RemedyAction.PREPARE, goal.peer))
 
 
 def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store has a recent backup before the first join of a move. If that goes wrong, nothing else is left."""
-    members = sides(goal, site)
+    members = find_move_sides(goal, site)
     has_begun = goal.did(step.kind) or members.are_equal
     if not members.leaving or has_begun or not site.store:
         return
@@ -218,4 +222,4 @@ def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
         if backup.cluster == step.cluster and backup.verified and not backup.is_old and not backup.suspect:
             return
     why = "the store has no verified backup of production that is younger than dsm_target_data_loss"
-    yield Refusal("BACKUP_TOO_OLD", step.cluster, why, Remedy(Action.BACK_UP))
+    yield Refusal("BACKUP_TOO_OLD", step.cluster, why, Remedy(RemedyAction.BACK_UP))

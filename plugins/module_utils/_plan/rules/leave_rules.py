@@ -10,8 +10,8 @@ import typing as t
 
 from ..._cluster.quorum import is_majority, survives_removal
 from ..facts.replica_count import ENOUGH
-from ..messages.remedies import Action, Remedy
-from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, joined
+from ..messages.remedies import Remedy, RemedyAction
+from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, join_names
 from ..site import Site
 
 
@@ -19,7 +19,7 @@ def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
     """The service name leads to another node, too."""
     if site.service == {step.node}:
         why = f"the service name points to {step.node} only"
-        yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(Action.LEAD_TO_ANOTHER, step.node))
+        yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(RemedyAction.LEAD_TO_ANOTHER, step.node))
 
 
 def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -34,7 +34,7 @@ def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         why = f"{len(up)} of {size} members are up, which is no majority that could remove {step.node}"
     else:
         why = f"without {step.node}, {len(up)} of {len(remaining)} members would be up, which is no majority"
-    yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(Action.START, joined(remaining - up)))
+    yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(RemedyAction.START, join_names(remaining - up)))
 
 
 def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -43,7 +43,7 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     remaining = cluster.permanent_members - {step.node}
     if step.node in cluster.up - cluster.guests and len(remaining) < ENOUGH:
         why = f"{step.node} is up, and {len(remaining)} members are left without it"
-        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(Action.EXPAND), DELAY)
+        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
 
 
 def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -53,18 +53,18 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not copies:
         if step.node in cluster.up - cluster.guests:
             why = "the database does not tell which nodes have copies of the data"
-            yield Refusal("COPIES_UNKNOWN", cluster.name, why, Remedy(Action.ASK_DATABASE_AGAIN), DATA_LOSS)
+            yield Refusal("COPIES_UNKNOWN", cluster.name, why, Remedy(RemedyAction.ASK_DATABASE_AGAIN), DATA_LOSS)
         return
     remaining = cluster.up - {step.node}
     # A single node only depends on its guest if DSM adapts the number, which it then does again.
     if len(remaining) == 1 and step.node in cluster.guests:
         return
     for keyspace in copies.keyspaces:
-        living = copies.living(keyspace, remaining)
-        loses_a_copy = living < copies.living(keyspace, cluster.up)
+        living = copies.count_living_copies(keyspace, remaining)
+        loses_a_copy = living < copies.count_living_copies(keyspace, cluster.up)
         if loses_a_copy and living < keyspace.needed:
             why = (
                 f"without {step.node}, keyspace {keyspace.name} has {living} of the {keyspace.needed} copies that "
                 "clients need"
             )
-            yield Refusal("TOO_FEW_COPIES", step.node, why, Remedy(Action.CHANGE_COPIES), DATA_LOSS)
+            yield Refusal("TOO_FEW_COPIES", step.node, why, Remedy(RemedyAction.CHANGE_COPIES), DATA_LOSS)

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.rerun_offers import adding
+from ..._base.output.rerun_offers import build_offer
 from ..._cluster.parsers import versions
-from ..facts.backup_choice import best, may_try, why_not_on
-from ..facts.client_facts import why_in_use
+from ..facts.backup_choice import choose_best_backup, find_restore_obstacle, may_try_backup
+from ..facts.client_facts import find_sign_of_use
 from ..facts.site_facts import serves_clients
-from ..messages.remedies import Action, Remedy, in_words
-from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Step, joined
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, Node, Site, Stage
-from .shared_refusals import found_by_module, keep_restored_by_hand, untrusted_certificate
+from .shared_refusals import advise_keeping_manual_restore, build_module_refusals, refuse_untrusted_certificate
 from .store_rules import store_responds
 
 
@@ -29,10 +29,10 @@ def no_cluster_lists_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
             continue
         is_needed = cluster.has_quorum and (site.is_production(cluster) or serves_clients(cluster, site))
         if is_needed:
-            remedy = Remedy(Action.OTHER_HOST, step.host)
+            remedy = Remedy(RemedyAction.OTHER_HOST, step.host)
         else:
-            remedy = Remedy(Action.OTHER_HOST_OR_SWITCH_OFF, joined(others))
-        why = f"{joined(others)}: its cluster still lists {step.host} as a member"
+            remedy = Remedy(RemedyAction.OTHER_HOST_OR_SWITCH_OFF, join_names(others))
+        why = f"{join_names(others)}: its cluster still lists {step.host} as a member"
         yield Refusal("STILL_LISTED", step.host, why, remedy)
 
 
@@ -40,17 +40,19 @@ def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The run could see the cluster start, and enough of its hosts are up for that."""
     cluster = site.clusters[step.cluster]
     if cluster.certificate_problem:
-        yield untrusted_certificate(cluster)
+        yield refuse_untrusted_certificate(cluster)
     elif cluster.state == NO_MAJORITY:
         why = f"the recovery on {step.host} has no majority: {cluster.why}"
-        yield Refusal("NO_HEALTHY_MEMBER", cluster.name, why, Remedy(Action.START_OR_GIVE_UP, joined(cluster.missing)))
+        yield Refusal(
+            "NO_HEALTHY_MEMBER", cluster.name, why, Remedy(RemedyAction.START_OR_GIVE_UP, join_names(cluster.missing))
+        )
 
 
 def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """People have asked for a restore, and not only for opening a recovery that is there."""
     if not goal.may_restore:
         why = f"{step.host} has no recovery that clients could be redirected to"
-        yield Refusal("NOT_RESTORED", step.host, why, Remedy(Action.FAIL_OVER, step.host))
+        yield Refusal("NOT_RESTORED", step.host, why, Remedy(RemedyAction.FAIL_OVER, step.host))
 
 
 def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -58,19 +60,19 @@ def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     cluster = site.cluster_on(step.host)
     if not cluster or cluster.is_own:
         return
-    sign = why_in_use(cluster, site)
+    sign = find_sign_of_use(cluster, site)
     if cluster.stage is Stage.EMPTY and site.took_canary & cluster.members:
         sign = "it has production's data, which no run has put there"
     if sign:
         why = f"the restore would overwrite the cluster on {step.host}, and clients may use it: {sign}"
-        yield Refusal("WAS_OPENED", cluster.name, why, keep_restored_by_hand(step.host, cluster), DATA_LOSS)
+        yield Refusal("WAS_OPENED", cluster.name, why, advise_keeping_manual_restore(step.host, cluster), DATA_LOSS)
 
 
 def firewall_holds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The rules that isolate the host are in its firewall. Without them, production's keys would be served."""
     if site.nodes[step.host].firewall == "broken":
         why = f"the rules that isolate {step.host} are not in its firewall"
-        remedy = in_words(f"load them again, on {step.host}: sudo systemctl restart kmsops-isolation")
+        remedy = build_remedy(f"load them again, on {step.host}: sudo systemctl restart kmsops-isolation")
         yield Refusal("ISOLATION_UNPROVED", step.host, why, remedy, None if goal.kind == "rehearse" else OLDER_DATA)
 
 
@@ -78,83 +80,87 @@ def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     """No cluster responds that has replaced production already. A backup lacks what clients wrote to it."""
     if goal.kind != "fail_over" or not goal.inventory_is_outdated:
         return
-    responding = joined(site.api_responds & site.production().members)
+    responding = join_names(site.api_responds & site.production().members)
     if responding:
         why = f"production was restored already, and responds: {responding}"
-        yield Refusal("PRODUCTION_RESTORED", step.host, why, in_words("change the inventory"), OLDER_DATA)
+        yield Refusal("PRODUCTION_RESTORED", step.host, why, build_remedy("change the inventory"), OLDER_DATA)
 
 
 def backup_is_at_hand(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store responds, or has copied the backup of a failover to the host before it was lost."""
-    backup = site.backup_number(step.backup)
+    backup = site.find_numbered_backup(step.backup)
     is_on_the_host = goal.is_failover and backup is not None and backup.staged_on == step.host
     if not is_on_the_host:
         yield from store_responds(goal, step, site)
 
 
-def backup_should_open(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """By the records, the master key of the backup opens on the host. They can be wrong, so people may try anyway."""
     node = site.nodes[step.host]
     cluster = site.cluster_on(step.host)
     interrupted = cluster.restoring if cluster else ""
-    if step.backup is not None and (interrupted or best(site, node, goal.choice)):
+    if step.backup is not None and (interrupted or choose_best_backup(site, node, goal.choice)):
         return
     if step.backup is None and (site.store is None or site.store.cannot_list_backups):
         yield from store_responds(goal, step, site)
         return
     if interrupted:
         why = f"the restore of backup {interrupted} was begun on {step.host}, and this store does not have it"
-        remedy = Remedy(Action.START_OVER, step.host)
+        remedy = Remedy(RemedyAction.START_OVER, step.host)
     else:
-        why, remedy = _why_nothing_opens(goal, step, site)
+        why, remedy = _explain_no_usable_backup(goal, step, site)
     can_be_tried = step.backup is not None
     yield Refusal("NO_BACKUP", step.host, why, remedy, DELAY if can_be_tried else None)
 
 
-def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]:
+def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]:
     """Return why none of the backups that people allow should open on a host, and what helps."""
     host = step.host
     node = site.nodes[host]
-    named = site.backup_with(goal.choice.content)
+    named = site.find_backup_with(goal.choice.content)
     if named:
-        obstacle = why_not_on(named, node)
+        obstacle = find_restore_obstacle(named, node)
         why = f"backup {named.name} should not decrypt on {host}: {obstacle.why if obstacle else 'it was tried'}"
-        return why, Remedy(Action.EARLIER_BACKUP, host, named.taken_text)
+        return why, Remedy(RemedyAction.EARLIER_BACKUP, host, named.taken_text)
     if goal.choice.tried and step.backup is None:
         why = f"the master key of no backup that was tried decrypted on {host}"
-        was_prepared = _last_sealed_release(node, site) is not None
+        was_prepared = _find_last_sealed_release(node, site) is not None
         if was_prepared or _find_other_host(host, site):
-            return why, Remedy(Action.OTHER_HOST_OR_REPAIR, host)
-        return why, Remedy(Action.NO_MACHINE_LEFT)
+            return why, Remedy(RemedyAction.OTHER_HOST_OR_REPAIR, host)
+        return why, Remedy(RemedyAction.NO_MACHINE_LEFT)
     if not site.backups and not site.production_with_quorum():
-        return "the store has no backup", Remedy(Action.NO_STORE_LEFT)
+        return "the store has no backup", Remedy(RemedyAction.NO_STORE_LEFT)
     all_are_later = bool(site.backups) and not any(map(goal.choice.allows, site.backups))
     if goal.choice.before_time and all_are_later:
         oldest = site.backups[0]
         why = f"the oldest backup in the store, {oldest.name}, was taken at {oldest.taken_text} or later"
-        return why, in_words("choose a later time for dsm_backup_id, or the ID of that backup if it is good")
+        return why, build_remedy("choose a later time for dsm_backup_id, or the ID of that backup if it is good")
 
     why = f"no backup should decrypt on {host}"
-    remedy = Remedy(Action.OTHER_HOST, host)
-    sealed_release = _last_sealed_release(node, site)
+    remedy = Remedy(RemedyAction.OTHER_HOST, host)
+    sealed_release = _find_last_sealed_release(node, site)
     if sealed_release is None and site.backups:
         why += ", because the store has no record that this machine was prepared"
-    if sealed_release and versions.differ(sealed_release, node.release):
+    if sealed_release and versions.releases_differ(sealed_release, node.release):
         why += f" (VERSION): the key is sealed for DSM {sealed_release}, and {host} now runs {node.release}"
-        remedy = Remedy(Action.INSTALL, host, sealed_release)
+        remedy = Remedy(RemedyAction.INSTALL, host, sealed_release)
     production = site.production_with_quorum()
-    if production and not versions.differ(production.release, node.release):
-        remedy = Remedy(Action.PREPARE, host)
+    if production and not versions.releases_differ(production.release, node.release):
+        remedy = Remedy(RemedyAction.PREPARE, host)
     return why, remedy
 
 
 def _find_other_host(host: str, site: Site) -> str:
     """Return another empty host on which a backup should decrypt, or ""."""
-    empty = (name for name, node in site.nodes.items() if name != host and not node.cluster and best(site, node))
+    empty = (
+        name
+        for name, node in site.nodes.items()
+        if name != host and not node.cluster and choose_best_backup(site, node)
+    )
     return next(empty, "")
 
 
-def _last_sealed_release(node: Node, site: Site) -> str | None:
+def _find_last_sealed_release(node: Node, site: Site) -> str | None:
     """Return the release for which the master key was last sealed on the machine of a node, or None if it never was."""
     for backup in reversed(site.backups):
         releases = [target.release for target in backup.sealed_for if target.machine == node.machine]
@@ -174,29 +180,29 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not requested or goal.kind == "rehearse" or goal.choice.is_given or goes_on_with_it:
         return
     why = f"the last failover was asked for {requested}, and this run would restore the newest backup"
-    remedy = in_words(adding("to keep that choice, add", dsm_backup_id=requested))
+    remedy = build_remedy(build_offer("to keep that choice, add", dsm_backup_id=requested))
     yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA)
 
 
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The run has tried fewer backups than people allow. Each one takes a whole restore."""
-    backup = site.backup_number(step.backup)
+    backup = site.find_numbered_backup(step.backup)
     others_tried = len(goal.choice.tried - {step.backup})
-    if backup and not may_try(backup, site.nodes[step.host], others_tried, goal.max_tries):
+    if backup and not may_try_backup(backup, site.nodes[step.host], others_tried, goal.max_tries):
         why = f"no backup that was tried decrypts on {step.host}, and dsm_tries or dr_restore_tries allows no more"
-        yield Refusal("TOO_MANY_TRIES", step.host, why, in_words("to try older backups, raise that number"))
+        yield Refusal("TOO_MANY_TRIES", step.host, why, build_remedy("to try older backups, raise that number"))
 
 
 def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host has the secrets that the restore needs, and room for the backup. Otherwise it would stop half-way."""
     node = site.nodes[step.host]
-    yield from found_by_module(step.host, node.restore_problems)
-    backup = site.backup_number(step.backup)
+    yield from build_module_refusals(step.host, node.restore_problems)
+    backup = site.find_numbered_backup(step.backup)
     if backup and node.free_bytes is not None and node.free_bytes < backup.size:
         why = f"{step.host} has {node.free_bytes} bytes free, and the backup has {backup.size}"
         if node.kept_copies:
             why += f". Copies of wiped databases take space there, and you may move them: {', '.join(node.kept_copies)}"
-        yield Refusal("NO_SPACE", step.host, why, Remedy(Action.FREE_SPACE, step.host))
+        yield Refusal("NO_SPACE", step.host, why, Remedy(RemedyAction.FREE_SPACE, step.host))
 
 
 def host_has_restored(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -208,4 +214,4 @@ def host_has_restored(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     other_members = cluster.up - {site.nodes[step.host].name}
     if site.nodes[restorer].name in other_members:
         why = f"{step.host} has joined the recovery on {restorer}, whose keys are not checked yet"
-        yield Refusal("RESTORED_ELSEWHERE", step.host, why, Remedy(Action.FAIL_OVER, restorer))
+        yield Refusal("RESTORED_ELSEWHERE", step.host, why, Remedy(RemedyAction.FAIL_OVER, restorer))

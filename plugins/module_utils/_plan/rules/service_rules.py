@@ -8,16 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import command
-from ..facts.backup_choice import is_newer
-from ..facts.client_facts import Use, use_by_clients
-from ..facts.newer_data import refuse_loss
+from ..._base.output.playbook_commands import format_command
+from ..facts.backup_choice import is_newer_backup
+from ..facts.client_facts import ClientUse, judge_client_use
+from ..facts.newer_data import check_data_loss
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
-from ..messages.remedies import Action, Remedy, in_words
-from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, joined
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, join_names
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Cluster, Site, Stage
 from .host_rules import commands_are_for_the_host
-from .shared_refusals import use_another_store
+from .shared_refusals import advise_on_unusable_store
 
 # -- no second cluster serves ------------------------------------------------------------------------------------------
 
@@ -27,21 +27,23 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     cluster = site.cluster_on(step.host)
     if not cluster or serves_clients(cluster, site) or goal.kind == "abort":
         return
-    rivals = _nodes_of_other_productions(cluster, site)
-    responding = joined(site.api_responds & rivals)
+    rivals = _list_rival_nodes(cluster, site)
+    responding = join_names(site.api_responds & rivals)
     if responding:
         why = f"{responding}: a node of another production responds to the controller or to the store"
-        first = _before_switching_off(goal, step.host, site) if _may_work(site.api_responds & rivals, site) else ""
+        first = (
+            _advise_before_switching_off(goal, step.host, site) if _may_work(site.api_responds & rivals, site) else ""
+        )
         yield Refusal(
-            _code_for_rival(cluster, site), step.host, why, Remedy(Action.SWITCH_OFF, responding, first=first)
+            _choose_rival_code(cluster, site), step.host, why, Remedy(RemedyAction.SWITCH_OFF, responding, first=first)
         )
     elif site.served_elsewhere:
         why = "another cluster with production's keys serves clients through the service name"
-        first = _before_switching_off(goal, step.host, site)
-        yield Refusal("NOT_FENCED", "service", why, Remedy(Action.SWITCH_OFF_BEHIND, first=first))
+        first = _advise_before_switching_off(goal, step.host, site)
+        yield Refusal("NOT_FENCED", "service", why, Remedy(RemedyAction.SWITCH_OFF_BEHIND, first=first))
     # The person who declares production says which cluster clients use.
     if goal.kind != "declare":
-        yield _is_it_off(cluster, rivals, site)
+        yield _ask_if_production_is_off(cluster, rivals, site)
 
 
 def _may_work(nodes: frozenset[str], site: Site) -> bool:
@@ -50,10 +52,10 @@ def _may_work(nodes: frozenset[str], site: Site) -> bool:
     return bool(nodes & site.api_writes) or bool(nodes.difference(*without_majority))
 
 
-def _before_switching_off(goal: Goal, host: str, site: Site) -> str:
+def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
     """Return what people consider before they switch off a cluster that works. Their own run may be the mistake."""
     if not goal.is_failover:
-        return f"see which cluster clients use: {command('cluster_status')}. Only if it is not that one: "
+        return f"see which cluster clients use: {format_command('cluster_status')}. Only if it is not that one: "
     only_if = "Only if clients cannot use that cluster, or its data is corrupt: "
     cluster = site.cluster_on(host)
     is_only_planned = cluster is not None and cluster.name == PLANNED_CLUSTER
@@ -62,10 +64,10 @@ def _before_switching_off(goal: Goal, host: str, site: Site) -> str:
         return "to go back to the chosen backup, switch the old production off: "
     if is_only_planned and not goal.start_over:
         return f"if that cluster serves clients, stop here: no failover is needed. {only_if}"
-    return f"if that cluster serves clients, call this recovery off: {Remedy(Action.ABORT, host).text}. {only_if}"
+    return f"if that cluster serves clients, call this recovery off: {Remedy(RemedyAction.ABORT, host).text}. {only_if}"
 
 
-def _nodes_of_other_productions(cluster: Cluster, site: Site) -> frozenset[str]:
+def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:
     """Return the nodes outside of a cluster that the records or people list as production, or that clients use."""
     nodes = set(site.listed_as_production)
     for accepted in site.accepted():
@@ -77,7 +79,7 @@ def _nodes_of_other_productions(cluster: Cluster, site: Site) -> frozenset[str]:
     return frozenset(nodes - cluster.members)
 
 
-def _code_for_rival(cluster: Cluster, site: Site) -> str:
+def _choose_rival_code(cluster: Cluster, site: Site) -> str:
     """Return whether the production that responds is unknown to the store, an earlier recovery, or the first one."""
     recorded = site.store.accepted if site.store else ()
     is_recorded = any(site.api_responds & accepted.members for accepted in recorded)
@@ -90,9 +92,9 @@ def _code_for_rival(cluster: Cluster, site: Site) -> str:
     return "NOT_FENCED"
 
 
-def _is_it_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
+def _ask_if_production_is_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
     """Return the question that only a person can answer, because silence proves nothing."""
-    strangers = joined(site.service - rivals - cluster.members)
+    strangers = join_names(site.service - rivals - cluster.members)
     if strangers:
         about = "unknown"
         why = f"the service name points to {strangers}, and nothing tells which cluster that is"
@@ -102,7 +104,7 @@ def _is_it_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
         led_to = [other for other in others if site.service & (other.members - cluster.members)]
         about = next((other.cluster for other in (*led_to, *others)), "unknown")
         why = "no host here reaches production, which may serve clients elsewhere"
-    return Refusal("IS_IT_OFF", about, why, Remedy(Action.FIND_CLIENTS), OLDER_DATA)
+    return Refusal("IS_IT_OFF", about, why, Remedy(RemedyAction.FIND_CLIENTS), OLDER_DATA)
 
 
 def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -113,7 +115,7 @@ def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     is_known = site.served_elsewhere or bool(site.service & cluster.members)
     if not is_known:
         why = "something serves clients through the service name, and nothing tells which cluster that is"
-        yield Refusal("SERVICE_ANSWERS", "service", why, Remedy(Action.FIND_NODES_BEHIND), OLDER_DATA)
+        yield Refusal("SERVICE_ANSWERS", "service", why, Remedy(RemedyAction.FIND_NODES_BEHIND), OLDER_DATA)
 
 
 def service_name_is_free_while_isolated(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -131,14 +133,14 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     only_a_person_knows = cluster is not None and cluster.has_quorum and _may_be_used(cluster, site)
     why = f"nothing shows that clients use the cluster on {step.host}"
     risk: Risk | None = OLDER_DATA if only_a_person_knows else None
-    yield Refusal("CLIENTS_ELSEWHERE", step.host, why, Remedy(Action.OPEN, step.host), risk)
+    yield Refusal("CLIENTS_ELSEWHERE", step.host, why, Remedy(RemedyAction.OPEN, step.host), risk)
 
 
 def _may_be_used(cluster: Cluster, site: Site) -> bool:
     """Return whether clients use a cluster with data if its notes are outdated, or if a load balancer leads there."""
     if cluster.purpose and not cluster.restored:
         return False
-    if use_by_clients(cluster, site) is Use.YES:
+    if judge_client_use(cluster, site) is ClientUse.YES:
         return site.service <= cluster.members
     return site.is_balanced and not any_cluster_serves_clients(site)
 
@@ -152,7 +154,7 @@ def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if goal.kind != "open" or not cluster or cluster.stage not in NOT_RESTORED or site.took_canary & cluster.members:
         return
     why = f"nothing shows that {step.host} has production's data"
-    remedy = Remedy(Action.VOUCH_FOR_KEYS, step.host, "check dsm_api_key, and that the restore is complete")
+    remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, step.host, "check dsm_api_key, and that the restore is complete")
     yield Refusal("CANARY_NOT_PROVED", step.host, why, remedy, DATA_LOSS)
 
 
@@ -162,14 +164,14 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not cluster or site.is_production(cluster) or serves_clients(cluster, site) or goal.kind == "abort":
         return
     production = site.production().cluster
-    backup = site.backup_with(cluster.restored)
+    backup = site.find_backup_with(cluster.restored)
     if not backup or backup.cluster == production:
         return
     # A person who asks for an earlier backup knows that. But people restore a last backup to fetch keys from it.
     if goal.choice.is_given or (cluster.backup_was_chosen and not backup.is_last):
         return
     why = f"{step.host} has the data of a production that was replaced, and lacks what clients wrote to the later one"
-    yield Refusal("REPLACED_DATA", backup.cluster, why, Remedy(Action.OTHER_HOST, step.host), OLDER_DATA)
+    yield Refusal("REPLACED_DATA", backup.cluster, why, Remedy(RemedyAction.OTHER_HOST, step.host), OLDER_DATA)
 
 
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -177,12 +179,12 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     recovery = site.cluster_on(step.host)
     if not recovery or not _gets_clients(goal, recovery, site):
         return
-    if refusal := refuse_loss(goal, step.host, recovery, site):
+    if refusal := check_data_loss(goal, step.host, recovery, site):
         yield refusal
     is_chosen = bool(goal.choice.content) or (recovery.backup_was_chosen and not recovery.is_old)
     if site.store is None and not is_chosen:
         why = f"the store does not respond, and may have a newer backup than {step.host} has"
-        yield Refusal("STORE_UNREADABLE", step.host, why, use_another_store(site), OLDER_DATA)
+        yield Refusal("STORE_UNREADABLE", step.host, why, advise_on_unusable_store(site), OLDER_DATA)
 
 
 def _gets_clients(goal: Goal, cluster: Cluster, site: Site) -> bool:
@@ -207,11 +209,11 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         is_alternative = goal.is_failover and _has_backup_of_another(other, cluster, site)
         if other.replaces >= cluster.generation and not is_alternative:
             continue
-        store_has_both = bool(site.backup_with(cluster.restored) and site.backup_with(other.restored))
+        store_has_both = bool(site.find_backup_with(cluster.restored) and site.find_backup_with(other.restored))
         is_unknown = bool(cluster.restored) and not store_has_both
-        if is_unknown or is_newer(other.restored, cluster.restored, site):
+        if is_unknown or is_newer_backup(other.restored, cluster.restored, site):
             why = f"the recovery on {host} {'may have' if is_unknown else 'has'} newer data"
-            yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
+            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA)
 
 
 def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -226,12 +228,12 @@ def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
         is_seen_isolated = node.name in site.seen_isolated - site.reached_by_store
         if other.restored == cluster.restored and (other.was_opened or not is_seen_isolated):
             why = f"the recovery on {host} has the same backup, and clients can have written there"
-            yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
+            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA)
 
 
 def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> bool:
     """Return whether a recovery is known to have a backup that this cluster did not make."""
-    backup = site.backup_with(recovery.restored)
+    backup = site.find_backup_with(recovery.restored)
     return backup is not None and backup.cluster != cluster.name
 
 
@@ -262,15 +264,15 @@ def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     cluster = site.cluster_on(step.host)
     if not cluster or not cluster.copies:
         return
-    empty = joined(filter(cluster.copies.is_empty, step.nodes))
+    empty = join_names(filter(cluster.copies.is_empty, step.nodes))
     if empty:
         why = f"{empty}: a member without a copy of the data"
-        yield Refusal("TOO_FEW_COPIES", step.host, why, Remedy(Action.CHANGE_COPIES))
+        yield Refusal("TOO_FEW_COPIES", step.host, why, Remedy(RemedyAction.CHANGE_COPIES))
 
 
 def quorum_is_what_lacks(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The cluster lacks a quorum. Waiting does not help one that has it, and that clients do not reach."""
     cluster = site.clusters.get(step.cluster)
     if cluster and cluster.has_quorum:
-        remedy = in_words(f"point the service name, or its load balancer, to {joined(cluster.up)}")
+        remedy = build_remedy(f"point the service name, or its load balancer, to {join_names(cluster.up)}")
         yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name points to no node of production", remedy)

@@ -12,15 +12,15 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.rerun_offers import adding
-from ..._base.parsers.json_documents import utc_text
+from ..._base.output.rerun_offers import build_offer
+from ..._base.parsers.json_documents import format_utc_time
 from ..._base.reasons import Reason
 from ..._base.settings import unreadable_variables
 from ..facts import recovery_config
-from ..messages.remedies import Action, Remedy, in_words
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
-from .shared_refusals import found_by_module
+from .shared_refusals import build_module_refusals
 
 _BACKUP = "dsm_recovery_backup"
 #: What a restored cluster needs to make backups, besides that
@@ -29,7 +29,7 @@ BACKUP_VARIABLES = ("dsm_recovery_sources", "dsm_apply_config_argv")
 # -- variables and files -----------------------------------------------------------------------------------------------
 
 
-def lacking(step: Step, unset: frozenset[str]) -> list[str]:
+def list_missing_settings(step: Step, unset: frozenset[str]) -> list[str]:
     """Return what a step needs and does not have, everywhere or on its host."""
     return [name for name in step.kind.needs if name in unset or f"{name} on {step.subject}" in unset]
 
@@ -37,28 +37,28 @@ def lacking(step: Step, unset: frozenset[str]) -> list[str]:
 def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All that the step ``needs`` is there. Every step has this rule, because a run would stop half-way."""
     host = step.subject
-    yield from without_runner(step.kind.needs, site)
-    for name in lacking(step, site.unset):
-        if closed := _in_closed_vault(name, site):
+    yield from check_command_hosts(step.kind.needs, site)
+    for name in list_missing_settings(step, site.unset):
+        if closed := _check_closed_vault(name, site):
             yield closed
         elif name == "dsm_unisolate_argv" and goal.kind != "rehearse":
             why = f"{name} is not set, so {host} stays isolated from clients until a person lifts that"
-            yield Refusal("ISOLATION_STAYS", host, why, Remedy(Action.SET, host, name), DELAY)
+            yield Refusal("ISOLATION_STAYS", host, why, Remedy(RemedyAction.SET, host, name), DELAY)
         elif name == CONFIG:
             path = site.nodes[host].config_path
             why = f"{host} has no {path} that can be read, and the run needs it"
-            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.PUT_CONFIG, host, path))
+            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.PUT_CONFIG, host, path))
         elif name == "dsm_replication_steps":
             why = (
                 f"the keyspaces must have {step.copies} copies in data centre {step.datacenter}, and {name} is missing"
             )
-            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.CHANGE_COPIES))
+            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.CHANGE_COPIES))
         else:
             why = f"{name} is missing, and the run needs it"
-            yield Refusal("TEMPLATE_MISSING", name, why, _how_to_set(name, host, site))
+            yield Refusal("TEMPLATE_MISSING", name, why, _advise_on_missing_variable(name, host, site))
 
 
-def without_runner(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
+def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
     """Yield a refusal for each silent host that is to run the commands in these variables, or to use the canary."""
     for runner in site.silent_runners:
         if set(runner.runs).isdisjoint(needs):
@@ -69,43 +69,43 @@ def without_runner(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
             f"start {runner.host}. Or use another host that has the same commands, and that the isolation lets through "
             "to port 443 of the nodes: "
         )
-        other = adding("add", **{runner.variable: runner.substitute or "OTHER-HOST"})
-        yield Refusal("HOST_UNREACHABLE", runner.variable, why, in_words(words, other))
+        other = build_offer("add", **{runner.variable: runner.substitute or "OTHER-HOST"})
+        yield Refusal("HOST_UNREACHABLE", runner.variable, why, build_remedy(words, other))
 
 
-def _in_closed_vault(name: str, site: Site) -> Refusal | None:
+def _check_closed_vault(name: str, site: Site) -> Refusal | None:
     """Return the refusal for a variable that only lacks the password of its vault. It cannot be accepted."""
     reason = dict(site.unreadable).get(name)
-    if not reason or not unreadable_variables.asks_for_the_vault(reason.remedy):
+    if not reason or not unreadable_variables.has_vault_remedy(reason.remedy):
         return None
-    return Refusal(reason.code, name, reason.message, in_words(reason.remedy))
+    return Refusal(reason.code, name, reason.message, build_remedy(reason.remedy))
 
 
-def _how_to_set(name: str, host: str, site: Site) -> Remedy:
+def _advise_on_missing_variable(name: str, host: str, site: Site) -> Remedy:
     """Return what gives a variable a value. It may have one that refers to another variable."""
     reason = dict(site.unreadable).get(name)
-    return in_words(f"{reason.remedy}: {reason.message}") if reason else Remedy(Action.SET, host, name)
+    return build_remedy(f"{reason.remedy}: {reason.message}") if reason else Remedy(RemedyAction.SET, host, name)
 
 
 def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The config.yaml of the host can be used. A cluster that takes the service address may get clients too early."""
-    yield from found_by_module(step.host, site.nodes[step.host].config_problems)
+    yield from build_module_refusals(step.host, site.nodes[step.host].config_problems)
 
 
 def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The source has one virtual address, and the new one is free. In a disaster, people may take the file as it is."""
-    reason = recovery_config.objection(step.host, step.source, site)
+    reason = recovery_config.check_config_derivation(step.host, step.source, site)
     if reason and goal.is_failover:
         message = f"{reason.message}. If this is accepted, the cluster is created from the unchanged file"
         reason = Reason(reason.code, message, reason.remedy, hard=False)
-    yield from found_by_module(step.host, [reason] if reason else [])
+    yield from build_module_refusals(step.host, [reason] if reason else [])
 
 
 def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All members that have a config.yaml have the same. Otherwise an outdated one might replace the current one."""
-    if step.source != step.host and (reason := recovery_config.disagreement(site)):
+    if step.source != step.host and (reason := recovery_config.check_members_agree(site)):
         why = f"{reason.message}. The run can take that of {step.source}"
-        yield Refusal(reason.code, step.host, why, in_words(reason.remedy), DELAY)
+        yield Refusal(reason.code, step.host, why, build_remedy(reason.remedy), DELAY)
 
 
 # -- the backups of a restored cluster ---------------------------------------------------------------------------------
@@ -113,36 +113,44 @@ def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterato
 
 def backups_can_be_enabled(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The backup settings of the recovery are complete. Otherwise the run would fail after the redirection."""
-    yield from against_backups(step.host, site)
-    yield from found_by_module(_BACKUP, [reason for reason in site.recovery_backup_problems if not reason.hard])
+    yield from check_recovery_backups(step.host, site)
+    yield from build_module_refusals(_BACKUP, [reason for reason in site.recovery_backup_problems if not reason.hard])
 
 
-def against_backups(host: str, site: Site) -> list[Refusal]:
+def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
     """Return why a restored cluster can make no backups. Clients need not wait for them: a person can take that on."""
     result = "so the restored cluster would make no backups"
     found = [
-        _in_closed_vault(name, site)
-        or Refusal("TEMPLATE_MISSING", name, f"{name} is missing, {result}", _how_to_set(name, host, site), DELAY)
+        _check_closed_vault(name, site)
+        or Refusal(
+            "TEMPLATE_MISSING",
+            name,
+            f"{name} is missing, {result}",
+            _advise_on_missing_variable(name, host, site),
+            DELAY,
+        )
         for name in BACKUP_VARIABLES
         if name in site.unset
     ]
     for reason in site.recovery_backup_problems:
-        if unreadable_variables.asks_for_the_vault(reason.remedy):
-            found.append(Refusal(reason.code, _BACKUP, reason.message, in_words(reason.remedy)))
+        if unreadable_variables.has_vault_remedy(reason.remedy):
+            found.append(Refusal(reason.code, _BACKUP, reason.message, build_remedy(reason.remedy)))
         elif reason.hard:
-            found.append(Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", in_words(reason.remedy), DELAY))
+            found.append(
+                Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", build_remedy(reason.remedy), DELAY)
+            )
     return found
 
 
-def how_to_enable_backups(host: str, site: Site) -> str:
+def describe_enabling_backups(host: str, site: Site) -> str:
     """Return how a recovery gets the backups that were left out, or an empty text if its settings are complete."""
-    remedies = dict.fromkeys(refusal.remedy.text.rstrip(".") for refusal in against_backups(host, site))
-    return f"{'; '.join(remedies)}. Then: {Remedy(Action.OPEN, host).text}" if remedies else ""
+    remedies = dict.fromkeys(refusal.remedy.text.rstrip(".") for refusal in check_recovery_backups(host, site))
+    return f"{'; '.join(remedies)}. Then: {Remedy(RemedyAction.OPEN, host).text}" if remedies else ""
 
 
 def goes_without_backups(goal: Goal, site: Site) -> bool:
     """Return whether the backups of the recovery cannot be enabled, and a person has accepted that."""
-    refusals = against_backups(goal.host, site)
+    refusals = check_recovery_backups(goal.host, site)
     return bool(refusals) and all(refusal.is_accepted(goal.accept) for refusal in refusals)
 
 
@@ -151,42 +159,42 @@ def goes_without_backups(goal: Goal, site: Site) -> bool:
 
 def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """Production takes a canary value. A backup without one proves nothing, but a recovery does not wait for that."""
-    if goal.kind != "test_node" and (closed := _in_closed_vault(CANARY, site)):
+    if goal.kind != "test_node" and (closed := _check_closed_vault(CANARY, site)):
         yield closed
     if step.purpose != RECOVERY:
-        yield from found_by_module("the canary", site.canary_problems)
+        yield from build_module_refusals("the canary", site.canary_problems)
 
 
 def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The backup of a rehearsal is younger than the canary keys. Otherwise it would fail after the whole restore."""
-    backup = site.backup_number(step.backup)
+    backup = site.find_numbered_backup(step.backup)
     if goal.kind != "rehearse" or not backup or not backup.taken:
         return
-    if utc_text(backup.taken.latest) >= site.canary_since:
+    if format_utc_time(backup.taken.latest) >= site.canary_since:
         return
     made = "were never written" if site.canary_since == NEVER else f"were created at {site.canary_since}"
     why = f"the backup is from {backup.taken.text}, and the canary keys {made}"
-    yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, Remedy(Action.BACK_UP), DELAY)
+    yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, Remedy(RemedyAction.BACK_UP), DELAY)
 
 
 def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The canary shows that keys decrypt, and which cluster clients reach. Nothing else tells two of them apart."""
-    yield from without_runner([CANARY], site)
-    if closed := _in_closed_vault(CANARY, site):
+    yield from check_command_hosts([CANARY], site)
+    if closed := _check_closed_vault(CANARY, site):
         yield closed
     elif CANARY in site.unset:
         why = f"without {CANARY} it cannot be checked that keys decrypt, and which cluster clients reach"
         # A rehearsal that proves nothing is none.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
-        yield Refusal("CANARY_NOT_PROVED", CANARY, why, _how_to_set(CANARY, step.host, site), risk)
+        yield Refusal("CANARY_NOT_PROVED", CANARY, why, _advise_on_missing_variable(CANARY, step.host, site), risk)
     elif site.canary_problems and goal.is_failover:
-        seen = [f"{reason.code}: {_without_subject(reason.message)}" for reason in site.canary_problems]
+        seen = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
         why = f"the canary does not show that keys decrypt on {step.host}. {'; '.join(seen)}"
-        remedy = Remedy(Action.VOUCH_FOR_KEYS, step.host, site.canary_problems[0].remedy)
+        remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, step.host, site.canary_problems[0].remedy)
         yield Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA)
 
 
-def _without_subject(message: str) -> str:
+def _strip_subject(message: str) -> str:
     return message.partition(": ")[2] or message
 
 
@@ -198,24 +206,24 @@ def cluster_is_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
     A node may be needed so urgently that people take that risk.
     """
-    yield from _misfits(site.clusters.get(step.cluster), DELAY)
+    yield from _refuse_mismatches(site.clusters.get(step.cluster), DELAY)
 
 
 def guest_could_be_removed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The pods and the ring of production can be read. Otherwise no removal could follow, and the guest would stay."""
-    yield from _misfits(site.clusters.get(step.cluster), None)
+    yield from _refuse_mismatches(site.clusters.get(step.cluster), None)
 
 
 def own_cluster_will_be_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The pods and the ring of production can be read. ``test_dr_node`` would wait for its own cluster in vain."""
     if goal.kind == "test_node":
-        yield from _misfits(site.production_cluster(), DELAY)
+        yield from _refuse_mismatches(site.production_cluster(), DELAY)
 
 
-def _misfits(cluster: Cluster | None, risk: Risk | None) -> t.Iterator[Refusal]:
+def _refuse_mismatches(cluster: Cluster | None, risk: Risk | None) -> t.Iterator[Refusal]:
     if cluster:
         for reason in cluster.misfits:
-            yield Refusal(reason.code, cluster.name, reason.message, in_words(reason.remedy), risk)
+            yield Refusal(reason.code, cluster.name, reason.message, build_remedy(reason.remedy), risk)
 
 
 SETUP_RULES = frozenset(

@@ -9,61 +9,61 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.reasons import TYPED_LENGTH, Reason
-from ..facts.site_facts import all_members, can_serve_again
-from ..messages.remedies import Action, Remedy, in_words, of_a_module
-from ..plan_types import DELAY, Refusal, Risk, joined
+from ..facts.site_facts import can_serve_again, list_known_members
+from ..messages.remedies import Remedy, RemedyAction, build_module_remedy, build_remedy
+from ..plan_types import DELAY, Refusal, Risk, join_names
 from ..site import Cluster, Site
 
 
-def found_by_module(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Refusal]:
+def build_module_refusals(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Refusal]:
     """Yield what a module has found on a host, or about something else, as refusals."""
     for reason in reasons:
         risk: Risk | None = None if reason.hard else DELAY
-        yield Refusal(reason.code, subject, f"{subject}: {reason.message}", of_a_module(reason), risk)
+        yield Refusal(reason.code, subject, f"{subject}: {reason.message}", build_module_remedy(reason), risk)
 
 
-def untrusted_certificate(cluster: Cluster) -> Refusal:
+def refuse_untrusted_certificate(cluster: Cluster) -> Refusal:
     why = f"its members respond, but their API certificate is not trusted: {cluster.certificate_problem}"
-    return Refusal("API_CERTIFICATE", cluster.name, why, Remedy(Action.TRUST_CERTIFICATE))
+    return Refusal("API_CERTIFICATE", cluster.name, why, Remedy(RemedyAction.TRUST_CERTIFICATE))
 
 
-def keep_restored_by_hand(host: str, cluster: Cluster) -> Remedy:
-    return Remedy(Action.KEEP_RESTORED_BY_HAND, host, cluster.name[:TYPED_LENGTH])
+def advise_keeping_manual_restore(host: str, cluster: Cluster) -> Remedy:
+    return Remedy(RemedyAction.KEEP_RESTORED_BY_HAND, host, cluster.name[:TYPED_LENGTH])
 
 
-def bring_back(cluster: Cluster) -> Remedy:
+def advise_regaining_quorum(cluster: Cluster) -> Remedy:
     """Return what gives a cluster its quorum again."""
     if cluster.certificate_problem:
-        return Remedy(Action.TRUST_CERTIFICATE)
+        return Remedy(RemedyAction.TRUST_CERTIFICATE)
     if cluster.missing:
-        return Remedy(Action.START, joined(cluster.missing))
-    return Remedy(Action.CHECK_PODS, min(cluster.members, default=""))
+        return Remedy(RemedyAction.START, join_names(cluster.missing))
+    return Remedy(RemedyAction.CHECK_PODS, min(cluster.members, default=""))
 
 
-def bring_back_former(former: Cluster, site: Site) -> Remedy:
+def advise_starting_former_production(former: Cluster, site: Site) -> Remedy:
     """Return what gives a former production its quorum again, if enough of its nodes still have its data."""
-    members = all_members(former, site)
+    members = list_known_members(former, site)
     wiped = members & site.nodes_without(former.name)
     if not can_serve_again(former, site):
-        return in_words(f"{joined(wiped)} have lost its data, so only the vendor could still save it")
+        return build_remedy(f"{join_names(wiped)} have lost its data, so only the vendor could still save it")
     if former.certificate_problem:
-        return Remedy(Action.TRUST_CERTIFICATE)
-    return Remedy(Action.START_FORMER, joined(members - wiped - former.up) or "its other nodes")
+        return Remedy(RemedyAction.TRUST_CERTIFICATE)
+    return Remedy(RemedyAction.START_FORMER, join_names(members - wiped - former.up) or "its other nodes")
 
 
-def use_another_store(site: Site) -> Remedy:
+def advise_on_unusable_store(site: Site) -> Remedy:
     """Return what helps while the store cannot be used."""
     if site.second_store:
-        return Remedy(Action.OTHER_STORE, detail=site.second_store)
-    return Remedy(Action.REPAIR_STORE)
+        return Remedy(RemedyAction.OTHER_STORE, detail=site.second_store)
+    return Remedy(RemedyAction.REPAIR_STORE)
 
 
-def allow_last_backup(site: Site) -> Remedy:
+def advise_enabling_last_backup(site: Site) -> Remedy:
     """Return what has to be repaired so that a former production with a quorum can be saved."""
     if site.store is None:
-        return use_another_store(site)
+        return advise_on_unusable_store(site)
     if site.store.problem:
-        return Remedy(Action.FREE_SPACE, "store")
+        return Remedy(RemedyAction.FREE_SPACE, "store")
     if "dsm_backup_now_argv" in site.unset:
-        return Remedy(Action.SET, detail="dsm_backup_now_argv")
-    return in_words("check that the store can read dsm_former_sources, where that cluster delivers")
+        return Remedy(RemedyAction.SET, detail="dsm_backup_now_argv")
+    return build_remedy("check that the store can read dsm_former_sources, where that cluster delivers")

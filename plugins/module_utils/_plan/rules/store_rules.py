@@ -9,27 +9,32 @@ from __future__ import annotations
 import typing as t
 
 from ..facts.goal_facts import has_tried_last_backup
-from ..messages.remedies import Action, Remedy
+from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import OLDER_DATA, Goal, Refusal, Step
 from ..site import Site
 from .join_rules import cluster_has_quorum
-from .shared_refusals import allow_last_backup, bring_back_former, found_by_module, use_another_store
+from .shared_refusals import (
+    advise_enabling_last_backup,
+    advise_on_unusable_store,
+    advise_starting_former_production,
+    build_module_refusals,
+)
 
 
 def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store responds, and lists its backups. Without it, nobody knows who became production since."""
     if site.store is None:
-        yield Refusal("STORE_UNREADABLE", "store", "the store does not respond", use_another_store(site))
+        yield Refusal("STORE_UNREADABLE", "store", "the store does not respond", advise_on_unusable_store(site))
     elif site.store.cannot_list_backups:
         why = "the backups in the store cannot be listed"
-        yield Refusal("CATALOGUE_UNREADABLE", "store", why, use_another_store(site))
+        yield Refusal("CATALOGUE_UNREADABLE", "store", why, advise_on_unusable_store(site))
 
 
 def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store can be written. One that cannot looks like one without news."""
     if site.store and site.store.problem:
         why = f"the store: {site.store.problem}"
-        yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(Action.FREE_SPACE, "store"))
+        yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(RemedyAction.FREE_SPACE, "store"))
 
 
 def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -40,13 +45,15 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not name:
         why = "nothing that responds tells which cluster is production"
         is_lost = site.silent and not site.backups
-        yield Refusal("CLUSTER_UNKNOWN", "store", why, Remedy(Action.NO_STORE_LEFT if is_lost else Action.WAIT))
+        yield Refusal(
+            "CLUSTER_UNKNOWN", "store", why, Remedy(RemedyAction.NO_STORE_LEFT if is_lost else RemedyAction.WAIT)
+        )
         return
     # On the first day, production has no generation yet, and every store is new.
     is_first_day = name in site.clusters and not site.clusters[name].generation
     if not is_first_day:
         why = "the store does not know production: it is an old copy, or its disk is not mounted"
-        yield Refusal("OTHER_STORE", name, why, use_another_store(site), OLDER_DATA)
+        yield Refusal("OTHER_STORE", name, why, advise_on_unusable_store(site), OLDER_DATA)
 
 
 def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -55,7 +62,7 @@ def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[R
     if production and site.store and site.store.has_missed(production.name):
         why = "the store has missed that another cluster became production"
         host = site.hosts_with(production.name)[0]
-        yield Refusal("OTHER_STORE", production.name, why, Remedy(Action.DECLARE_TO_STORE, host))
+        yield Refusal("OTHER_STORE", production.name, why, Remedy(RemedyAction.DECLARE_TO_STORE, host))
     else:
         yield from store_is_current(goal, step, site)
 
@@ -77,10 +84,10 @@ def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
         # This run may have pinned the key since. If not, the transfer refuses that host, and ships from the others.
         problems = tuple(reason for reason in problems if reason.code != "HOST_KEY_CHANGED")
     if site.delivery_problems:
-        yield from found_by_module("the store", problems)
+        yield from build_module_refusals("the store", problems)
     elif site.unshipped is None:
         why = "the host that gets the backups does not respond"
-        yield Refusal("SOURCE_UNREACHABLE", "store", why, Remedy(Action.WAIT))
+        yield Refusal("SOURCE_UNREACHABLE", "store", why, Remedy(RemedyAction.WAIT))
 
 
 def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -89,7 +96,9 @@ def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[
     code = cluster.backup_config_problem if cluster else ""
     if code:
         fault = "was never applied" if code == "BACKUP_NOT_APPLIED" else "has no backup destination"
-        yield Refusal(code, step.cluster, f"the config.yaml of production {fault}", Remedy(Action.CONFIGURE_BACKUP))
+        yield Refusal(
+            code, step.cluster, f"the config.yaml of production {fault}", Remedy(RemedyAction.CONFIGURE_BACKUP)
+        )
 
 
 def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -97,9 +106,9 @@ def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iter
     former = site.clusters.get(step.cluster)
     if not former:
         why = "no host of a former production responds"
-        yield Refusal("NO_FORMER_PRODUCTION", "", why, Remedy(Action.START_FORMER, "its nodes"))
+        yield Refusal("NO_FORMER_PRODUCTION", "", why, Remedy(RemedyAction.START_FORMER, "its nodes"))
     elif not former.has_quorum:
         why = f"the former production has no majority for a last backup: {former.why}"
-        yield Refusal("NO_HEALTHY_MEMBER", former.name, why, bring_back_former(former, site))
+        yield Refusal("NO_HEALTHY_MEMBER", former.name, why, advise_starting_former_production(former, site))
     elif has_tried_last_backup(goal, former):
-        yield Refusal("WRITES_MISSING", former.name, "its last backup has failed", allow_last_backup(site))
+        yield Refusal("WRITES_MISSING", former.name, "its last backup has failed", advise_enabling_last_backup(site))

@@ -2,15 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the declarations of steps are made of: changed copies of a site, and words for a step without effect. Pure."""
+"""Helpers for declaring steps: changed copies of a site, and the refusal after a step without effect. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..messages.remedies import in_words
+from ..messages.remedies import build_remedy
 from ..plan_types import Refusal, Step
-from ..site import Accepted, Backup, Cluster, Node, Site
+from ..site import Backup, Cluster, Node, ProductionGeneration, Site
 
 #: What people check if a step has had no effect
 CHECK_DISK = "check that /var/lib/kmsops on {subject} can be written"
@@ -18,12 +18,12 @@ CHECK_STORE = "check the disk and the event log of the store"
 CHECK_DELIVERY = "check that DSM delivers its backups to the place from which the store pulls them"
 
 
-def expecting(expected: str, but: str, remedy: str) -> t.Callable[[Step, Site], Refusal]:
+def build_no_progress_refusal(expected: str, but: str, remedy: str) -> t.Callable[[Step, Site], Refusal]:
     """Return the ``no_progress`` of a step. In the texts, ``{subject}`` is its host or node."""
 
     def no_progress(step: Step, site: Site) -> Refusal:
         why = f"after the step '{step.summary(site)}', {expected.format(subject=step.subject)}, but {but}"
-        return Refusal("NO_PROGRESS", step.subject, why, in_words(remedy.format(subject=step.subject)), step=step)
+        return Refusal("NO_PROGRESS", step.subject, why, build_remedy(remedy.format(subject=step.subject)), step=step)
 
     return no_progress
 
@@ -33,24 +33,24 @@ def leaves_no_trace(step: Step, site: Site) -> Site:
     return site
 
 
-def with_node(site: Site, changed: Node) -> Site:
+def update_site_node(site: Site, changed: Node) -> Site:
     """Return a site where a node has changed, under all its names in the inventory."""
     nodes = {host: changed if node.name == changed.name else node for host, node in site.nodes.items()}
     return site._replace(nodes=nodes)
 
 
-def with_cluster(site: Site, changed: Cluster) -> Site:
+def update_site_cluster(site: Site, changed: Cluster) -> Site:
     return site._replace(clusters={**site.clusters, changed.name: changed})
 
 
-def with_backups(site: Site, backups: t.Iterable[Backup]) -> Site:
+def update_site_backups(site: Site, backups: t.Iterable[Backup]) -> Site:
     """Return a site whose store has these backups."""
     if not site.store:
         return site
     return site._replace(store=site.store._replace(backups=tuple(backups)))
 
 
-def with_accepted(site: Site, production: Accepted) -> Site:
+def update_site_production(site: Site, production: ProductionGeneration) -> Site:
     """Return a site whose store has recorded a production."""
     if not site.store:
         return site

@@ -14,7 +14,7 @@ from .host_steps import ISOLATE
 from .recovery_steps import RESTORE
 
 
-class Copy(t.NamedTuple):
+class BackupCopyStep(t.NamedTuple):
     """The copy that a restore needs."""
 
     restore: Step
@@ -26,10 +26,10 @@ class Copy(t.NamedTuple):
         return f"copy the backup to {self.restore.host}"
 
 
-def find_copy(steps: t.Sequence[Step], site: Site) -> Copy | None:
+def find_backup_copy_step(steps: t.Sequence[Step], site: Site) -> BackupCopyStep | None:
     """Return the copy among these steps. It precedes the isolation, because the store may not reach the host then."""
     restore = next((step for step in steps if step.kind is RESTORE), None)
-    backup = site.backup_number(restore.backup) if restore else None
+    backup = site.find_numbered_backup(restore.backup) if restore else None
     if not restore or not backup or backup.staged_on:
         return None
-    return Copy(restore, next(index for index, step in enumerate(steps) if step.kind in (ISOLATE, RESTORE)))
+    return BackupCopyStep(restore, next(index for index, step in enumerate(steps) if step.kind in (ISOLATE, RESTORE)))

@@ -7,22 +7,28 @@
 from __future__ import annotations
 
 from ..._lifecycle.survey import config_outline
-from ..plan_types import Observe, Refusal, Step, StepKind
+from ..plan_types import ObservationScope, Refusal, Step, StepKind
 from ..rules import host_rules, service_rules, setup_rules, wipe_rules
 from ..site import CONFIG, Site
-from .common import CHECK_DISK, expecting, leaves_no_trace, with_node
+from .common import CHECK_DISK, build_no_progress_refusal, leaves_no_trace, update_site_node
 
 
-def _isolated(step: Step, site: Site) -> Site:
+def _predict_isolation(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
-    return with_node(site, node._replace(isolated=True, firewall="holds" if node.uses_firewall else node.firewall))
+    return update_site_node(
+        site, node._replace(isolated=True, firewall="holds" if node.uses_firewall else node.firewall)
+    )
 
 
-def _is_not_isolated(step: Step, site: Site) -> Refusal:
+def _refuse_failed_isolation(step: Step, site: Site) -> Refusal:
     if site.nodes[step.host].firewall:
         remedy = "see what removes them: journalctl -u kmsops-isolation on {subject}"
-        return expecting("the firewall of {subject} should have our rules", "it has not", remedy)(step, site)
-    return expecting("{subject} should have a note that it is isolated", "it has none", CHECK_DISK)(step, site)
+        return build_no_progress_refusal("the firewall of {subject} should have our rules", "it has not", remedy)(
+            step, site
+        )
+    return build_no_progress_refusal("{subject} should have a note that it is isolated", "it has none", CHECK_DISK)(
+        step, site
+    )
 
 
 ISOLATE = StepKind(
@@ -34,15 +40,15 @@ ISOLATE = StepKind(
         host_rules.can_be_spared_for_a_rehearsal,
     ),
     needs=("dsm_isolate_argv",),
-    observe_before=Observe.NOTHING,
-    effect=_isolated,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_isolation,
     changes_backups=False,
-    no_progress=_is_not_isolated,
+    no_progress=_refuse_failed_isolation,
 )
 
 
-def _isolation_lifted(step: Step, site: Site) -> Site:
-    return with_node(site, site.nodes[step.host]._replace(isolated=False, firewall=None))
+def _predict_lifted_isolation(step: Step, site: Site) -> Site:
+    return update_site_node(site, site.nodes[step.host]._replace(isolated=False, firewall=None))
 
 
 LIFT_ISOLATION = StepKind(
@@ -54,19 +60,19 @@ LIFT_ISOLATION = StepKind(
         *service_rules.BEFORE_CLIENTS_COME,
     ),
     needs=("dsm_unisolate_argv",),
-    observe_before=Observe.NODES_AND_CLIENTS,
-    effect=_isolation_lifted,
+    observe_before=ObservationScope.NODES_AND_CLIENTS,
+    effect=_predict_lifted_isolation,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should no longer have a note that it is isolated", but="it has one", remedy=CHECK_DISK
     ),
 )
 
 
-def _config_copied(step: Step, site: Site) -> Site:
+def _predict_config_copy(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     configs = node.configs._replace(of_node=site.nodes[step.source].configs.of_node)
-    site = with_node(site, node._replace(configs=configs))
+    site = update_site_node(site, node._replace(configs=configs))
     return site._replace(unset=site.unset - {f"{CONFIG} on {step.host}"})
 
 
@@ -75,20 +81,20 @@ COPY_CONFIG = StepKind(
     summary="copy config.yaml from {source} to {host}",
     rules=(host_rules.config_is_of_production,),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_config_copied,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_config_copy,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have a config.yaml", but="it has none", remedy="check dsm_config_path for {subject}"
     ),
 )
 
 
-def _config_derived(step: Step, site: Site) -> Site:
+def _predict_derived_config(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     source = site.nodes[step.source].configs.of_node
-    derived = config_outline.with_address(source, node.configs.to_replace(source), node.configs.address)
-    site = with_node(site, node._replace(configs=node.configs._replace(of_recovery=derived), config_problems=()))
+    derived = config_outline.replace_address(source, node.configs.find_address_to_replace(source), node.configs.address)
+    site = update_site_node(site, node._replace(configs=node.configs._replace(of_recovery=derived), config_problems=()))
     return site._replace(unset=site.unset - {f"{CONFIG} on {step.host}"})
 
 
@@ -97,10 +103,10 @@ DERIVE_CONFIG = StepKind(
     summary="make the config.yaml for a recovery on {host} from that of {source}",
     rules=(setup_rules.address_can_be_replaced, setup_rules.members_agree_on_the_config),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_config_derived,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_derived_config,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have production's config.yaml with dsm_appliance.recovery_address",
         but="it has another file, or none",
         remedy="check that nobody is editing production's file, and that the disk of {subject} has room",
@@ -112,16 +118,16 @@ INSPECT = StepKind(
     summary="look at {host}",
     rules=(),
     needs=(),
-    observe_before=Observe.NOTHING,
+    observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have been looked at", but="the run has no note of that", remedy="run test_dr_node again"
     ),
 )
 
 
-def _wiped(step: Step, site: Site) -> Site:
+def _predict_wipe(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     cluster = site.cluster_on(step.host)
     if cluster and cluster.up <= {node.name}:
@@ -129,7 +135,7 @@ def _wiped(step: Step, site: Site) -> Site:
     if site.service_is_assumed:
         site = site._replace(service=site.service - {node.name})
     site = site._replace(staged=tuple(backup for backup in site.staged if backup.staged_on != step.host))
-    return with_node(site, node._replace(cluster=""))
+    return update_site_node(site, node._replace(cluster=""))
 
 
 RESET = StepKind(
@@ -146,10 +152,10 @@ RESET = StepKind(
         wipe_rules.leaves_nothing_behind,
     ),
     needs=(),
-    observe_before=Observe.NODES_AND_CLIENTS,
-    effect=_wiped,
+    observe_before=ObservationScope.NODES_AND_CLIENTS,
+    effect=_predict_wipe,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should be empty",
         but="it still has a cluster",
         remedy="check which files are left in dsm_appliance.state_paths and dsm_appliance.database_path there",

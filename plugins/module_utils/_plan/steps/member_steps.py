@@ -6,16 +6,16 @@
 
 from __future__ import annotations
 
-from ..plan_types import Observe, Step, StepKind
+from ..plan_types import ObservationScope, Step, StepKind
 from ..rules import host_rules, join_rules, leave_rules, service_rules, setup_rules
 from ..site import Site
-from .common import CHECK_STORE, expecting, leaves_no_trace, with_cluster, with_node
+from .common import CHECK_STORE, build_no_progress_refusal, leaves_no_trace, update_site_cluster, update_site_node
 
 _CHECK_MEMBERS = "compare kubectl get nodes with nodetool status on a member"
 _CHECK_COPIES = "check that dsm_replication_steps change every keyspace"
 
 
-def _joined(step: Step, site: Site) -> Site:
+def _predict_join(step: Step, site: Site) -> Site:
     cluster = site.clusters.get(step.cluster)
     if not cluster:
         return site
@@ -30,7 +30,7 @@ def _joined(step: Step, site: Site) -> Site:
     # A join only succeeds with the release of the cluster.
     release = node.release if node.reports_release else cluster.release or node.release
     member = node._replace(cluster=cluster.name, release=release, is_joining=False)
-    return with_cluster(with_node(site, member), grown)
+    return update_site_cluster(update_site_node(site, member), grown)
 
 
 JOIN = StepKind(
@@ -49,19 +49,21 @@ JOIN = StepKind(
         join_rules.move_has_recent_backup,
     ),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_joined,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_join,
     changes_backups=False,
-    no_progress=expecting("{subject} should be a member", but="the cluster does not list it", remedy=_CHECK_MEMBERS),
+    no_progress=build_no_progress_refusal(
+        "{subject} should be a member", but="the cluster does not list it", remedy=_CHECK_MEMBERS
+    ),
 )
 
 
-def _joined_as_guest(step: Step, site: Site) -> Site:
-    site = _joined(step, site)
+def _predict_guest_join(step: Step, site: Site) -> Site:
+    site = _predict_join(step, site)
     cluster = site.clusters.get(step.cluster)
     if not cluster:
         return site
-    return with_cluster(site, cluster._replace(guests=cluster.guests | {site.nodes[step.host].name}))
+    return update_site_cluster(site, cluster._replace(guests=cluster.guests | {site.nodes[step.host].name}))
 
 
 JOIN_AS_GUEST = StepKind(
@@ -80,17 +82,17 @@ JOIN_AS_GUEST = StepKind(
         join_rules.has_label,
     ),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_joined_as_guest,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_guest_join,
     changes_backups=False,
     no_progress=JOIN.no_progress,
 )
 
 
-def _kept(step: Step, site: Site) -> Site:
+def _predict_kept_member(step: Step, site: Site) -> Site:
     cluster = site.clusters[step.cluster]
     kept = cluster._replace(guests=cluster.guests - {step.node}, unrecorded=cluster.unrecorded - {step.node})
-    return with_cluster(site, kept)
+    return update_site_cluster(site, kept)
 
 
 KEEP_MEMBER = StepKind(
@@ -98,14 +100,16 @@ KEEP_MEMBER = StepKind(
     summary="keep {node} as a member of the cluster",
     rules=(),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_kept,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_kept_member,
     changes_backups=False,
-    no_progress=expecting("{subject} should be recorded as a member that stays", but="it is not", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal(
+        "{subject} should be recorded as a member that stays", but="it is not", remedy=CHECK_STORE
+    ),
 )
 
 
-def _removed(step: Step, site: Site) -> Site:
+def _predict_removal(step: Step, site: Site) -> Site:
     cluster = site.clusters[step.cluster]
     gone = {step.node}
     smaller = cluster._replace(
@@ -115,7 +119,7 @@ def _removed(step: Step, site: Site) -> Site:
         listed=cluster.listed - gone,
         copies=cluster.copies and cluster.copies.without_member(step.node),
     )
-    return with_cluster(site._replace(service=site.service - gone), smaller)
+    return update_site_cluster(site._replace(service=site.service - gone), smaller)
 
 
 REMOVE = StepKind(
@@ -128,19 +132,19 @@ REMOVE = StepKind(
         leave_rules.copies_stay,
     ),
     needs=(),
-    observe_before=Observe.NODES_AND_CLIENTS,
-    effect=_removed,
+    observe_before=ObservationScope.NODES_AND_CLIENTS,
+    effect=_predict_removal,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have left the cluster", but="the cluster still lists it", remedy=_CHECK_MEMBERS
     ),
 )
 
 
-def _copies_changed(step: Step, site: Site) -> Site:
+def _predict_changed_copies(step: Step, site: Site) -> Site:
     production = site.clusters[site.production().cluster]
-    copies = production.copies and production.copies.naming(step.datacenter, step.copies, step.subject)
-    return with_cluster(site, production._replace(copies=copies))
+    copies = production.copies and production.copies.with_copy_count(step.datacenter, step.copies, step.subject)
+    return update_site_cluster(site, production._replace(copies=copies))
 
 
 RAISE_COPIES = StepKind(
@@ -148,10 +152,10 @@ RAISE_COPIES = StepKind(
     summary="raise the copies in data centre {datacenter} to {copies}, and let {node} fetch its data",
     rules=(),
     needs=("dsm_replication_steps",),
-    observe_before=Observe.NOTHING,
-    effect=_copies_changed,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_changed_copies,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have a copy of the data", but="the database lists none there", remedy=_CHECK_COPIES
     ),
 )
@@ -161,10 +165,10 @@ LOWER_COPIES = StepKind(
     summary="lower the copies in data centre {datacenter} to {copies}",
     rules=(),
     needs=("dsm_replication_steps",),
-    observe_before=Observe.NODES,
-    effect=_copies_changed,
+    observe_before=ObservationScope.NODES,
+    effect=_predict_changed_copies,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "the keyspaces should name fewer copies", but="they name as many as before", remedy=_CHECK_COPIES
     ),
 )
@@ -174,10 +178,12 @@ REPAIR = StepKind(
     summary="complete all copies with a full repair of the database",
     rules=(join_rules.cluster_has_quorum, join_rules.all_members_up),
     needs=(),
-    observe_before=Observe.NOTHING,
+    observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
-    no_progress=expecting("all copies should be complete", but="the run has no note of that", remedy=_CHECK_MEMBERS),
+    no_progress=build_no_progress_refusal(
+        "all copies should be complete", but="the run has no note of that", remedy=_CHECK_MEMBERS
+    ),
 )
 
 #: It is never carried out, and has no tasks. One of its rules always refuses, and says what people have to do.
@@ -186,8 +192,10 @@ AWAIT_QUORUM = StepKind(
     summary="wait until the cluster has a majority",
     rules=(join_rules.cluster_has_quorum, join_rules.all_members_up, service_rules.quorum_is_what_lacks),
     needs=(),
-    observe_before=Observe.NOTHING,
+    observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
-    no_progress=expecting("the cluster should have a majority", but="it has none", remedy=_CHECK_MEMBERS),
+    no_progress=build_no_progress_refusal(
+        "the cluster should have a majority", but="it has none", remedy=_CHECK_MEMBERS
+    ),
 )

@@ -6,18 +6,18 @@
 
 from __future__ import annotations
 
-from ..messages.remedies import Action, Remedy
-from ..plan_types import Observe, Refusal, Step, StepKind
+from ..messages.remedies import Remedy, RemedyAction
+from ..plan_types import ObservationScope, Refusal, Step, StepKind
 from ..rules import host_rules, recovery_rules, setup_rules, store_rules
 from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
-from .common import CHECK_DISK, expecting, with_backups, with_cluster, with_node
+from .common import CHECK_DISK, build_no_progress_refusal, update_site_backups, update_site_cluster, update_site_node
 
 
-def _created(step: Step, site: Site) -> Site:
+def _predict_creation(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     alone = frozenset({node.name})
     cluster = Cluster(PLANNED_CLUSTER, members=alone, up=alone, release=node.release, purpose=step.purpose, is_own=True)
-    return with_cluster(with_node(site, node._replace(cluster=PLANNED_CLUSTER)), cluster)
+    return update_site_cluster(update_site_node(site, node._replace(cluster=PLANNED_CLUSTER)), cluster)
 
 
 CREATE = StepKind(
@@ -32,10 +32,10 @@ CREATE = StepKind(
         setup_rules.own_cluster_will_be_understood,
     ),
     needs=(CONFIG,),
-    observe_before=Observe.NOTHING,
-    effect=_created,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_creation,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have a cluster that can be filled",
         but="it shows none",
         remedy="check dsm_kubeconfig for {subject}",
@@ -43,16 +43,16 @@ CREATE = StepKind(
 )
 
 
-def _started(step: Step, site: Site) -> Site:
+def _predict_start(step: Step, site: Site) -> Site:
     cluster = site.clusters[step.cluster]
     up = cluster.up | {site.nodes[step.host].name}
-    return with_cluster(site, cluster._replace(state=SERVING, why="", missing=NONE, up=up))
+    return update_site_cluster(site, cluster._replace(state=SERVING, why="", missing=NONE, up=up))
 
 
-def _has_not_started(step: Step, site: Site) -> Refusal:
+def _refuse_failed_start(step: Step, site: Site) -> Refusal:
     seen = site.clusters[step.cluster].why
     why = f"DSM on {step.host} should have started within dsm_start_timeout, but {seen}. Nothing was wiped"
-    return Refusal("NOT_SERVING", step.host, why, Remedy(Action.CHECK_PODS_OR_GIVE_UP, step.host), step=step)
+    return Refusal("NOT_SERVING", step.host, why, Remedy(RemedyAction.CHECK_PODS_OR_GIVE_UP, step.host), step=step)
 
 
 AWAIT_START = StepKind(
@@ -60,16 +60,16 @@ AWAIT_START = StepKind(
     summary="wait until DSM has started on {host}",
     rules=(recovery_rules.can_start,),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_started,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_start,
     changes_backups=False,
-    no_progress=_has_not_started,
+    no_progress=_refuse_failed_start,
 )
 
 
-def _restored(step: Step, site: Site) -> Site:
+def _predict_restore(step: Step, site: Site) -> Site:
     cluster = site.cluster_on(step.host)
-    backup = site.backup_number(step.backup)
+    backup = site.find_numbered_backup(step.backup)
     if not cluster or not backup:
         return site
     restored = cluster._replace(
@@ -81,7 +81,7 @@ def _restored(step: Step, site: Site) -> Site:
         restore_is_planned=True,
         replaces=site.production().generation,
     )
-    return with_cluster(site, restored)
+    return update_site_cluster(site, restored)
 
 
 #: Without a backup, the step only stands in a plan so that its rules say why there is none.
@@ -96,23 +96,23 @@ RESTORE = StepKind(
         recovery_rules.replacement_is_silent,
         recovery_rules.backup_is_at_hand,
         store_rules.store_is_current,
-        recovery_rules.backup_should_open,
+        recovery_rules.backup_should_decrypt,
         recovery_rules.choice_is_kept,
         recovery_rules.tries_are_left,
         recovery_rules.host_can_restore,
         setup_rules.backup_has_canary,
     ),
     needs=("dsm_restore_steps", "dsm_secrets_path"),
-    observe_before=Observe.NOTHING,
-    effect=_restored,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_restore,
     changes_backups=True,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "the journal on {subject} should show the restore as complete", but="it does not", remedy=CHECK_DISK
     ),
 )
 
 
-def _keys_proved(step: Step, site: Site) -> Site:
+def _predict_key_check(step: Step, site: Site) -> Site:
     cluster = site.cluster_on(step.host)
     if not cluster:
         return site
@@ -121,7 +121,7 @@ def _keys_proved(step: Step, site: Site) -> Site:
         backup._replace(opened_on=backup.opened_on | {target}) if backup.content == cluster.restored else backup
         for backup in site.backups
     ]
-    return with_cluster(with_backups(site, backups), cluster._replace(keys_proved=True))
+    return update_site_cluster(update_site_backups(site, backups), cluster._replace(keys_proved=True))
 
 
 CHECK_KEYS = StepKind(
@@ -129,10 +129,10 @@ CHECK_KEYS = StepKind(
     summary="check that production's keys decrypt on {host}",
     rules=(setup_rules.canary_can_be_checked, recovery_rules.host_has_restored),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_keys_proved,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_key_check,
     changes_backups=True,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have a note that the canary was checked", but="it has none", remedy=CHECK_DISK
     ),
 )

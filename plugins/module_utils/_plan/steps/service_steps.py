@@ -2,27 +2,35 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Steps that make a cluster production, and lead clients to it. Pure."""
+"""Steps that make a cluster production, and redirect clients to it. Pure."""
 
 from __future__ import annotations
 
-from ..plan_types import Observe, Refusal, Step, StepKind, joined
+from ..plan_types import ObservationScope, Refusal, Step, StepKind, join_names
 from ..rules import service_rules, setup_rules
-from ..site import Accepted, Site
-from .common import CHECK_DELIVERY, expecting, leaves_no_trace, with_accepted, with_cluster
+from ..site import ProductionGeneration, Site
+from .common import (
+    CHECK_DELIVERY,
+    build_no_progress_refusal,
+    leaves_no_trace,
+    update_site_cluster,
+    update_site_production,
+)
 
 
-def _accepted(step: Step, site: Site) -> Site:
+def _predict_approval(step: Step, site: Site) -> Site:
     cluster = site.cluster_on(step.host)
     if not cluster:
         return site
     if site.can_record:
-        site = with_accepted(site, Accepted(step.generation, cluster.name, cluster.permanent_members))
+        site = update_site_production(
+            site, ProductionGeneration(step.generation, cluster.name, cluster.permanent_members)
+        )
     # Recoveries go on referring to this cluster by its generation.
     for other in site.clusters.values():
         if cluster.generation and other.replaces == cluster.generation:
-            site = with_cluster(site, other._replace(replaces=step.generation))
-    return with_cluster(site, cluster._replace(generation=step.generation))
+            site = update_site_cluster(site, other._replace(replaces=step.generation))
+    return update_site_cluster(site, cluster._replace(generation=step.generation))
 
 
 ACCEPT = StepKind(
@@ -37,10 +45,10 @@ ACCEPT = StepKind(
         service_rules.no_backup_is_newer,
     ),
     needs=(),
-    observe_before=Observe.NODES_AND_CLIENTS,
-    effect=_accepted,
+    observe_before=ObservationScope.NODES_AND_CLIENTS,
+    effect=_predict_approval,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "the cluster on {subject} should count as production",
         but="neither its nodes nor the store have noted that",
         remedy="check that kubectl can label nodes on {subject}, or repair the store",
@@ -48,14 +56,14 @@ ACCEPT = StepKind(
 )
 
 
-def _redirected(step: Step, site: Site) -> Site:
+def _predict_redirection(step: Step, site: Site) -> Site:
     return site._replace(service=step.nodes)
 
 
-def _leads_elsewhere(step: Step, site: Site) -> Refusal:
-    no_progress = expecting(
-        f"the service name should point to {joined(step.nodes)} only",
-        but=f"it points to {joined(site.service) or 'none of them'}",
+def _refuse_failed_redirection(step: Step, site: Site) -> Refusal:
+    no_progress = build_no_progress_refusal(
+        f"the service name should point to {join_names(step.nodes)} only",
+        but=f"it points to {join_names(site.service) or 'none of them'}",
         remedy="check the commands that redirect clients, and wait until cached DNS answers have expired",
     )
     return no_progress(step, site)
@@ -71,10 +79,10 @@ REDIRECT = StepKind(
         setup_rules.canary_can_be_checked,
     ),
     needs=("dsm_open_service_steps",),
-    observe_before=Observe.NODES_AND_CLIENTS,
-    effect=_redirected,
+    observe_before=ObservationScope.NODES_AND_CLIENTS,
+    effect=_predict_redirection,
     changes_backups=False,
-    no_progress=_leads_elsewhere,
+    no_progress=_refuse_failed_redirection,
 )
 
 ANNOUNCE = StepKind(
@@ -82,10 +90,10 @@ ANNOUNCE = StepKind(
     summary="add {host} to the nodes that clients use",
     rules=(),
     needs=(),
-    observe_before=Observe.NODES_AND_CLIENTS,
+    observe_before=ObservationScope.NODES_AND_CLIENTS,
     effect=leaves_no_trace,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "{subject} should have been added", but="the run has no note of that", remedy="add it by hand"
     ),
 )
@@ -95,18 +103,18 @@ CHECK_SERVICE = StepKind(
     summary="write a canary value on {host}, and read it as clients do",
     rules=(setup_rules.canary_can_be_checked,),
     needs=(),
-    observe_before=Observe.NOTHING,
+    observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "clients should have read the value", but="the run has no note of that", remedy="repeat this run"
     ),
 )
 
 
-def _backups_enabled(step: Step, site: Site) -> Site:
+def _predict_enabled_backups(step: Step, site: Site) -> Site:
     cluster = site.cluster_on(step.host)
-    return with_cluster(site, cluster._replace(makes_backups=True)) if cluster else site
+    return update_site_cluster(site, cluster._replace(makes_backups=True)) if cluster else site
 
 
 ENABLE_BACKUPS = StepKind(
@@ -114,10 +122,10 @@ ENABLE_BACKUPS = StepKind(
     summary="enable the backups of the cluster on {host}",
     rules=(setup_rules.backups_can_be_enabled,),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_backups_enabled,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_enabled_backups,
     changes_backups=True,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "the store should have a backup of the cluster on {subject}", but="it has none", remedy=CHECK_DELIVERY
     ),
 )

@@ -6,21 +6,30 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import command
-from ..facts.backup_choice import as_stored
-from ..plan_types import Observe, Step, StepKind
+from ..._base.output.playbook_commands import format_command
+from ..facts.backup_choice import predict_stored_backups
+from ..plan_types import ObservationScope, Step, StepKind
 from ..rules import join_rules, setup_rules, store_rules
-from ..site import Accepted, Backup, Move, Site
-from .common import CHECK_DELIVERY, CHECK_STORE, expecting, with_accepted, with_backups, with_cluster
+from ..site import Backup, Move, ProductionGeneration, Site
+from .common import (
+    CHECK_DELIVERY,
+    CHECK_STORE,
+    build_no_progress_refusal,
+    update_site_backups,
+    update_site_cluster,
+    update_site_production,
+)
 
 
-def _recorded(step: Step, site: Site) -> Site:
+def _predict_member_record(step: Step, site: Site) -> Site:
     """The store notes production, and on the first day its nodes get their generation."""
     cluster = site.clusters.get(step.cluster)
     if not site.store or not cluster:
         return site
     production = site.production()
-    return with_cluster(with_accepted(site, production), cluster._replace(generation=production.generation))
+    return update_site_cluster(
+        update_site_production(site, production), cluster._replace(generation=production.generation)
+    )
 
 
 RECORD_MEMBERS = StepKind(
@@ -33,10 +42,10 @@ RECORD_MEMBERS = StepKind(
         store_rules.members_are_listed,
     ),
     needs=(),
-    observe_before=Observe.NODES,
-    effect=_recorded,
+    observe_before=ObservationScope.NODES,
+    effect=_predict_member_record,
     changes_backups=True,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "the store should know the members of production",
         but="its event log has others",
         remedy=f"{CHECK_STORE}. If it has missed a failover, repeat the redirection of clients with this store, which "
@@ -45,7 +54,7 @@ RECORD_MEMBERS = StepKind(
 )
 
 
-def _move_recorded(step: Step, site: Site) -> Site:
+def _predict_move_record(step: Step, site: Site) -> Site:
     return site._replace(move=Move(tuple(sorted(step.nodes))) if step.nodes else None)
 
 
@@ -55,20 +64,24 @@ RECORD_MOVE = StepKind(
     summary="record the state of the move in the store",
     rules=(),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_move_recorded,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_move_record,
     changes_backups=False,
-    no_progress=expecting("the store should know the state of the move", but="it does not", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal(
+        "the store should know the state of the move", but="it does not", remedy=CHECK_STORE
+    ),
 )
 
 
-def _caught_up(step: Step, site: Site) -> Site:
+def _predict_missed_record(step: Step, site: Site) -> Site:
     cluster = site.clusters.get(step.cluster)
     if not cluster:
         return site._replace(store=site.store and site.store._replace(recovery=None))
     if step.generation:
-        site = with_accepted(site, Accepted(step.generation, cluster.name, cluster.permanent_members))
-    return with_cluster(site, cluster._replace(restore_is_unrecorded=False))
+        site = update_site_production(
+            site, ProductionGeneration(step.generation, cluster.name, cluster.permanent_members)
+        )
+    return update_site_cluster(site, cluster._replace(restore_is_unrecorded=False))
 
 
 #: It records the restore of a cluster; with a generation, also its acceptance; if it is gone, its cancellation.
@@ -77,14 +90,14 @@ CATCH_UP = StepKind(
     summary="record what the store has missed",
     rules=(),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_caught_up,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_missed_record,
     changes_backups=True,
-    no_progress=expecting("the store should have recorded that", but="it has not", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal("the store should have recorded that", but="it has not", remedy=CHECK_STORE),
 )
 
 
-def _delivered(step: Step, site: Site) -> Site:
+def _predict_delivery(step: Step, site: Site) -> Site:
     cluster = site.clusters.get(step.cluster)
     if not cluster:
         return site
@@ -106,10 +119,10 @@ BACK_UP = StepKind(
         store_rules.delivery_host_responds,
     ),
     needs=("dsm_backup_now_argv",),
-    observe_before=Observe.NOTHING,
-    effect=_delivered,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_delivery,
     changes_backups=True,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "a new backup should have been delivered",
         but="none was",
         remedy=f"{CHECK_DELIVERY}. If it does, see whether a node that has just joined has another release of DSM",
@@ -117,9 +130,9 @@ BACK_UP = StepKind(
 )
 
 
-def _last_backup_stored(step: Step, site: Site) -> Site:
+def _predict_last_backup(step: Step, site: Site) -> Site:
     last = Backup(0, step.cluster, verified=True, content=f"last of {step.cluster}", is_last=True)
-    return with_backups(site, [*site.backups, *as_stored(site.backups, [last])])
+    return update_site_backups(site, [*site.backups, *predict_stored_backups(site.backups, [last])])
 
 
 TAKE_LAST_BACKUP = StepKind(
@@ -127,20 +140,20 @@ TAKE_LAST_BACKUP = StepKind(
     summary="take and pin a last backup of {former}",
     rules=(store_rules.former_production_can_be_saved, store_rules.store_responds, store_rules.store_is_writable),
     needs=("dsm_backup_now_argv",),
-    observe_before=Observe.NOTHING,
-    effect=_last_backup_stored,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_last_backup,
     changes_backups=True,
-    no_progress=expecting(
+    no_progress=build_no_progress_refusal(
         "the store should have a last backup of the former production", but="it has none", remedy=CHECK_DELIVERY
     ),
 )
 
 
-def _shipped(step: Step, site: Site) -> Site:
+def _predict_shipping(step: Step, site: Site) -> Site:
     if not site.store:
         return site
-    arrived = as_stored(site.backups, site.unshipped or (), site.store.pruned)
-    return with_backups(site, [*site.backups, *arrived])._replace(unshipped=())
+    arrived = predict_stored_backups(site.backups, site.unshipped or (), site.store.pruned)
+    return update_site_backups(site, [*site.backups, *arrived])._replace(unshipped=())
 
 
 SHIP = StepKind(
@@ -148,18 +161,20 @@ SHIP = StepKind(
     summary="copy new backups to the store",
     rules=(store_rules.store_responds, store_rules.store_is_writable, store_rules.delivery_host_responds),
     needs=(),
-    observe_before=Observe.NODES,
-    effect=_shipped,
+    observe_before=ObservationScope.NODES,
+    effect=_predict_shipping,
     changes_backups=True,
-    no_progress=expecting(
-        "the store should have all deliveries", but="one still waits", remedy=f"see why: {command('ship_backups')}"
+    no_progress=build_no_progress_refusal(
+        "the store should have all deliveries",
+        but="one still waits",
+        remedy=f"see why: {format_command('ship_backups')}",
     ),
 )
 
 
-def _verified(step: Step, site: Site) -> Site:
+def _predict_verification(step: Step, site: Site) -> Site:
     backups = [backup._replace(verified=True) if backup.number == step.backup else backup for backup in site.backups]
-    return with_backups(site, backups)
+    return update_site_backups(site, backups)
 
 
 VERIFY = StepKind(
@@ -167,15 +182,15 @@ VERIFY = StepKind(
     summary="verify backup {backup}",
     rules=(store_rules.store_is_writable,),
     needs=(),
-    observe_before=Observe.NOTHING,
-    effect=_verified,
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_verification,
     changes_backups=True,
-    no_progress=expecting("the backup should have a verdict", but="it has none", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal("the backup should have a verdict", but="it has none", remedy=CHECK_STORE),
 )
 
 
-def _pruned(step: Step, site: Site) -> Site:
-    return with_backups(site, [backup for backup in site.backups if backup.number != step.backup])
+def _predict_pruning(step: Step, site: Site) -> Site:
+    return update_site_backups(site, [backup for backup in site.backups if backup.number != step.backup])
 
 
 #: It has no tasks: module ``backup_prune`` asks which backups must stay, and deletes others itself.
@@ -184,8 +199,10 @@ PRUNE = StepKind(
     summary="delete backup {backup}",
     rules=(store_rules.store_responds, store_rules.store_is_writable),
     needs=(),
-    observe_before=Observe.NODES,
-    effect=_pruned,
+    observe_before=ObservationScope.NODES,
+    effect=_predict_pruning,
     changes_backups=True,
-    no_progress=expecting("the backup should be deleted", but="the store still lists it", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal(
+        "the backup should be deleted", but="the store still lists it", remedy=CHECK_STORE
+    ),
 )

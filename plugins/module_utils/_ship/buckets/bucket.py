@@ -19,11 +19,11 @@ import shlex
 import typing as t
 
 from ..._base.errors import Refused
-from ..._sftp.sftp import Attributes, Piece
+from ..._sftp.sftp import FileAttributes, FilePiece
 from . import bucket_credentials, bucket_keys, bucket_settings
-from .bucket_access import Access, require_package
+from .bucket_access import BucketAccess, require_bucket_sdk
 from .bucket_keys import DIRECTORY, Entries
-from .bucket_requests import Requests
+from .bucket_requests import BucketClient
 from .bucket_settings import Bucket, Credentials
 
 #: Bytes that one connection takes at a time
@@ -39,10 +39,10 @@ class BucketEndpoint:
     cost_of_a_file = 256 << 10
 
     def __init__(self, bucket: Bucket, options: t.Mapping[str, t.Any]) -> None:
-        self.host = self.place = self.label = bucket_settings.place(bucket)
+        self.host = self.place = self.label = bucket_settings.format_bucket_address(bucket)
         self._bucket = bucket
         self._options = options
-        self._requests: Requests | None = None
+        self._requests: BucketClient | None = None
 
     @property
     def clock_skew(self) -> int | None:
@@ -50,9 +50,9 @@ class BucketEndpoint:
 
     def connect(self) -> BucketSession:
         if self._requests is None:
-            require_package(self._bucket)
+            require_bucket_sdk(self._bucket)
             timeouts = self._options["connect_timeout"], self._options["stall_timeout"]
-            self._requests = Requests(Access(self._bucket, self._credentials(), *timeouts))
+            self._requests = BucketClient(BucketAccess(self._bucket, self._credentials(), *timeouts))
         return BucketSession(self._requests)
 
     def _credentials(self) -> Credentials:
@@ -61,14 +61,14 @@ class BucketEndpoint:
             return {}
         name = self._bucket["name"]
         found = (self._options["bucket_credentials"] or {}).get(name) or self._from_file().get(name)
-        if lacking := bucket_settings.lacking(self._bucket, found):
+        if lacking := bucket_settings.list_missing_credentials(self._bucket, found):
             raise Refused(
                 f"The store has no {' and no '.join(lacking)} for {self.label}.",
                 "BUCKET_CREDENTIALS",
                 f"Add them to dsm_bucket_credentials below {name}, and run ship_backups from a controller.",
             )
-        credentials = bucket_credentials.cleaned(t.cast(Bucket, found))
-        if mistakes := dict(bucket_credentials.mistakes(self._bucket, credentials)):
+        credentials = bucket_credentials.clean_credentials(t.cast(Bucket, found))
+        if mistakes := dict(bucket_credentials.check_bucket_credentials(self._bucket, credentials)):
             raise Refused(
                 f"The credentials for {self.label} cannot be used: {', and '.join(mistakes)}.",
                 "BUCKET_CREDENTIALS",
@@ -98,7 +98,7 @@ class BucketSession:
     It only needs the right to list the prefix of a directory with its slash, and to read the objects there.
     """
 
-    def __init__(self, requests: Requests) -> None:
+    def __init__(self, requests: BucketClient) -> None:
         self._requests = requests
         self._directories: dict[str, Entries] = {}
         #: prefixes with extra slashes that the server does not list. It is not asked again.
@@ -118,7 +118,7 @@ class BucketSession:
             self._list_below(path, self._prefixes(path))
         return self._directories[path]
 
-    def lstat(self, path: str) -> Attributes:
+    def lstat(self, path: str) -> FileAttributes:
         above, name = posixpath.split(path)
         if above in self._directories:
             found = next((attributes for other, attributes in self._directories[above] if other == name), None)
@@ -128,7 +128,7 @@ class BucketSession:
             raise FileNotFoundError(errno.ENOENT, "there is no such object", path)
         return found
 
-    def _look_up(self, path: str) -> Attributes | None:
+    def _look_up(self, path: str) -> FileAttributes | None:
         """Return what is at a path, without listing what is beside it."""
         keys = self._keys(path)
         if path not in self._directories:
@@ -179,9 +179,9 @@ class BucketSession:
         except Refused:
             if not objects:
                 raise
-        self._directories.update(bucket_keys.directories(top, objects))
+        self._directories.update(bucket_keys.build_directory_listings(top, objects))
 
-    def _unless_refused(self, prefix: str) -> list[Attributes]:
+    def _unless_refused(self, prefix: str) -> list[FileAttributes]:
         if not any(prefix.startswith(refused) for refused in self._refused - {"/"}):
             try:
                 return self._requests.objects(prefix)
@@ -201,7 +201,7 @@ class BucketSession:
                 raise OSError(errno.EACCES, "is archived", path) from None
             raise
 
-    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+    def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
         while (piece := following(STRETCH)) is not None:
             at = piece.start
             for data in self._requests.read(piece.path, piece.listed or self.lstat(piece.path), at, piece.end):

@@ -16,8 +16,8 @@ from dataclasses import dataclass, field
 from urllib.parse import parse_qs, quote, unquote, unquote_to_bytes, urlsplit
 
 from ..._base.errors import Refused
-from ..._base.output.playbook_commands import command, defused
-from ..._sftp.sftp import Attributes, printed
+from ..._base.output.playbook_commands import escape_command_lookalikes, format_command
+from ..._sftp.sftp import FileAttributes, format_host_output
 from . import bucket_settings
 from .bucket_settings import Bucket, Credentials
 
@@ -27,25 +27,28 @@ PACKAGES = {"s3": ("boto3", (1, 42)), "azure": ("azure-storage-blob", (12, 30))}
 _SYSTEM_CAS = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem")
 
 
-class Page(t.NamedTuple):
+class ListingPage(t.NamedTuple):
     """A part of a listing."""
 
-    objects: list[Attributes]
+    objects: list[FileAttributes]
     following: str  # where the next page begins; empty after the last one
     date: str  # the header Date of the answer
 
 
-class Service(t.Protocol):
-    """One bucket. Any thread may use it. Nothing is repeated, and an error of the server is raised as ``Rejected``."""
+class BucketService(t.Protocol):
+    """One bucket. Any thread may use it.
 
-    def page(self, prefix: str, start: str, most: int) -> Page:
+    Nothing is repeated, and an error of the server is raised as :class:`RequestRejectedError`.
+    """
+
+    def page(self, prefix: str, start: str, most: int) -> ListingPage:
         """List at most so many objects whose keys have a prefix. ``start``: empty, or from the page before."""
 
-    def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+    def read(self, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
         """Yield bytes of the listed version of an object, as they are stored."""
 
 
-def require_package(bucket: Bucket) -> None:
+def require_bucket_sdk(bucket: Bucket) -> None:
     """Refuse unless this Python has the SDK for a bucket. Raises :class:`Refused` (code NO_RCLONE)."""
     from importlib import metadata
 
@@ -55,20 +58,21 @@ def require_package(bucket: Bucket) -> None:
     except metadata.PackageNotFoundError:
         installed = ()
     if installed < oldest:
-        raise missing_package(bucket)
+        raise build_missing_sdk_error(bucket)
 
 
-def missing_package(bucket: Bucket) -> Refused:
+def build_missing_sdk_error(bucket: Bucket) -> Refused:
     name, (major, minor) = PACKAGES[bucket["type"]]
     return Refused(
-        f"The store needs the Python package {name} {major}.{minor} or newer to read {bucket_settings.place(bucket)}.",
+        f"The store needs the Python package {name} {major}.{minor} or newer to read "
+        f"{bucket_settings.format_bucket_address(bucket)}.",
         "NO_RCLONE",
-        f"This installs it on the store: {command('ship_backups')}",
+        f"This installs it on the store: {format_command('ship_backups')}",
     )
 
 
 @dataclass(frozen=True)
-class Access:
+class BucketAccess:
     """How the store reaches a bucket. Times are in seconds."""
 
     bucket: Bucket
@@ -78,14 +82,14 @@ class Access:
 
     @property
     def label(self) -> str:
-        return bucket_settings.place(self.bucket)
+        return bucket_settings.format_bucket_address(self.bucket)
 
     @property
     def proxy(self) -> str:
         """The URL of the proxy with its password, from the bucket or else the environment. Empty if there is none."""
         if self.bucket.get("proxy"):
-            return bucket_settings.proxy_with_password(self.bucket["proxy"], self.credentials.get("proxy_password", ""))
-        server = urlsplit(bucket_settings.server(self.bucket))
+            return bucket_settings.add_proxy_password(self.bucket["proxy"], self.credentials.get("proxy_password", ""))
+        server = urlsplit(bucket_settings.build_server_url(self.bucket))
         if bucket_settings.is_on_this_host(server.geturl()) or urllib.request.proxy_bypass(server.netloc):
             return ""
         found = urllib.request.getproxies().get(server.scheme, "")
@@ -103,7 +107,7 @@ class Access:
         login = unquote_to_bytes(f"{user}:{password}".encode("utf-8", "surrogateescape"))
         return {"Proxy-Authorization": f"Basic {base64.b64encode(login).decode()}"} if user else {}
 
-    def authorities(self) -> str | bool:
+    def find_ca_file(self) -> str | bool:
         """Return the file with the CAs to trust, or True for those of the SDK if the system has none."""
         own = self.bucket.get("ca_file")
         if not own:
@@ -116,7 +120,7 @@ class Access:
             raise Refused(f"{own} cannot be used for {self.label}: {why}.", "BUCKET_CERTIFICATE", remedy) from None
         return str(own)
 
-    def quoted(self, text: str) -> str:
+    def quote_without_secrets(self, text: str) -> str:
         """Return what a server or a library has said as a part of a sentence, without secrets."""
         signatures = parse_qs(self.credentials.get("sas_token", "")).get("sig", [])
         proxy_password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")[2]
@@ -127,4 +131,4 @@ class Access:
         for secret in sorted(spellings, key=len, reverse=True):
             text = text.replace(secret, "(hidden)")
         without_queries = re.sub(r"\?[^\s\"]+", "", text)
-        return defused(printed(without_queries.encode("utf-8", "replace")))
+        return escape_command_lookalikes(format_host_output(without_queries.encode("utf-8", "replace")))

@@ -10,10 +10,10 @@ import contextlib
 import ssl
 import typing as t
 
-from ..._sftp.sftp import Attributes
+from ..._sftp.sftp import FileAttributes
 from . import bucket_keys, bucket_settings, instance_role
-from .bucket_access import Access, Page
-from .bucket_failures import NO_LISTING, WEB_PAGE, Rejected, is_web_page
+from .bucket_access import BucketAccess, ListingPage
+from .bucket_failures import NO_LISTING, WEB_PAGE, RequestRejectedError, is_web_page
 
 #: Bytes of one request. The SDK holds several copies of them in memory, for each connection.
 PART = 1 << 20
@@ -21,19 +21,19 @@ PART = 1 << 20
 _API_VERSION = "2021-12-02"
 
 
-class Azure:
+class AzureContainer:
     """One container."""
 
-    def __init__(self, access: Access) -> None:
+    def __init__(self, access: BucketAccess) -> None:
         from azure.storage.blob import ContainerClient
 
         self._client = ContainerClient(
             access.bucket["endpoint"],
             access.bucket["name"],
-            _credential(access),
+            _build_credential(access),
             api_version=_API_VERSION,
-            session=_session(access),
-            connection_verify=access.authorities(),
+            session=_build_http_session(access),
+            connection_verify=access.find_ca_file(),
             connection_timeout=access.connect_timeout,
             read_timeout=access.stall_timeout,
             retry_total=0,
@@ -42,7 +42,7 @@ class Azure:
             max_chunk_get_size=PART,
         )
 
-    def page(self, prefix: str, start: str, most: int) -> Page:
+    def page(self, prefix: str, start: str, most: int) -> ListingPage:
         answers: list[t.Any] = []
         listing = self._client.list_blobs(
             prefix,
@@ -52,20 +52,20 @@ class Azure:
         )
         pages: t.Any = listing.by_page(start or None)
         try:
-            with _answers():
+            with _translate_http_errors():
                 blobs = list(next(pages))
         except Exception:
             # The SDK fails in many ways at the page of a web server.
             if answers and answers[-1].status_code == 200:
-                raise Rejected(200, WEB_PAGE if _has_web_page(answers[-1]) else NO_LISTING) from None
+                raise RequestRejectedError(200, WEB_PAGE if _has_web_page(answers[-1]) else NO_LISTING) from None
             raise
-        objects = [_object(blob) for blob in blobs if not _is_folder(blob)]
-        return Page(objects, pages.continuation_token or "", answers[-1].headers.get("Date", ""))
+        objects = [_read_blob_attributes(blob) for blob in blobs if not _is_folder(blob)]
+        return ListingPage(objects, pages.continuation_token or "", answers[-1].headers.get("Date", ""))
 
-    def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+    def read(self, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
         from azure.core import MatchConditions
 
-        with _answers():
+        with _translate_http_errors():
             download = self._client.download_blob(
                 listed.key,
                 start,
@@ -78,7 +78,7 @@ class Azure:
             yield from download.chunks()
 
 
-def _credential(access: Access) -> t.Any:
+def _build_credential(access: BucketAccess) -> t.Any:
     from azure.core.credentials import AzureSasCredential
 
     if bucket_settings.uses_instance_role(access.bucket):
@@ -93,14 +93,14 @@ def _is_folder(blob: t.Any) -> bool:
     return not blob.size and metadata.get("hdi_isfolder") == "true"
 
 
-def _object(blob: t.Any) -> Attributes:
+def _read_blob_attributes(blob: t.Any) -> FileAttributes:
     mtime = int(blob.last_modified.timestamp())
-    return bucket_keys.an_object(blob.name, blob.size, mtime, blob.etag, blob.blob_tier == "Archive")
+    return bucket_keys.build_object_attributes(blob.name, blob.size, mtime, blob.etag, blob.blob_tier == "Archive")
 
 
 @contextlib.contextmanager
-def _answers() -> t.Iterator[None]:
-    """Raise what the server has refused as :class:`Rejected`."""
+def _translate_http_errors() -> t.Iterator[None]:
+    """Raise what the server has refused as :class:`RequestRejectedError`."""
     from azure.core.exceptions import HttpResponseError
 
     try:
@@ -110,10 +110,10 @@ def _answers() -> t.Iterator[None]:
         if (error.status_code or 0) < 300:
             raise
         if _has_web_page(error.response):
-            raise Rejected(error.status_code or 0, WEB_PAGE) from None
+            raise RequestRejectedError(error.status_code or 0, WEB_PAGE) from None
         code = getattr(error, "error_code", "") or ""
         first_line = str(error.message).partition("\n")[0]
-        raise Rejected(error.status_code or 0, getattr(code, "value", code), first_line) from None
+        raise RequestRejectedError(error.status_code or 0, getattr(code, "value", code), first_line) from None
 
 
 def _has_web_page(answer: t.Any) -> bool:
@@ -123,7 +123,7 @@ def _has_web_page(answer: t.Any) -> bool:
     return False
 
 
-def _session(access: Access) -> t.Any:
+def _build_http_session(access: BucketAccess) -> t.Any:
     """Return a session of requests that takes no proxy, CA or password from the environment or from ``.netrc``."""
     import requests
     import requests.adapters

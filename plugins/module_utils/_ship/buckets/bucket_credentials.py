@@ -20,7 +20,7 @@ _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]{5,16}Z)?")
 _SAS_FORM = "Use a shared access signature for the container with read and list, of the form sp=rl&se=...&sig=..."
 
 
-def cleaned(given: t.Mapping[str, t.Any]) -> Credentials:
+def clean_credentials(given: t.Mapping[str, t.Any]) -> Credentials:
     """Return credentials without space around them, and a SAS token without line breaks, quotes and its URL."""
     found = {name: str(value).strip() for name, value in given.items() if value}
     if "sas_token" in found:
@@ -29,7 +29,7 @@ def cleaned(given: t.Mapping[str, t.Any]) -> Credentials:
     return found
 
 
-def mistakes(bucket: Bucket, credentials: Credentials) -> t.Iterator[tuple[str, str]]:
+def check_bucket_credentials(bucket: Bucket, credentials: Credentials) -> t.Iterator[tuple[str, str]]:
     """Yield what is wrong with cleaned credentials, and what helps. The texts have no part of a value."""
     if bucket_settings.uses_instance_role(bucket):
         return
@@ -47,7 +47,7 @@ def mistakes(bucket: Bucket, credentials: Credentials) -> t.Iterator[tuple[str, 
         yield "sas_token has no signature (sig=), so it may be cut off", _SAS_FORM
 
 
-def expiry(credentials: Credentials) -> str:
+def read_sas_expiry(credentials: Credentials) -> str:
     """Return when a SAS token expires, or "" if it does not say."""
     said = parse_qs(credentials.get("sas_token", "")).get("se", [""])[0]
     return said if _TIME.fullmatch(said) else ""

@@ -14,10 +14,10 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._base.errors import DsmError, Refused
-from ..._sftp.endpoint import changed
+from ..._sftp.endpoint import build_source_changed_error
 from ..._sftp.sftp import ConnectionLost
 from . import bucket_credentials, bucket_settings
-from .bucket_access import Access, missing_package
+from .bucket_access import BucketAccess, build_missing_sdk_error
 
 #: In place of a code of the server: its answer is not what S3 or Azure would send.
 NO_LISTING, OTHER_BYTES, WEB_PAGE = "no listing", "other bytes", "web page"
@@ -31,7 +31,7 @@ _TO_THE_STORE = "Then run ship_backups from a controller, which copies them to t
 
 
 @dataclass(eq=False)
-class Rejected(Exception):
+class RequestRejectedError(Exception):
     """The answer of a server that has not done what it was asked."""
 
     status: int
@@ -49,87 +49,89 @@ def is_web_page(body: bytes) -> bool:
     return bool(_HTML.search(body[:1024]))
 
 
-class _Kind(t.NamedTuple):
+class _FailureKind(t.NamedTuple):
     code: str
     meaning: str
     remedy: str
 
 
-_ARCHIVED = _Kind(
+_ARCHIVED = _FailureKind(
     "ARCHIVED",
     "is archived, and cannot be read",
     "Restore the object in the bucket, then run this again. Let its lifecycle rule archive backups later.",
 )
-_CLOCK = _Kind("CLOCK_SKEW", "refuses the time of the store", "Correct its clock (timedatectl set-ntp true).")
-_REGION = _Kind("BUCKET_REGION", "is in another region", "Set region of the bucket, and the endpoint of that region.")
-_KEY = _Kind(
+_CLOCK = _FailureKind("CLOCK_SKEW", "refuses the time of the store", "Correct its clock (timedatectl set-ntp true).")
+_REGION = _FailureKind(
+    "BUCKET_REGION", "is in another region", "Set region of the bucket, and the endpoint of that region."
+)
+_KEY = _FailureKind(
     "BUCKET_DENIED",
     "is encrypted with a KMS key that cannot be used",
     "Check that this key is enabled. In S3, the credentials of the store need kms:Decrypt for it, also in the policy "
     "of the key. In Azure, the storage account needs access to its key vault.",
 )
-_CREDENTIALS = _Kind(
+_CREDENTIALS = _FailureKind(
     "BUCKET_DENIED",
     "refuses the credentials",
     f"Check dsm_bucket_credentials, and whether they have expired. {_TO_THE_STORE}",
 )
-_NO_LIST = _Kind(
+_NO_LIST = _FailureKind(
     "BUCKET_DENIED",
     "may not be listed with these credentials",
     "Allow s3:ListBucket for this prefix, or use a SAS token with the permission list that has not expired, and let "
     f"the bucket admit the address of the store. {_NEW_ONES}",
 )
-_NO_READ = _Kind(
+_NO_READ = _FailureKind(
     "BUCKET_DENIED",
     "is listed, but may not be read with these credentials",
     "Allow s3:GetObject for it, and kms:Decrypt if it has a KMS key, or use a SAS token with the permission read. "
     f"{_NEW_ONES}",
 )
-_NO_ROLE = _Kind(
+_NO_ROLE = _FailureKind(
     "BUCKET_DENIED",
     "may not be read by the managed identity of the store",
     "Give that identity the role Storage Blob Data Reader for the container. Owner and Contributor do not include it, "
     "and a new role can take some minutes to apply.",
 )
-_PROXY = _Kind(
+_PROXY = _FailureKind(
     "BUCKET_DENIED",
     "is behind a proxy that refuses the store",
     f"Check the user in proxy of the bucket, and proxy_password in dsm_bucket_credentials. {_TO_THE_STORE}",
 )
-_ADDRESS = _Kind(
+_ADDRESS = _FailureKind(
     "SOURCE_UNREADABLE",
     "cannot be listed at this endpoint",
     "Set endpoint of the bucket to the URL of the API, not to that of a web console, and check its type and name.",
 )
-_NAMED_TWICE = _Kind(
+_NAMED_TWICE = _FailureKind(
     "SOURCE_UNREADABLE",
     "cannot be listed at an endpoint that ends with its name",
     "Remove that name from the end of endpoint. The store adds it to each request.",
 )
-_NETWORK = _Kind(
+_NETWORK = _FailureKind(
     "BUCKET_DENIED",
     "does not admit the store",
     "Check the network rules of the storage account (firewall, virtual networks, private endpoints): they must admit "
     "the address of the store or of its proxy. Then check the addresses and permissions of the SAS token.",
 )
-_BLOCKED = _Kind(
+_BLOCKED = _FailureKind(
     "BUCKET_DENIED",
     "is blocked by something that answers with a web page",
     "A firewall, proxy or gateway has answered in place of the bucket. Have it admit the store, and check endpoint and "
     "proxy of the bucket.",
 )
-_DIVERTED = _Kind(
+_DIVERTED = _FailureKind(
     "SOURCE_UNREADABLE",
     "cannot be read at this endpoint, which answers with a web page or a redirection",
     "Set endpoint of the bucket to the URL of the API, not to that of a web console. If it is, a proxy or gateway "
     "wants a login: have it admit the store without one.",
 )
-_ALTERED = _Kind(
+_ALTERED = _FailureKind(
     "SOURCE_UNREADABLE",
     "is not sent as it is stored",
     "The server or a proxy unpacks it, or ignores ranges. Remove Content-Encoding from the object, or avoid the proxy.",
 )
-_OTHER = _Kind("SOURCE_UNREADABLE", "cannot be read", "Look up this code in the manual of the service.")
+_OTHER = _FailureKind("SOURCE_UNREADABLE", "cannot be read", "Look up this code in the manual of the service.")
 
 #: By the code of the server
 _KINDS = {
@@ -152,39 +154,45 @@ _REPLACED, _BUSY = (412, 416), (408, 429, 500, 502, 503, 504)
 
 
 @contextlib.contextmanager
-def explained(access: Access, path: str, is_listing: bool) -> t.Iterator[None]:
+def explain_bucket_errors(access: BucketAccess, path: str, is_listing: bool) -> t.Iterator[None]:
     """Raise what fails in a block as :class:`DsmError`, or as FileNotFoundError. The SDKs raise errors of any type."""
     try:
         yield
     except DsmError:
         raise
     except ImportError:
-        raise missing_package(access.bucket) from None
-    except Rejected as answer:
-        raise _of_answer(access, path, answer, is_listing) from None
+        raise build_missing_sdk_error(access.bucket) from None
+    except RequestRejectedError as answer:
+        raise _build_answer_error(access, path, answer, is_listing) from None
     except Exception as error:
-        raise _of_connection(access, path, error) from None
+        raise _build_connection_error(access, path, error) from None
 
 
-def _of_answer(access: Access, path: str, answer: Rejected, is_listing: bool) -> DsmError | OSError:
-    said = access.quoted(str(answer))
-    kind = _kind_by_settings(access.bucket, answer, is_listing) or _kind(answer, is_listing)
+def _build_answer_error(
+    access: BucketAccess, path: str, answer: RequestRejectedError, is_listing: bool
+) -> DsmError | OSError:
+    said = access.quote_without_secrets(str(answer))
+    kind = _classify_by_settings(access.bucket, answer, is_listing) or _classify_answer(answer, is_listing)
     if kind is _OTHER and answer.status == 404:
         return FileNotFoundError(errno.ENOENT, f"there is no such bucket or object ({said})", path)
     if kind is _OTHER and answer.status in _REPLACED and not is_listing:
-        return changed(path, f"it was replaced: {said}")
+        return build_source_changed_error(path, f"it was replaced: {said}")
     if kind is _OTHER and (answer.status in _BUSY or answer.code == "RequestTimeout"):
         remedy = f"The server or a proxy is overloaded or has a fault. Check its state, {_KEPT}"
-        return ConnectionLost(f"{access.label}{path} cannot be read now{_route(access)} ({said}).", "", remedy)
-    where = f", {access.quoted(answer.region)}" if kind is _REGION and answer.region else ""
-    expiry = bucket_credentials.expiry(access.credentials) if kind in (_CREDENTIALS, _NO_LIST, _NO_READ) else ""
+        return ConnectionLost(f"{access.label}{path} cannot be read now{_describe_route(access)} ({said}).", "", remedy)
+    where = f", {access.quote_without_secrets(answer.region)}" if kind is _REGION and answer.region else ""
+    expiry = (
+        bucket_credentials.read_sas_expiry(access.credentials) if kind in (_CREDENTIALS, _NO_LIST, _NO_READ) else ""
+    )
     until = f" The expiry of the SAS token is {expiry}." if expiry else ""
     return Refused(f"{access.label}{path} {kind.meaning}{where} ({said}).{until}", kind.code, kind.remedy)
 
 
-def _kind_by_settings(bucket: bucket_settings.Bucket, answer: Rejected, is_listing: bool) -> _Kind | None:
+def _classify_by_settings(
+    bucket: bucket_settings.Bucket, answer: RequestRejectedError, is_listing: bool
+) -> _FailureKind | None:
     """Return the cause of an answer that would mean something else with other settings."""
-    kind = _kind(answer, is_listing)
+    kind = _classify_answer(answer, is_listing)
     is_not_found = kind is _ADDRESS or (kind is _OTHER and answer.status in (400, 404))
     if is_listing and is_not_found and bucket_settings.is_named_twice(bucket):
         return _NAMED_TWICE
@@ -192,7 +200,7 @@ def _kind_by_settings(bucket: bucket_settings.Bucket, answer: Rejected, is_listi
     return _NO_ROLE if has_managed_identity and kind in (_NO_LIST, _NO_READ) else None
 
 
-def _kind(answer: Rejected, is_listing: bool) -> _Kind:
+def _classify_answer(answer: RequestRejectedError, is_listing: bool) -> _FailureKind:
     is_about_a_key = answer.code.startswith(("KMS.", "KeyVault")) or _ABOUT_A_KEY.search(answer.message)
     if is_about_a_key and answer.status not in _BUSY:
         return _KEY
@@ -209,13 +217,13 @@ def _kind(answer: Rejected, is_listing: bool) -> _Kind:
     return _OTHER
 
 
-def _of_connection(access: Access, path: str, error: BaseException) -> DsmError:
-    causes = _causes(error)
+def _build_connection_error(access: BucketAccess, path: str, error: BaseException) -> DsmError:
+    causes = _list_causes(error)
     untrusted = next((cause for cause in causes if _is_about_a_certificate(cause)), None)
     if untrusted:
-        why = access.quoted(getattr(untrusted, "verify_message", "") or str(untrusted))
+        why = access.quote_without_secrets(getattr(untrusted, "verify_message", "") or str(untrusted))
         return Refused(
-            f"{access.label} has a certificate that cannot be verified{_route(access)} ({why}).",
+            f"{access.label} has a certificate that cannot be verified{_describe_route(access)} ({why}).",
             "BUCKET_CERTIFICATE",
             "Set ca_file of the bucket to a file on the store with the CA of the endpoint, and use a name that its "
             "certificate has.",
@@ -223,24 +231,24 @@ def _of_connection(access: Access, path: str, error: BaseException) -> DsmError:
     first = causes[-1]
     # The text of such an error has the character, which may be from a secret.
     said = "a character cannot be encoded" if isinstance(first, UnicodeEncodeError) else str(first)
-    why = access.quoted(getattr(first, "strerror", "") or said or type(first).__name__)
+    why = access.quote_without_secrets(getattr(first, "strerror", "") or said or type(first).__name__)
     way = "the proxy and its password" if access.proxy else "the route and the firewall between the store and it"
     return ConnectionLost(
-        f"{access.label}{path} cannot be read{_route(access)} ({why[:1].lower()}{why[1:]}).",
+        f"{access.label}{path} cannot be read{_describe_route(access)} ({why[:1].lower()}{why[1:]}).",
         "",
         f"Check endpoint of the bucket, and {way}, {_KEPT}",
     )
 
 
-def _causes(error: BaseException) -> list[BaseException]:
+def _list_causes(error: BaseException) -> list[BaseException]:
     """Return an error, the one that has led to it, and so on."""
     found = [error]
-    while (cause := _cause(found[-1])) and cause not in found:
+    while (cause := _find_cause(found[-1])) and cause not in found:
         found.append(cause)
     return found
 
 
-def _cause(error: BaseException) -> BaseException | None:
+def _find_cause(error: BaseException) -> BaseException | None:
     # The SDK of Azure has an attribute of its own.
     return getattr(error, "inner_exception", None) or error.__cause__ or error.__context__
 
@@ -250,5 +258,5 @@ def _is_about_a_certificate(error: BaseException) -> bool:
     return isinstance(error, ssl.SSLCertVerificationError) or type(error).__name__ == "CertificateError"
 
 
-def _route(access: Access) -> str:
+def _describe_route(access: BucketAccess) -> str:
     return f" through the proxy {access.proxy_label}" if access.proxy else ""

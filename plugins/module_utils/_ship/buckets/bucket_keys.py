@@ -13,47 +13,47 @@ import posixpath
 import stat
 import typing as t
 
-from ..._sftp.sftp import Attributes
+from ..._sftp.sftp import FileAttributes
 
-Entries = t.List[t.Tuple[str, Attributes]]
+Entries = t.List[t.Tuple[str, FileAttributes]]
 
-DIRECTORY = Attributes(0, stat.S_IFDIR, 0)
+DIRECTORY = FileAttributes(0, stat.S_IFDIR, 0)
 #: How the keys of empty objects end that stand for folders. The second is Hadoop's.
 _FOLDER_ENDINGS = ("/", "_$folder$")
 
 
-def an_object(key: str, size: int, mtime: int, etag: str, archived: bool) -> Attributes:
+def build_object_attributes(key: str, size: int, mtime: int, etag: str, archived: bool) -> FileAttributes:
     """Return the attributes of a listed object."""
-    return Attributes(size, stat.S_IFREG, mtime, archived=archived, key=key, etag=etag)
+    return FileAttributes(size, stat.S_IFREG, mtime, archived=archived, key=key, etag=etag)
 
 
-def names_in(key: str) -> list[str]:
+def split_key(key: str) -> list[str]:
     """Return the names of the directories and of the file that a key stands for."""
     return [name for name in key.split("/") if name not in ("", ".")]
 
 
-def path_of(key: str) -> str:
-    return "/" + "/".join(names_in(key))
+def convert_key_to_path(key: str) -> str:
+    return "/" + "/".join(split_key(key))
 
 
-def directories(top: str, objects: t.Iterable[Attributes]) -> dict[str, Entries]:
+def build_directory_listings(top: str, objects: t.Iterable[FileAttributes]) -> dict[str, Entries]:
     """Return the sorted entries of a directory and of all below it, by path.
 
     Different objects that get the same path are both listed, so that none hides the other.
     """
     found: dict[str, Entries] = {top: []}
-    depth = len(names_in(top))
-    files = [one for one in objects if len(names_in(one.key)) > depth and not _is_empty_folder(one)]
+    depth = len(split_key(top))
+    files = [one for one in objects if len(split_key(one.key)) > depth and not _is_empty_folder(one)]
     for file in files:
         directory = top
-        for name in names_in(file.key)[depth:-1]:
+        for name in split_key(file.key)[depth:-1]:
             below = posixpath.join(directory, name)
             if below not in found:
                 found[below] = []
                 found[directory].append((name, DIRECTORY))
             directory = below
-    for file in _without_copies(files):
-        path = path_of(file.key)
+    for file in _drop_duplicates(files):
+        path = convert_key_to_path(file.key)
         only_marks_a_directory = path in found and (not file.size or file.key.endswith("/"))
         if not only_marks_a_directory:
             directory, name = posixpath.split(path)
@@ -61,13 +61,13 @@ def directories(top: str, objects: t.Iterable[Attributes]) -> dict[str, Entries]
     return {path: sorted(entries) for path, entries in found.items()}
 
 
-def _is_empty_folder(one: Attributes) -> bool:
+def _is_empty_folder(one: FileAttributes) -> bool:
     return not one.size and one.key.endswith(_FOLDER_ENDINGS)
 
 
-def _without_copies(files: t.Iterable[Attributes]) -> t.Iterable[Attributes]:
+def _drop_duplicates(files: t.Iterable[FileAttributes]) -> t.Iterable[FileAttributes]:
     """Return the first of all objects that have the same path and the same content."""
-    first: dict[tuple[str, int, str], Attributes] = {}
+    first: dict[tuple[str, int, str], FileAttributes] = {}
     for file in files:
-        first.setdefault((path_of(file.key), file.size, file.etag or file.key), file)
+        first.setdefault((convert_key_to_path(file.key), file.size, file.etag or file.key), file)
     return first.values()

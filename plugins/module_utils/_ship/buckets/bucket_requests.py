@@ -13,13 +13,13 @@ import threading
 import time
 import typing as t
 
-from ..._sftp.sftp import Attributes
+from ..._sftp.sftp import FileAttributes
 from .. import source_clocks
 from . import bucket_keys
-from .bucket_access import Access, Page, Service
-from .bucket_azure import Azure
-from .bucket_failures import NO_LISTING, OTHER_BYTES, Rejected, explained
-from .bucket_s3 import S3
+from .bucket_access import BucketAccess, BucketService, ListingPage
+from .bucket_azure import AzureContainer
+from .bucket_failures import NO_LISTING, OTHER_BYTES, RequestRejectedError, explain_bucket_errors
+from .bucket_s3 import S3Bucket
 
 #: Objects on one page of a listing
 PAGE = 1000
@@ -27,22 +27,22 @@ PAGE = 1000
 MOST_OBJECTS, MOST_PAGES = 1_000_000, 10_000
 #: Seconds that a page may take at least, however short ``connect_timeout`` is
 SHORTEST_DEADLINE = 10.0
-_SERVICES: dict[str, t.Callable[[Access], Service]] = {"s3": S3, "azure": Azure}
+_SERVICES: dict[str, t.Callable[[BucketAccess], BucketService]] = {"s3": S3Bucket, "azure": AzureContainer}
 
 
-class Requests:
+class BucketClient:
     """All sessions with a bucket share this. Only their links repeat a request that has failed."""
 
-    def __init__(self, access: Access) -> None:
+    def __init__(self, access: BucketAccess) -> None:
         self._access = access
         #: seconds that the server's clock is ahead, by its last listing
         self.clock_skew: int | None = None
-        with explained(access, "", is_listing=True):
+        with explain_bucket_errors(access, "", is_listing=True):
             self._service = _SERVICES[access.bucket["type"]](access)
 
-    def objects(self, prefix: str) -> list[Attributes]:
+    def objects(self, prefix: str) -> list[FileAttributes]:
         """Return all objects whose keys have a prefix."""
-        found: list[Attributes] = []
+        found: list[FileAttributes] = []
         start = ""
         for _number in range(MOST_PAGES):
             page = self._page(prefix, start, PAGE)
@@ -54,43 +54,43 @@ class Requests:
                 return found
         raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects, or its listing does not end", prefix)
 
-    def first(self, prefix: str) -> Attributes | None:
+    def first(self, prefix: str) -> FileAttributes | None:
         """Return the object with the lowest key that has a prefix."""
         page = self._page(prefix, "", 1)
         # A page may be empty although others follow.
         found = self.objects(prefix) if page.following and not page.objects else page.objects
         return found[0] if found else None
 
-    def _page(self, prefix: str, start: str, most: int) -> Page:
+    def _page(self, prefix: str, start: str, most: int) -> ListingPage:
         deadline = max(2 * self._access.connect_timeout, SHORTEST_DEADLINE)
         before = int(time.time())
-        with explained(self._access, bucket_keys.path_of(prefix), is_listing=True):
-            page = _within(deadline, lambda: self._service.page(prefix, start, most))
+        with explain_bucket_errors(self._access, bucket_keys.convert_key_to_path(prefix), is_listing=True):
+            page = _call_with_deadline(deadline, lambda: self._service.page(prefix, start, most))
             if start and page.following == start:
-                raise Rejected(200, NO_LISTING, "it repeats a page")
+                raise RequestRejectedError(200, NO_LISTING, "it repeats a page")
         if date := email.utils.parsedate_tz(page.date):
-            self.clock_skew = source_clocks.difference(email.utils.mktime_tz(date), before, int(time.time()))
+            self.clock_skew = source_clocks.compute_clock_skew(email.utils.mktime_tz(date), before, int(time.time()))
         # A server that keeps files may answer a prefix with two slashes as if it had one.
         return page._replace(objects=[one for one in page.objects if one.key.startswith(prefix)])
 
-    def read(self, path: str, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+    def read(self, path: str, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
         """Yield exactly these bytes of the listed version of an object."""
         if start == end:
             return
         at = start
-        with explained(self._access, path, is_listing=False):
+        with explain_bucket_errors(self._access, path, is_listing=False):
             for data in self._service.read(listed, start, end):
                 at += len(data)
                 if at > end:
-                    raise Rejected(200, OTHER_BYTES, "it is longer than was asked for")
+                    raise RequestRejectedError(200, OTHER_BYTES, "it is longer than was asked for")
                 yield data
             if at < end:
                 raise ConnectionError("the answer broke off")
 
 
-def _within(seconds: float, ask: t.Callable[[], Page]) -> Page:
+def _call_with_deadline(seconds: float, ask: t.Callable[[], ListingPage]) -> ListingPage:
     """Return a page, or raise TimeoutError. The time-outs of sockets end neither a slow answer nor a name look-up."""
-    answer: concurrent.futures.Future[Page] = concurrent.futures.Future()
+    answer: concurrent.futures.Future[ListingPage] = concurrent.futures.Future()
 
     def work() -> None:
         try:

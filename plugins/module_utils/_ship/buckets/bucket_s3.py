@@ -14,10 +14,18 @@ import typing as t
 from datetime import datetime
 from urllib.parse import quote
 
-from ..._sftp.sftp import Attributes
+from ..._sftp.sftp import FileAttributes
 from . import bucket_keys, bucket_settings, instance_role
-from .bucket_access import Access, Page
-from .bucket_failures import NO_LISTING, OTHER_BYTES, REDIRECTIONS, WANTS_VIRTUAL_HOST, WEB_PAGE, Rejected, is_web_page
+from .bucket_access import BucketAccess, ListingPage
+from .bucket_failures import (
+    NO_LISTING,
+    OTHER_BYTES,
+    REDIRECTIONS,
+    WANTS_VIRTUAL_HOST,
+    WEB_PAGE,
+    RequestRejectedError,
+    is_web_page,
+)
 
 #: Bytes that are written at a time, and that are read of an error
 PART, LONGEST_ERROR = 1 << 20, 64 << 10
@@ -28,58 +36,60 @@ _ERROR_CODE = re.compile(rb"<Code>(\w+)</Code>")
 _SIGNED_REGION = re.compile(rb"/([^/]+)/s3/aws4_request")
 
 
-class Address(t.NamedTuple):
+class BucketAddress(t.NamedTuple):
     """Where a bucket is, after boto3 has chosen the host and followed a redirection to another region."""
 
     url: str
     region: str
 
 
-class S3:
+class S3Bucket:
     """One bucket. Its name is in the path of a request, or in the name of the host if the server needs that.
 
     The client of boto3 lists. Objects are read where that has worked, with the signer and the connections of botocore:
     the processor time of the client would be most of what a small object costs.
     """
 
-    def __init__(self, access: Access) -> None:
+    def __init__(self, access: BucketAccess) -> None:
         from botocore.httpsession import URLLib3Session
 
         self._access = access
         self._name = access.bucket["name"]
         self._endpoint = access.bucket.get("endpoint") or ""
-        self._credentials = _credentials(access)
+        self._credentials = _build_credentials(access)
         self._client = self._new_client(self._endpoint, "path" if self._endpoint else "auto")
         timeouts = access.connect_timeout, access.stall_timeout
-        self._connections = URLLib3Session(verify=access.authorities(), proxies=_proxies(access), timeout=timeouts)
+        self._connections = URLLib3Session(
+            verify=access.find_ca_file(), proxies=_build_proxies(access), timeout=timeouts
+        )
         _log_in_at_proxy(self._connections, access)
         #: where the last listing was sent, and the last one that has worked
-        self._tried: Address | None = None
-        self._address: Address | None = None
+        self._tried: BucketAddress | None = None
+        self._address: BucketAddress | None = None
 
-    def page(self, prefix: str, start: str, most: int) -> Page:
+    def page(self, prefix: str, start: str, most: int) -> ListingPage:
         try:
             found = self._page(self._client, prefix, start, most)
-        except Rejected as answer:
+        except RequestRejectedError as answer:
             if not self._may_want_virtual_host(answer):
                 raise
             found = self._page_of_virtual_host(answer, prefix, start, most)
         self._address = self._tried
         return found
 
-    def _may_want_virtual_host(self, answer: Rejected) -> bool:
+    def _may_want_virtual_host(self, answer: RequestRejectedError) -> bool:
         if self._address or not self._endpoint:
             return False
         # A server may also just have the same name as its bucket, so the path is tried first.
-        names_the_bucket = bucket_settings.without_bucket(self._endpoint, self._name) != self._endpoint
+        names_the_bucket = bucket_settings.strip_bucket_name(self._endpoint, self._name) != self._endpoint
         return names_the_bucket or answer.code in WANTS_VIRTUAL_HOST
 
-    def _page_of_virtual_host(self, to_path: Rejected, prefix: str, start: str, most: int) -> Page:
+    def _page_of_virtual_host(self, to_path: RequestRejectedError, prefix: str, start: str, most: int) -> ListingPage:
         """List with the other style of address, and keep it if that works. ``to_path``: the answer to the first."""
-        client = self._new_client(bucket_settings.without_bucket(self._endpoint, self._name), "virtual")
+        client = self._new_client(bucket_settings.strip_bucket_name(self._endpoint, self._name), "virtual")
         try:
             found = self._page(client, prefix, start, most)
-        except Rejected:
+        except RequestRejectedError:
             was_misunderstood = to_path.code in ("NoSuchKey", NO_LISTING, WEB_PAGE, *WANTS_VIRTUAL_HOST)
             if was_misunderstood:
                 raise
@@ -87,15 +97,15 @@ class S3:
         self._client = client
         return found
 
-    def _page(self, client: t.Any, prefix: str, start: str, most: int) -> Page:
+    def _page(self, client: t.Any, prefix: str, start: str, most: int) -> ListingPage:
         found = self._listing(client, prefix, start, most)
         if any(one.archived for one in found.objects):
             # Only a server with an archive is asked what is restored, and it may not know the question.
-            with contextlib.suppress(Rejected):
+            with contextlib.suppress(RequestRejectedError):
                 return self._listing(client, prefix, start, most, OptionalObjectAttributes=["RestoreStatus"])
         return found
 
-    def _listing(self, client: t.Any, prefix: str, start: str, most: int, **more: object) -> Page:
+    def _listing(self, client: t.Any, prefix: str, start: str, most: int, **more: object) -> ListingPage:
         from botocore.exceptions import ClientError
         from botocore.parsers import ResponseParserError
 
@@ -104,20 +114,20 @@ class S3:
             # Every server has the first version of this call. Some take the second for it, and seem to have one page.
             answer = client.list_objects(Bucket=self._name, Prefix=prefix, MaxKeys=most, **marker, **more)
         except ResponseParserError:
-            raise Rejected(200, NO_LISTING) from None
+            raise RequestRejectedError(200, NO_LISTING) from None
         except ClientError as error:
-            raise _rejected(error.response) from None
+            raise _build_rejection(error.response) from None
         if "IsTruncated" not in answer:
-            raise Rejected(answer["ResponseMetadata"]["HTTPStatusCode"], NO_LISTING)
-        objects = [_object(entry) for entry in answer.get("Contents", ())]
+            raise RequestRejectedError(answer["ResponseMetadata"]["HTTPStatusCode"], NO_LISTING)
+        objects = [_read_object_attributes(entry) for entry in answer.get("Contents", ())]
         following = ""
         if answer["IsTruncated"]:
             following = objects[-1].key if objects else answer.get("NextMarker", "")
             if not following:
-                raise Rejected(200, NO_LISTING, "it is cut off, and does not say where it goes on")
-        return Page(objects, following, answer["ResponseMetadata"]["HTTPHeaders"].get("date", ""))
+                raise RequestRejectedError(200, NO_LISTING, "it is cut off, and does not say where it goes on")
+        return ListingPage(objects, following, answer["ResponseMetadata"]["HTTPHeaders"].get("date", ""))
 
-    def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
+    def read(self, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
         headers = {"Range": f"bytes={start}-{end - 1}"}
         answer = self._get(listed.key, {**headers, "If-Match": listed.etag} if listed.etag else headers)
         is_condition_refused = answer.status_code == 412
@@ -127,10 +137,10 @@ class S3:
             answer = self._get(listed.key, headers)
         try:
             if answer.status_code >= 300:
-                raise _rejected(_parsed_error(answer))
+                raise _build_rejection(_parse_error(answer))
             if is_condition_refused and not answer.headers.get("ETag"):
-                raise Rejected(412, "", "the server refuses If-Match, and sends no ETag to compare")
-            _check(answer.status_code, answer.headers, listed, start, end)
+                raise RequestRejectedError(412, "", "the server refuses If-Match, and sends no ETag to compare")
+            _require_requested_bytes(answer.status_code, answer.headers, listed, start, end)
             yield from answer.raw.stream(PART, decode_content=False)
         finally:
             # A connection whose answer was read to its end is back in the pool, and stays open.
@@ -140,7 +150,7 @@ class S3:
         from botocore.auth import S3SigV4Auth
         from botocore.awsrequest import AWSRequest
 
-        address = t.cast(Address, self._address)
+        address = t.cast(BucketAddress, self._address)
         request = AWSRequest("GET", f"{address.url}/{quote(key, safe='/~')}", headers, stream_output=True)
         S3SigV4Auth(self._credentials.get_frozen_credentials(), "s3", address.region).add_auth(request)
         return self._connections.send(request.prepare())
@@ -155,34 +165,34 @@ class S3:
             connect_timeout=self._access.connect_timeout,
             read_timeout=self._access.stall_timeout,
             retries={"mode": "standard", "total_max_attempts": 1},
-            proxies=_proxies(self._access),
+            proxies=_build_proxies(self._access),
             s3={"addressing_style": style},
             signature_version="s3v4",
         )
         # This replaces the chain that would search the environment, files and metadata services.
         only_ours = types.SimpleNamespace(load_credentials=lambda: self._credentials)
-        with _without_settings_of_aws():
+        with _hide_aws_settings():
             session = botocore.session.Session()
             session.register_component("credential_provider", only_ours)
-            session.get_component("response_parser_factory").set_parser_defaults(timestamp_parser=_time)
+            session.get_component("response_parser_factory").set_parser_defaults(timestamp_parser=_parse_time)
             client = boto3.session.Session(botocore_session=session).client(
                 "s3",
-                region_name=bucket_settings.region(self._access.bucket),
+                region_name=bucket_settings.read_bucket_region(self._access.bucket),
                 endpoint_url=endpoint or None,
-                verify=self._access.authorities(),
+                verify=self._access.find_ca_file(),
                 config=config,
             )
         _log_in_at_proxy(client._endpoint.http_session, self._access)
         client.meta.events.register("before-send.s3.ListObjects", self._note_address)
-        client.meta.events.register("response-received.s3", _reject_strangers)
+        client.meta.events.register("response-received.s3", _reject_foreign_answers)
         return client
 
     def _note_address(self, request: t.Any, **_event: object) -> None:
         region = _SIGNED_REGION.findall(request.headers["Authorization"])[-1]
-        self._tried = Address(request.url.partition("?")[0].rstrip("/"), region.decode())
+        self._tried = BucketAddress(request.url.partition("?")[0].rstrip("/"), region.decode())
 
 
-def _reject_strangers(response_dict: t.Mapping[str, t.Any] | None, **_event: object) -> None:
+def _reject_foreign_answers(response_dict: t.Mapping[str, t.Any] | None, **_event: object) -> None:
     """Reject answers that botocore misreads.
 
     It takes a web page for HTTP 500. After a redirection without a region it asks for one, again and again.
@@ -191,23 +201,23 @@ def _reject_strangers(response_dict: t.Mapping[str, t.Any] | None, **_event: obj
         return
     status, body = response_dict["status_code"], response_dict["body"]
     if is_web_page(body):
-        raise Rejected(status, WEB_PAGE)
+        raise RequestRejectedError(status, WEB_PAGE)
     if status in REDIRECTIONS and "x-amz-bucket-region" not in response_dict["headers"] and b"<Region>" not in body:
         code = _ERROR_CODE.search(body)
-        raise Rejected(status, code[1].decode() if code else "")
+        raise RequestRejectedError(status, code[1].decode() if code else "")
 
 
-def _proxies(access: Access) -> dict[str, str]:
+def _build_proxies(access: BucketAccess) -> dict[str, str]:
     return dict.fromkeys(("http", "https"), access.proxy) if access.proxy else {}
 
 
-def _log_in_at_proxy(connections: t.Any, access: Access) -> None:
+def _log_in_at_proxy(connections: t.Any, access: BucketAccess) -> None:
     """Replace the login that botocore would send to a proxy. It has no option for that."""
     if headers := access.proxy_headers:
         connections._proxy_config.proxy_headers_for = lambda _url: dict(headers)
 
 
-def _time(text: str) -> datetime:
+def _parse_time(text: str) -> datetime:
     """Parse the time of an object. The parser of botocore knows more forms, but is slow."""
     from botocore.utils import parse_timestamp
 
@@ -216,61 +226,67 @@ def _time(text: str) -> datetime:
     return t.cast(datetime, parse_timestamp(text))
 
 
-def _object(entry: t.Mapping[str, t.Any]) -> Attributes:
+def _read_object_attributes(entry: t.Mapping[str, t.Any]) -> FileAttributes:
     is_restored = entry.get("RestoreStatus", {}).get("IsRestoreInProgress") is False
     archived = entry.get("StorageClass") in _ARCHIVES and not is_restored
     mtime = int(entry["LastModified"].timestamp())
-    return bucket_keys.an_object(entry["Key"], entry["Size"], mtime, entry.get("ETag", ""), archived)
+    return bucket_keys.build_object_attributes(entry["Key"], entry["Size"], mtime, entry.get("ETag", ""), archived)
 
 
-def _check(status: int, headers: t.Mapping[str, str], listed: Attributes, start: int, end: int) -> None:
+def _require_requested_bytes(
+    status: int, headers: t.Mapping[str, str], listed: FileAttributes, start: int, end: int
+) -> None:
     """Reject an answer with other bytes than were asked for: a server may ignore the condition or the range."""
     etag = headers.get("ETag", "")
     # A weak ETag is that of a representation, such as an unpacked one.
     is_weak = etag.startswith("W/")
     if etag and listed.etag and not is_weak and etag.strip('"') != listed.etag.strip('"'):
-        raise Rejected(412, "", "it has another ETag")
+        raise RequestRejectedError(412, "", "it has another ETag")
     is_the_range = headers.get("Content-Range") == f"bytes {start}-{end - 1}/{listed.size}"
     is_all_of_it = (start, end) == (0, listed.size) and headers.get("Content-Length") == str(listed.size)
     if not (is_the_range or is_all_of_it or etag) and headers.get("Content-Type", "").startswith("text/html"):
-        raise Rejected(status, WEB_PAGE)
+        raise RequestRejectedError(status, WEB_PAGE)
     if is_weak or not (is_the_range or is_all_of_it):
-        raise Rejected(status, OTHER_BYTES, f"bytes {start} to {end} of {listed.size} were asked for")
+        raise RequestRejectedError(status, OTHER_BYTES, f"bytes {start} to {end} of {listed.size} were asked for")
 
 
-def _parsed_error(answer: t.Any) -> t.Any:
+def _parse_error(answer: t.Any) -> t.Any:
     from botocore.parsers import ResponseParserError, create_parser
 
     raw = {"status_code": answer.status_code, "headers": answer.headers, "body": answer.raw.read(LONGEST_ERROR)}
     if is_web_page(raw["body"]):
-        raise Rejected(answer.status_code, WEB_PAGE)
+        raise RequestRejectedError(answer.status_code, WEB_PAGE)
     try:
         return create_parser("rest-xml").parse(raw, None)
     except ResponseParserError:
-        raise Rejected(answer.status_code, "") from None
+        raise RequestRejectedError(answer.status_code, "") from None
 
 
-def _rejected(parsed: t.Mapping[str, t.Any]) -> Rejected:
+def _build_rejection(parsed: t.Mapping[str, t.Any]) -> RequestRejectedError:
     """Return an error that botocore has parsed."""
     said = parsed.get("Error") or {}
     about = parsed["ResponseMetadata"]
     code = str(said.get("Code") or "")
     region = about["HTTPHeaders"].get("x-amz-bucket-region") or said.get("Region") or ""
     # An answer without a body has its status as its code.
-    return Rejected(about["HTTPStatusCode"], "" if code.isdecimal() else code, str(said.get("Message") or ""), region)
+    return RequestRejectedError(
+        about["HTTPStatusCode"], "" if code.isdecimal() else code, str(said.get("Message") or ""), region
+    )
 
 
-def _credentials(access: Access) -> t.Any:
+def _build_credentials(access: BucketAccess) -> t.Any:
     from botocore.credentials import Credentials, RefreshableCredentials
 
     if bucket_settings.uses_instance_role(access.bucket):
-        return RefreshableCredentials.create_from_metadata(instance_role.of_amazon(), instance_role.of_amazon, "role")
+        return RefreshableCredentials.create_from_metadata(
+            instance_role.fetch_aws_role_credentials(), instance_role.fetch_aws_role_credentials, "role"
+        )
     given = access.credentials
     return Credentials(given["access_key_id"], given["secret_access_key"], given.get("session_token"))
 
 
 @contextlib.contextmanager
-def _without_settings_of_aws() -> t.Iterator[None]:
+def _hide_aws_settings() -> t.Iterator[None]:
     """Hide the variables and files that botocore reads while it makes a client. It has no option for that."""
     no_files = dict.fromkeys(("AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"), os.devnull)
     hidden = {name: os.environ.pop(name) for name in list(os.environ) if name.startswith("AWS_")}

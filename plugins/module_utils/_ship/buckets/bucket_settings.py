@@ -28,32 +28,32 @@ _ON_THIS_HOST = re.compile(r"https?://(localhost|127\.[0-9.]+|\[::1\])([:/]|$)")
 _AZURE = re.compile(r"https://([a-z0-9]+)\.blob\.core\.windows\.net/?")
 
 
-def place(bucket: Bucket) -> str:
+def format_bucket_address(bucket: Bucket) -> str:
     """Return what identifies a bucket in manifests and messages, such as ``s3://dsm-backups``."""
     endpoint = str(bucket.get("endpoint") or "")
     server = urlsplit(endpoint).netloc if _ENDPOINT.fullmatch(endpoint) else ""
     return f"{bucket.get('type')}://{'/'.join(filter(None, (server, str(bucket.get('name') or ''))))}"
 
 
-def pattern(path: str) -> str:
+def normalize_bucket_path(path: str) -> str:
     """Return the path of a source in a bucket as the store sees keys: with one slash before each name."""
     return re.sub(r"/(\.?/)*", "/", f"/{path}")
 
 
-def region(bucket: Bucket) -> str:
+def read_bucket_region(bucket: Bucket) -> str:
     return str(bucket.get("region") or "us-east-1")
 
 
-def server(bucket: Bucket) -> str:
+def build_server_url(bucket: Bucket) -> str:
     """Return the URL that decides which proxy of the environment counts."""
-    return str(bucket.get("endpoint") or f"https://{bucket['name']}.s3.{region(bucket)}.amazonaws.com")
+    return str(bucket.get("endpoint") or f"https://{bucket['name']}.s3.{read_bucket_region(bucket)}.amazonaws.com")
 
 
 def is_on_this_host(url: str) -> bool:
     return bool(_ON_THIS_HOST.match(url))
 
 
-def without_bucket(endpoint: str, name: str) -> str:
+def strip_bucket_name(endpoint: str, name: str) -> str:
     """Return an endpoint without the name of the bucket, if the name of its host begins with that."""
     return endpoint.replace(f"://{name}.", "://", 1)
 
@@ -68,7 +68,7 @@ def has_proxy_user(bucket: Bucket) -> bool:
     return bool(proxy and proxy["user"])
 
 
-def proxy_with_password(proxy: str, password: str) -> str:
+def add_proxy_password(proxy: str, password: str) -> str:
     """Return the URL of a proxy with a password behind its user, if it has one."""
     return proxy.replace("@", f":{quote(password, safe='')}@")
 
@@ -77,7 +77,7 @@ def uses_instance_role(bucket: Bucket) -> bool:
     return str(bucket.get("use_instance_role")).lower() in ("true", "yes")
 
 
-def mistakes(bucket: Bucket) -> t.Iterator[str]:
+def check_bucket_settings(bucket: Bucket) -> t.Iterator[str]:
     """Yield what is wrong with the settings of a bucket. The texts have no values, which might be secrets."""
     for key in bucket:
         if key not in _KEYS:
@@ -92,7 +92,7 @@ def mistakes(bucket: Bucket) -> t.Iterator[str]:
         yield "name is not the name of a bucket or container; directories in it belong in path"
     if endpoint and not _ENDPOINT.fullmatch(endpoint):
         yield "endpoint is not a URL such as https://s3.example.com, without user, password or token"
-    if kind == "s3" and not _REGION.fullmatch(region(bucket)):
+    if kind == "s3" and not _REGION.fullmatch(read_bucket_region(bucket)):
         yield "region is not a name such as eu-west-1"
     if bucket.get("proxy") and not _PROXY.fullmatch(str(bucket["proxy"])):
         yield (
@@ -105,18 +105,18 @@ def mistakes(bucket: Bucket) -> t.Iterator[str]:
         yield "use_instance_role needs an endpoint of the form https://ACCOUNT.blob.core.windows.net"
 
 
-def warnings(sources: t.Iterable[t.Mapping[str, t.Any]]) -> t.Iterator[str]:
+def list_tls_warnings(sources: t.Iterable[t.Mapping[str, t.Any]]) -> t.Iterator[str]:
     """Yield a warning for each source whose bucket is read over the network without TLS."""
     for bucket in (source["bucket"] for source in sources if source.get("bucket")):
         endpoint = str(bucket.get("endpoint") or "")
         if endpoint.startswith("http://") and not is_on_this_host(endpoint):
             yield (
-                f"{place(bucket)} is read without TLS, so others on the network can read its backups and a SAS token. "
-                "Write its endpoint with https://."
+                f"{format_bucket_address(bucket)} is read without TLS, "
+                "so others on the network can read its backups and a SAS token. Write its endpoint with https://."
             )
 
 
-def lacking(bucket: Bucket, credentials: object) -> list[str]:
+def list_missing_credentials(bucket: Bucket, credentials: object) -> list[str]:
     """Return the names of the credentials that a bucket needs and does not have."""
     given = credentials if isinstance(credentials, t.Mapping) else {}
     needed = () if uses_instance_role(bucket) else NEEDED.get(str(bucket.get("type")), ())

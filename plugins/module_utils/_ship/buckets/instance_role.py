@@ -27,13 +27,13 @@ _BUSY, _PAUSES = (410, 429, 500, 502, 503, 504), (1, 2, 4, 8, 16, 40)
 _ROLES = "/latest/meta-data/iam/security-credentials/"
 
 
-def of_amazon() -> dict[str, str]:
+def fetch_aws_role_credentials() -> dict[str, str]:
     """Return temporary keys in the form that botocore refreshes. This is version 2 of the service."""
-    with _explained("Attach an instance profile to it"):
-        token = _ask("PUT", "/latest/api/token", {"X-aws-ec2-metadata-token-ttl-seconds": "60"})
+    with _explain_errors("Attach an instance profile to it"):
+        token = _ask_metadata_service("PUT", "/latest/api/token", {"X-aws-ec2-metadata-token-ttl-seconds": "60"})
         session = {"X-aws-ec2-metadata-token": token}
-        role = _ask("GET", _ROLES, session).strip()
-        keys = json.loads(_ask("GET", _ROLES + quote(role), session))
+        role = _ask_metadata_service("GET", _ROLES, session).strip()
+        keys = json.loads(_ask_metadata_service("GET", _ROLES + quote(role), session))
         return {
             "access_key": keys["AccessKeyId"],
             "secret_key": keys["SecretAccessKey"],
@@ -42,7 +42,7 @@ def of_amazon() -> dict[str, str]:
         }
 
 
-class Token(t.NamedTuple):
+class AzureToken(t.NamedTuple):
     """What the SDK of Azure calls an AccessToken."""
 
     token: str
@@ -53,24 +53,26 @@ class ManagedIdentity:
     """What the SDK of Azure calls a TokenCredential."""
 
     def __init__(self) -> None:
-        self._token = Token("", 0)
+        self._token = AzureToken("", 0)
 
-    def get_token(self, *_scopes: str, **_options: object) -> Token:
+    def get_token(self, *_scopes: str, **_options: object) -> AzureToken:
         if self._token.expires_on < time.time() + MARGIN:
             query = urlencode({"api-version": "2018-02-01", "resource": "https://storage.azure.com/"})
-            with _explained("Give it one managed identity"):
-                found = json.loads(_ask("GET", f"/metadata/identity/oauth2/token?{query}", {"Metadata": "true"}))
-                self._token = Token(found["access_token"], int(found["expires_on"]))
+            with _explain_errors("Give it one managed identity"):
+                found = json.loads(
+                    _ask_metadata_service("GET", f"/metadata/identity/oauth2/token?{query}", {"Metadata": "true"})
+                )
+                self._token = AzureToken(found["access_token"], int(found["expires_on"]))
         return self._token
 
 
-def _ask(method: str, path: str, headers: t.Mapping[str, str]) -> str:
-    status, body = _send(method, path, headers)
+def _ask_metadata_service(method: str, path: str, headers: t.Mapping[str, str]) -> str:
+    status, body = _send_request(method, path, headers)
     for pause in _PAUSES:
         if status not in _BUSY:
             break
         time.sleep(pause)
-        status, body = _send(method, path, headers)
+        status, body = _send_request(method, path, headers)
     if status in _BUSY:
         raise Refused(
             f"The metadata service of the store's machine has been unavailable for {sum(_PAUSES)} s (HTTP {status}).",
@@ -82,7 +84,7 @@ def _ask(method: str, path: str, headers: t.Mapping[str, str]) -> str:
     return body.decode()
 
 
-def _send(method: str, path: str, headers: t.Mapping[str, str]) -> tuple[int, bytes]:
+def _send_request(method: str, path: str, headers: t.Mapping[str, str]) -> tuple[int, bytes]:
     with contextlib.closing(http.client.HTTPConnection(*ADDRESS, timeout=TIMEOUT)) as connection:
         connection.request(method, path, headers=headers)
         answer = connection.getresponse()
@@ -90,7 +92,7 @@ def _send(method: str, path: str, headers: t.Mapping[str, str]) -> tuple[int, by
 
 
 @contextlib.contextmanager
-def _explained(remedy: str) -> t.Iterator[None]:
+def _explain_errors(remedy: str) -> t.Iterator[None]:
     try:
         yield
     except (OSError, http.client.HTTPException, ValueError, KeyError, TypeError) as error:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whose backup is it? A backup belongs to the cluster that delivers to its place, as the event log shows it. Pure."""
+"""Decides which cluster made a backup: the one that delivers to its directory, as the event log shows it. Pure."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ import itertools
 import posixpath
 import typing as t
 
-from ..._base.output.rerun_offers import adding
-from ..._base.parsers.json_documents import utc_seconds
+from ..._base.output.rerun_offers import build_offer
+from ..._base.parsers.json_documents import parse_utc_time
 from ..._base.reasons import Reason
-from ..._cluster.event_log import EventLog, names_of
+from ..._cluster.event_log import EventLog, list_node_aliases
 from ..._cluster.quorum import is_majority
 
 Record = t.Mapping[str, t.Any]
@@ -26,17 +26,17 @@ REMEDY = (
 )
 
 
-class Naming(t.NamedTuple):
+class SourceNaming(t.NamedTuple):
     """The kinds of clusters for which the inventory names one source, and any source. Empty if a run is not told."""
 
     here: frozenset[str] = frozenset()
     anywhere: frozenset[str] = frozenset()
 
 
-_UNNAMED = Naming()
+_UNNAMED = SourceNaming()
 
 
-class Place:
+class SourceOwnership:
     """A source (``at``: host and path) in a run for the cluster ``mine``. ``shipped``: records, oldest first."""
 
     def __init__(
@@ -46,12 +46,12 @@ class Place:
         mine: str,
         at: tuple[str, str],
         accept: t.Container[str],
-        naming: Naming = _UNNAMED,
+        naming: SourceNaming = _UNNAMED,
     ) -> None:
         self._log = log
         self._mine = mine
         self._naming = naming
-        recorded = [record for record in shipped if is_from(record.get("source"), *at)]
+        recorded = [record for record in shipped if is_from_source(record.get("source"), *at)]
         from_here = _put_latecomers_first(recorded, mine)
         #: the cluster of each backup that came from here, oldest first
         self._users = [str(record.get("fingerprint")) for record in from_here]
@@ -66,7 +66,7 @@ class Place:
         self.rival = "" if is_taken_over else self._last_running()
 
         own = [record for record in shipped if record.get("fingerprint") == mine]
-        earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from(record.get("source"), *at), own))
+        earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from_source(record.get("source"), *at), own))
         marks = [*earlier_elsewhere, *self._takeovers(from_here)]
         #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
         self._since = marks[-1].get("oldest_mtime", 0) - marks[-1].get("clock_skew", 0) if marks else 0
@@ -76,7 +76,7 @@ class Place:
         #: whether it only waits for a first recovery. That of another production may deliver there, too.
         self.is_spare = naming.here == {RECOVERY} and not self._users and not list_recoveries(log)
 
-        was_used_last = is_from(own[-1].get("source"), *at) if own else RECOVERY in naming.here
+        was_used_last = is_from_source(own[-1].get("source"), *at) if own else RECOVERY in naming.here
         is_current = (PRODUCTION in naming.here or was_used_last) and not self.is_foreign and not self.is_spare
         #: whether a run fails if it cannot read the place
         self.is_required = is_current or not naming.here
@@ -86,7 +86,9 @@ class Place:
         if self._naming.here == {RECOVERY} and not self.is_used:
             return list_recoveries(self._log)[-1:]
         if self._naming.here == {FORMER} and not self._users:
-            return [cluster for cluster, _nodes in self._log.others() if self._log.is_retired(cluster)][-1:]
+            return [cluster for cluster, _nodes in self._log.list_other_clusters() if self._log.is_retired(cluster)][
+                -1:
+            ]
         return []
 
     def _is_sent_elsewhere(self) -> bool:
@@ -99,11 +101,11 @@ class Place:
 
         ``created``: when each recovery was restored.
         """
-        candidates = self._others if self.why_not(written, created.get(self._mine, "")) else [self._mine]
+        candidates = self._others if self.describe_other_owner(written, created.get(self._mine, "")) else [self._mine]
         if RECOVERY in self._naming.here:
             candidates = [*list_recoveries(self._log), *candidates]
         existed = [
-            cluster for cluster in candidates if cluster not in created or utc_seconds(created[cluster]) <= written
+            cluster for cluster in candidates if cluster not in created or parse_utc_time(created[cluster]) <= written
         ]
         if existed:
             return existed[-1]
@@ -124,18 +126,18 @@ class Place:
         ours."""
         if self._log.is_called_off(cluster):
             return self.is_used
-        present = {name for node in self._log.members() for name in names_of(node)}
-        moved = [bool(names_of(node) & present) for node in self._log.generation(cluster).get("members") or ()]
+        present = {name for node in self._log.members() for name in list_node_aliases(node)}
+        moved = [bool(list_node_aliases(node) & present) for node in self._log.generation(cluster).get("members") or ()]
         return self._log.is_retired(cluster) and is_majority(sum(moved), len(moved))
 
-    def why_not(self, written: float, created: str) -> str:
+    def describe_other_owner(self, written: float, created: str) -> str:
         """Return why a backup that this run did not request is another cluster's.
 
         ``created``: when this one was restored.
         """
         if self.is_foreign:
             return f"only cluster {self.rival[:16]} delivers there"
-        if self._others and written < max(utc_seconds(created) if created else 0, self._since):
+        if self._others and written < max(parse_utc_time(created) if created else 0, self._since):
             return f"it was written before this cluster took that place over from cluster {self._others[-1][:16]}"
         if self._log.is_retired(self._mine) and self._log.production in self._others:
             return "production delivers there, too, and this run is for the cluster that it replaced"
@@ -147,10 +149,10 @@ class Place:
         ``times``: when each one was.
         """
         return next(
-            (cluster for cluster in self._others if cluster in times and written <= utc_seconds(times[cluster])), ""
+            (cluster for cluster in self._others if cluster in times and written <= parse_utc_time(times[cluster])), ""
         )
 
-    def doubt(self, name: str) -> list[Reason]:
+    def check_shared_directory(self, name: str) -> list[Reason]:
         """Return a reason if the rival is known to run: it is an open recovery, or has delivered here after this
         cluster.
         """
@@ -183,9 +185,9 @@ def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record
     return [*late, *others]
 
 
-def refuse_foreign_places(foreign_places: t.Sequence[str]) -> Reason:
+def build_foreign_sources_reason(foreign_places: t.Sequence[str]) -> Reason:
     """Return the refusal for a cluster whose sources all belong to another one."""
-    take_over = adding("If it has taken over that place, add", dsm_accept="SHARED_DIRECTORY")
+    take_over = build_offer("If it has taken over that place, add", dsm_accept="SHARED_DIRECTORY")
     return Reason(
         "FORMER_PRODUCTION_DELIVERS",
         f"only another cluster has delivered to {', '.join(foreign_places)}, and this one delivers to another place",
@@ -195,7 +197,7 @@ def refuse_foreign_places(foreign_places: t.Sequence[str]) -> Reason:
     )
 
 
-def is_from(source: Record | None, host: str, pattern: str) -> bool:
+def is_from_source(source: Record | None, host: str, pattern: str) -> bool:
     """Return whether the ``source`` of a backup is this place.
 
     A backup of several nodes has the name of their directory.

@@ -16,7 +16,7 @@ import re
 import typing as t
 from datetime import datetime, timezone
 
-from ..._base.output.playbook_commands import command
+from ..._base.output.playbook_commands import format_command
 from ..._store.backups.backup_time import MAX_SKEW
 
 #: Seconds between two deliveries up to which they may be from one copy: with dates in their names, and without
@@ -34,7 +34,7 @@ _RANDOM = re.compile(r"(?=[0-9]*[a-f])[0-9a-f]{8,}", re.IGNORECASE)
 _NUMBER = re.compile(r"([0-9]+)")
 
 
-class Seen(t.NamedTuple):
+class ListedDelivery(t.NamedTuple):
     """A delivery at a source."""
 
     written: float
@@ -42,7 +42,7 @@ class Seen(t.NamedTuple):
     is_new: bool
 
 
-class Copy(t.NamedTuple):
+class CopiedGroup(t.NamedTuple):
     """New deliveries that were copied together."""
 
     #: when each was taken according to its name, or None for all
@@ -61,22 +61,22 @@ class Copy(t.NamedTuple):
             return f"{what} The dates in their names count instead, as UTC."
         return (
             f"{what} Any of them may be the newest, so retention keeps them all until later backups replace them. "
-            f"Take a new backup: {command('ship_backups', dsm_backup_now='true')}. For a recovery before that, choose "
-            "one with dsm_backup_id."
+            f"Take a new backup: {format_command('ship_backups', dsm_backup_now='true')}. For a recovery before that, "
+            "choose one with dsm_backup_id."
         )
 
 
-def copies(seen: t.Iterable[Seen]) -> t.Iterator[Copy]:
+def find_copied_deliveries(seen: t.Iterable[ListedDelivery]) -> t.Iterator[CopiedGroup]:
     """Yield the groups of new deliveries of a source whose times tell nothing."""
-    oldest_first = sorted(seen, key=lambda one: (one.written, by_numbers(one.name)))
-    quick = list(_copied_quickly(oldest_first))
+    oldest_first = sorted(seen, key=lambda one: (one.written, build_natural_sort_key(one.name)))
+    quick = list(_find_quick_copies(oldest_first))
     yield from quick
     known = {name for copy in quick for name in copy.dates}
-    if others := {one.name: date for one, date in _out_of_order(oldest_first) if one.name not in known}:
-        yield Copy(dict(others), "times in another order than the dates in their names")
+    if others := {one.name: date for one, date in _find_out_of_order(oldest_first) if one.name not in known}:
+        yield CopiedGroup(dict(others), "times in another order than the dates in their names")
 
 
-def _out_of_order(oldest_first: t.Sequence[Seen]) -> t.Iterator[tuple[Seen, float]]:
+def _find_out_of_order(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[tuple[ListedDelivery, float]]:
     """Yield the copies, each with its date, if a new delivery was written after one with a later date in its name.
 
     These are the new deliveries up to there that were written after their date. For later ones, that has to be longer
@@ -86,50 +86,50 @@ def _out_of_order(oldest_first: t.Sequence[Seen]) -> t.Iterator[tuple[Seen, floa
         return
     # A date in the directory that all share is not that of a backup.
     directory = posixpath.dirname(posixpath.commonprefix([one.name for one in oldest_first]))
-    shared = _date_in(oldest_first[-1]._replace(name=directory))
-    dated = [(one, date) for one in oldest_first if (date := _date_in(one)) is not None and date != shared]
+    shared = _find_date_in_name(oldest_first[-1]._replace(name=directory))
+    dated = [(one, date) for one in oldest_first if (date := _find_date_in_name(one)) is not None and date != shared]
     latest_date = -math.inf
     last_contradiction = None
     for one, date in dated:
-        if one.is_new and _end_of(date) <= latest_date:
+        if one.is_new and _compute_date_end(date) <= latest_date:
             last_contradiction = one.written
         latest_date = max(latest_date, date)
     if last_contradiction is None:
         return
     for one, date in dated:
         margin = 0 if one.written <= last_contradiction else _DAY
-        if one.is_new and one.written >= _end_of(date) + margin:
+        if one.is_new and one.written >= _compute_date_end(date) + margin:
             yield one, date
 
 
-def _end_of(date: float) -> float:
+def _compute_date_end(date: float) -> float:
     """Return the time that a date in a name is surely before. It may be only a day, and summer time may have ended."""
     return date + (_CONTRADICTION if date % _DAY else _DAY)
 
 
-def _copied_quickly(oldest_first: t.Sequence[Seen]) -> t.Iterator[Copy]:
+def _find_quick_copies(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[CopiedGroup]:
     """Yield the groups of new deliveries whose times are too close for backups."""
-    for close in _runs(oldest_first, _CLOSE_WITH_DATES):
-        dates = {one: date for one in close if (date := _date_in(one)) is not None}
+    for close in _split_at_pauses(oldest_first, _CLOSE_WITH_DATES):
+        dates = {one: date for one in close if (date := _find_date_in_name(one)) is not None}
         spread = max(dates.values(), default=0) - min(dates.values(), default=0)
         if len(dates) == len(close) and spread >= close[-1].written - close[0].written + _CONTRADICTION:
             if any(one.is_new for one in close):
-                yield Copy({one.name: date for one, date in dates.items() if one.is_new})
+                yield CopiedGroup({one.name: date for one, date in dates.items() if one.is_new})
             continue
-        for new in _runs([one for one in close if one.is_new], _CLOSE):
+        for new in _split_at_pauses([one for one in close if one.is_new], _CLOSE):
             names = [one.name for one in new]
-            if len(names) >= _SEVERAL and not _count_up(names):
-                yield Copy(dict.fromkeys(names))
+            if len(names) >= _SEVERAL and not _names_count_up(names):
+                yield CopiedGroup(dict.fromkeys(names))
 
 
-def by_numbers(name: str) -> list[tuple[str, int]]:
+def build_natural_sort_key(name: str) -> list[tuple[str, int]]:
     """Return a key that sorts ``b9`` before ``b10``."""
     pieces = _NUMBER.split(name)
     return list(zip(pieces[::2], [*map(int, pieces[1::2]), -1]))
 
 
-def _runs(oldest_first: t.Sequence[Seen], longest_pause: float) -> list[list[Seen]]:
-    runs: list[list[Seen]] = []
+def _split_at_pauses(oldest_first: t.Sequence[ListedDelivery], longest_pause: float) -> list[list[ListedDelivery]]:
+    runs: list[list[ListedDelivery]] = []
     for one in oldest_first:
         if not runs or one.written - runs[-1][-1].written > longest_pause:
             runs.append([])
@@ -137,13 +137,13 @@ def _runs(oldest_first: t.Sequence[Seen], longest_pause: float) -> list[list[See
     return runs
 
 
-def _count_up(names: t.Sequence[str]) -> bool:
+def _names_count_up(names: t.Sequence[str]) -> bool:
     """Return whether names are in their order. For random ones that only shows in which order they were copied."""
     are_random = len({_NUMBER.sub("0", name) for name in names}) > 1 and all(map(_RANDOM.search, names))
-    return not are_random and list(names) == sorted(names, key=by_numbers)
+    return not are_random and list(names) == sorted(names, key=build_natural_sort_key)
 
 
-def _date_in(one: Seen) -> float | None:
+def _find_date_in_name(one: ListedDelivery) -> float | None:
     """Return the last date in the path of a delivery. In another time zone, it may seem later than the files."""
     for fields in reversed(_DATE.findall(one.name)):
         year, month, day, hour, minute, second = (int(field or 0) for field in fields)

@@ -9,16 +9,18 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..._base.parsers.json_documents import Problem, utc_seconds, utc_text
+from ..._base.parsers.json_documents import DocumentProblem, format_utc_time, parse_utc_time
 from ..._store.backups import backup_time, suspects
-from ..._store.backups.backup_time import Taken
-from ..._store.backups.freshness import schedule_of, times_due
+from ..._store.backups.backup_time import BackupTime
+from ..._store.backups.freshness import count_due_backups, parse_backup_schedule
 from ..._store.backups.manifest import Manifest
 
 _DAY, _HOUR = 86400, 3600
 
 
-def flood(arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str, float]) -> list[Problem]:
+def check_delivery_flood(
+    arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str, float]
+) -> list[DocumentProblem]:
     """Return a problem if far more backups came than were scheduled: since the last trusted one, or in a day.
 
     A sender can give new files any time, so only those of trusted backups and this clock count.
@@ -28,42 +30,50 @@ def flood(arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str,
     :param schedules: each schedule, with the time until which it was in force
     """
     # The first shipment may have had any backlog.
-    first_shipment = min(utc_seconds(manifest.published_at) for manifest in trusted)
+    first_shipment = min(parse_utc_time(manifest.published_at) for manifest in trusted)
     day_begins = max(time.time() - _DAY, first_shipment + _HOUR)
-    earlier = [manifest for manifest in trusted if utc_seconds(manifest.published_at) <= day_begins]
+    earlier = [manifest for manifest in trusted if parse_utc_time(manifest.published_at) <= day_begins]
     today = [manifest for manifest in trusted if _counts_for_the_day(manifest, day_begins, earlier[-1])]
     for last, number, by_hand in (
         (trusted[-1], arrived, suspects.BY_HAND_AT_ONCE),
         (earlier[-1], arrived + len(today), suspects.BY_HAND_IN_A_DAY),
     ):
-        since = max(0.0, backup_time.of_manifest(last).latest)
-        if found := suspects.flood(number, _scheduled(schedules, since, number), by_hand, utc_text(since)):
+        since = max(0.0, backup_time.read_manifest_time(last).latest)
+        if found := suspects.check_backup_count(
+            number, _count_scheduled(schedules, since, number), by_hand, format_utc_time(since)
+        ):
             return found
     return []
 
 
-def flood_in_the_past(written: t.Sequence[Taken], schedules: t.Mapping[str, float]) -> list[Problem]:
+def check_past_delivery_flood(
+    written: t.Sequence[BackupTime], schedules: t.Mapping[str, float]
+) -> list[DocumentProblem]:
     """Return a problem if old deliveries are far more than were scheduled between the first and the last of them."""
     if not written:
         return []
     since = max(0.0, min(taken.earliest for taken in written))
     last = max(taken.latest for taken in written)
-    scheduled = _scheduled({text: min(until, last) for text, until in schedules.items()}, since, len(written))
-    return suspects.flood(len(written), scheduled, suspects.BY_HAND_AT_ONCE, utc_text(since))
+    scheduled = _count_scheduled({text: min(until, last) for text, until in schedules.items()}, since, len(written))
+    return suspects.check_backup_count(len(written), scheduled, suspects.BY_HAND_AT_ONCE, format_utc_time(since))
 
 
 def _counts_for_the_day(manifest: Manifest, day_begins: float, last_before: Manifest) -> bool:
     """Return whether a backup came today without a request or a person's word, and is no old one that has returned."""
-    if utc_seconds(manifest.published_at) <= day_begins or manifest.snapshot_source == "observed" or manifest.suspect:
+    if (
+        parse_utc_time(manifest.published_at) <= day_begins
+        or manifest.snapshot_source == "observed"
+        or manifest.suspect
+    ):
         return False
-    return not backup_time.of_manifest(last_before).is_newer_than(backup_time.of_manifest(manifest))
+    return not backup_time.read_manifest_time(last_before).is_newer_than(backup_time.read_manifest_time(manifest))
 
 
-def _scheduled(schedules: t.Mapping[str, float], since: float, enough: int) -> int:
+def _count_scheduled(schedules: t.Mapping[str, float], since: float, enough: int) -> int:
     """Return how many backups were due since a time, by the schedules that were in force."""
     due = 0
     for text, until in schedules.items():
-        schedule = schedule_of(text)
+        schedule = parse_backup_schedule(text)
         if schedule and until > since:
-            due += times_due(schedule, since, min(until, time.time()), enough)
+            due += count_due_backups(schedule, since, min(until, time.time()), enough)
     return due

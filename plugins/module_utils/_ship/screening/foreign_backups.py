@@ -12,14 +12,14 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..._base.parsers.json_documents import Problem, utc_seconds
-from ..._base.reasons import codes
+from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
+from ..._base.reasons import parse_accepted_codes
 from ..._store.backups import suspects
-from ..._store.backups.freshness import schedule_of, scheduled_start, times_due
+from ..._store.backups.freshness import count_due_backups, find_scheduled_start, parse_backup_schedule
 from ..._store.backups.manifest import Manifest
 from ..arguments import Options
-from ..deliveries import Arrivals
-from ..delivery_history import History
+from ..deliveries import DeliveryCollector
+from ..delivery_history import DeliveryHistory
 from ..sources import Delivery
 from . import backup_owners
 
@@ -27,40 +27,44 @@ from . import backup_owners
 _IN_A_ROW = 3600
 
 
-class Doubts:
+class ForeignBackupCheck:
     """The doubts of one run. ``unasked``: the new deliveries that the run has not requested."""
 
-    def __init__(self, options: Options, history: History, arrivals: Arrivals, unasked: t.Sequence[Delivery]) -> None:
+    def __init__(
+        self, options: Options, history: DeliveryHistory, arrivals: DeliveryCollector, unasked: t.Sequence[Delivery]
+    ) -> None:
         self._options = options
         self._history = history
         self._arrivals = arrivals
         self._unasked = unasked
         self._mine = options["cluster"]["fingerprint"]
-        self._schedule = schedule_of(options["cron_schedule"])
+        self._schedule = parse_backup_schedule(options["cron_schedule"])
 
-    def about(self, delivery: Delivery, content: str) -> list[Problem]:
+    def check_delivery(self, delivery: Delivery, content: str) -> list[DocumentProblem]:
         """Return why a delivery with this content may be a backup of another cluster."""
-        is_vouched_for = self._options["identify_argv"] or suspects.IN_DOUBT in codes(self._options["accept"])
+        is_vouched_for = self._options["identify_argv"] or suspects.IN_DOUBT in parse_accepted_codes(
+            self._options["accept"]
+        )
         if is_vouched_for or self._arrivals.find_owner(delivery) != self._mine:
             return []
         if delivery is self._arrivals.requested:
             why = self._about_requested(delivery, content)
         else:
             why = self._about_unasked(delivery)
-        return [Problem(suspects.IN_DOUBT, why)] if why else []
+        return [DocumentProblem(suspects.IN_DOUBT, why)] if why else []
 
     def _about_unasked(self, delivery: Delivery) -> str:
         place = self._arrivals.places[delivery.source]
         written = self._arrivals.written(delivery).earliest
         if recovery := place.called_off(written, self._arrivals.called_off):
-            return _may_be_of(recovery, "was not called off yet")
+            return _describe_possible_owner(recovery, "was not called off yet")
         if not place.rival:
             return ""
         if written <= self._history.ran_until(place.rival):
-            return _may_be_of(place.rival, "was running")
+            return _describe_possible_owner(place.rival, "was running")
         has_asked_the_nodes = self._options["running_clusters"] is not None
         if not has_asked_the_nodes and self._has_a_twin(delivery):
-            return _may_be_of(place.rival, "seems to run: two backups arrived for one scheduled time")
+            return _describe_possible_owner(place.rival, "seems to run: two backups arrived for one scheduled time")
         return ""
 
     def _has_a_twin(self, delivery: Delivery) -> bool:
@@ -73,7 +77,7 @@ class Doubts:
 
     def _scheduled_time(self, delivery: Delivery) -> str | None:
         written = self._arrivals.written(delivery).earliest
-        return scheduled_start(self._schedule, written) if self._schedule else None
+        return find_scheduled_start(self._schedule, written) if self._schedule else None
 
     def _about_requested(self, delivery: Delivery, content: str) -> str:
         """The other cluster may have begun a backup before the request, which then arrives first."""
@@ -86,7 +90,7 @@ class Doubts:
         came_alone = sum(map(self._arrivals.is_later, self._arrivals.listed[delivery.source])) <= 1
         if came_alone and self._follows_a_request(delivery):
             return ""
-        return _may_be_of(rival, "is running")
+        return _describe_possible_owner(rival, "is running")
 
     def _runs(self, cluster: str) -> bool:
         running = self._options["running_clusters"]
@@ -102,15 +106,17 @@ class Doubts:
         now = time.time()
         for backup in reversed(self._from_same_place(delivery)):
             if backup.fingerprint == self._mine and backup.snapshot_source == "observed":
-                is_recent = now - utc_seconds(backup.published_at) <= _IN_A_ROW
-                requested_at = utc_seconds(backup.snapshot_started or backup.published_at)
-                return is_recent and not (self._schedule and times_due(self._schedule, requested_at, now, enough=1))
+                is_recent = now - parse_utc_time(backup.published_at) <= _IN_A_ROW
+                requested_at = parse_utc_time(backup.snapshot_started or backup.published_at)
+                return is_recent and not (
+                    self._schedule and count_due_backups(self._schedule, requested_at, now, enough=1)
+                )
         return False
 
     def _from_same_place(self, delivery: Delivery) -> list[Manifest]:
         at = delivery.source.endpoint.host, delivery.source.path
-        return [backup for backup in self._history.manifests if backup_owners.is_from(backup.source, *at)]
+        return [backup for backup in self._history.manifests if backup_owners.is_from_source(backup.source, *at)]
 
 
-def _may_be_of(cluster: str, because: str) -> str:
+def _describe_possible_owner(cluster: str, because: str) -> str:
     return f"it may be a backup of cluster {cluster[:16]}, which delivers to the same directory and {because}"

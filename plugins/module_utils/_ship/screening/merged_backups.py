@@ -23,7 +23,7 @@ REMEDY = (
 )
 
 
-class File(t.NamedTuple):
+class DeliveredFile(t.NamedTuple):
     """A file of a delivery."""
 
     path: str  # relative to the delivery
@@ -31,16 +31,16 @@ class File(t.NamedTuple):
     mtime: int
 
 
-def reasons(name: str, files: t.Sequence[File], is_named_by_wildcard: bool) -> list[Reason]:
+def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[Reason]:
     """Return a reason against storing a delivery as one backup."""
-    found = several_backups(files, is_named_by_wildcard)
+    found = find_separate_backups(files, is_named_by_wildcard)
     if not found:
         return []
     message = f"{name} would be one backup, but it seems to hold {len(found)}, from {found[0]!r} to {found[-1]!r}."
     return [Reason("STRAY_FILE", message, REMEDY, hard=False)]
 
 
-def several_backups(files: t.Sequence[File], is_named_by_wildcard: bool) -> list[str]:
+def find_separate_backups(files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[str]:
     """Return the entries of a delivery that look like backups of their own, oldest first. It is empty if it is one.
 
     :param is_named_by_wildcard: whether the source tells backups apart at all. Then it takes three to doubt it.
@@ -49,22 +49,24 @@ def several_backups(files: t.Sequence[File], is_named_by_wildcard: bool) -> list
     deepest = max((file.path.count("/") for file in files), default=0)
     # Backups may be sorted into directories, such as 2026/12/25.
     for depth in range(1, min(deepest, 3) + 2):
-        found = _apart_in_time(_large(_entries(files, depth)))
+        found = _select_apart_in_time(_select_large_entries(_group_by_entry(files, depth)))
         if len(found) >= needed:
             return found
     return []
 
 
-def _entries(files: t.Iterable[File], depth: int) -> dict[str, list[File]]:
+def _group_by_entry(files: t.Iterable[DeliveredFile], depth: int) -> dict[str, list[DeliveredFile]]:
     """Return the files of each entry at a depth, with their paths below it."""
     entries = collections.defaultdict(list)
     for file in files:
         parts = file.path.split("/")
-        entries["/".join(parts[:depth])].append(File("/".join(parts[depth:]) or parts[-1], file.size, file.mtime))
+        entries["/".join(parts[:depth])].append(
+            DeliveredFile("/".join(parts[depth:]) or parts[-1], file.size, file.mtime)
+        )
     return entries
 
 
-def _large(entries: t.Mapping[str, list[File]]) -> dict[str, list[File]]:
+def _select_large_entries(entries: t.Mapping[str, list[DeliveredFile]]) -> dict[str, list[DeliveredFile]]:
     """Return the entries that could replace the largest one."""
     sizes = {name: sum(file.size for file in files) for name, files in entries.items()}
     if not any(sizes.values()):
@@ -77,7 +79,7 @@ def _large(entries: t.Mapping[str, list[File]]) -> dict[str, list[File]]:
     }
 
 
-def _may_be_a_copy(files: t.Sequence[File], other: t.Sequence[File]) -> bool:
+def _may_be_a_copy(files: t.Sequence[DeliveredFile], other: t.Sequence[DeliveredFile]) -> bool:
     """Whether two entries may hold the same database. The tables of one snapshot may keep their own, old times."""
     tables, other_tables = (
         {posixpath.dirname(file.path) for file in entry if file.path.endswith("-Data.db")} for entry in (files, other)
@@ -87,7 +89,7 @@ def _may_be_a_copy(files: t.Sequence[File], other: t.Sequence[File]) -> bool:
     return any("/" in table for table in tables & other_tables)
 
 
-def _apart_in_time(entries: t.Mapping[str, list[File]]) -> list[str]:
+def _select_apart_in_time(entries: t.Mapping[str, list[DeliveredFile]]) -> list[str]:
     """Return the first entry of each series that was written without a pause."""
     ends = sorted((max(file.mtime for file in files), name) for name, files in entries.items())
     firsts = [name for _end, name in ends[:1]]

@@ -8,18 +8,18 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import command
+from ..._base.output.playbook_commands import format_command
 from ..._base.reasons import Reason
-from ..._report.formatting import count
-from ..._store.backups.backup_time import of_manifest
+from ..._report.formatting import format_count
+from ..._store.backups.backup_time import read_manifest_time
 from ..._store.backups.manifest import Manifest
 from ..._store.ledger.events import Event
-from ..delivery_history import History
-from ..intake import Intake
+from ..delivery_history import DeliveryHistory
+from ..intake import IntakeRun
 from ..sources import Source
 
 
-def recall_cluster(events: t.Iterable[Event], fingerprint: str) -> dict[str, t.Any]:
+def read_recorded_cluster(events: t.Iterable[Event], fingerprint: str) -> dict[str, t.Any]:
     """Return what a manifest needs of a cluster whose nodes were not asked, as it was last recorded."""
     facts: dict[str, t.Any] = {"version": "", "members": [], "sealed_for": []}
     for event in events:
@@ -28,27 +28,29 @@ def recall_cluster(events: t.Iterable[Event], fingerprint: str) -> dict[str, t.A
     return {**facts, "fingerprint": fingerprint}
 
 
-def report_backups(run: Intake, history: History, source: Source, filed: t.Sequence[Manifest]) -> None:
+def report_other_cluster_backups(
+    run: IntakeRun, history: DeliveryHistory, source: Source, filed: t.Sequence[Manifest]
+) -> None:
     """Name the new backups of another cluster from a source, which are given oldest first.
 
     It is a reason if nothing explains the last one, because production may have been told to deliver there.
     """
     last = filed[-1]
-    taken = of_manifest(last)
+    taken = read_manifest_time(last)
     what = (
-        f"cluster {last.fingerprint[:16]}, which is not production, has {count(len(filed), 'new backup')} from "
+        f"cluster {last.fingerprint[:16]}, which is not production, has {format_count(len(filed), 'new backup')} from "
         f"{source.label}. The last is {last.id}, from {taken.text}. Production may lack keys that are in it."
     )
     mine = run.options["cluster"]["fingerprint"]
-    own = [of_manifest(manifest) for manifest in history.manifests if manifest.fingerprint == mine]
+    own = [read_manifest_time(manifest) for manifest in history.manifests if manifest.fingerprint == mine]
     is_newest = bool(own) and all(taken.is_newer_than(other) for other in own)
     was_seen_running = taken.earliest <= history.ran_until(last.fingerprint)
     if run.write and is_newest and not was_seen_running:
-        take_over = command("ship_backups", dsm_accept="SHARED_DIRECTORY", dsm_backup_now="true")
+        take_over = format_command("ship_backups", dsm_accept="SHARED_DIRECTORY", dsm_backup_now="true")
         doubt = f"{what} It is newer than all of production's, and no shipment has seen that cluster run."
         remedy = (
-            f"See which clusters run: {command('cluster_status')}. If production delivers there now, make that place "
-            f"its source in the inventory, and accept this once: {take_over}"
+            f"See which clusters run: {format_command('cluster_status')}. If production delivers there now, "
+            f"make that place its source in the inventory, and accept this once: {take_over}"
         )
         if not run.passes([Reason("SHARED_DIRECTORY", doubt, remedy, hard=False)]):
             return

@@ -2,44 +2,45 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Looks at the option ``skipped_sources``. DSM may have been told to deliver there again."""
+"""Reports new deliveries at the ``skipped_sources``: DSM may have been told to deliver there again."""
 
 from __future__ import annotations
 
 import contextlib
 
 from ..._base.errors import DsmError
-from ..._base.output.playbook_commands import command
+from ..._base.output.playbook_commands import format_command
 from ..._base.reasons import Reason
-from ..._store.backups.backup_time import of_manifest
+from ..._store.backups.backup_time import read_manifest_time
 from .. import arguments
-from ..deliveries import Arrivals
-from ..delivery_history import History
-from ..intake import Intake
+from ..deliveries import DeliveryCollector
+from ..delivery_history import DeliveryHistory
+from ..intake import IntakeRun
 
 _REMEDY = (
-    f"If this cluster delivers there now, accept that once: {command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. "
-    f"Otherwise see which clusters run: {command('cluster_status')}"
+    "If this cluster delivers there now, accept that once: "
+    f"{format_command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. "
+    f"Otherwise see which clusters run: {format_command('cluster_status')}"
 )
 
 
-def report(run: Intake, history: History, arrivals: Arrivals) -> None:
+def report_skipped_sources(run: IntakeRun, history: DeliveryHistory, arrivals: DeliveryCollector) -> None:
     """Name deliveries there that the store lacks. It is a reason if they are newer than all of this cluster's."""
     if not run.options["skipped_sources"]:
         return
     own = [manifest for manifest in history.manifests if manifest.fingerprint == run.options["cluster"]["fingerprint"]]
-    times = [of_manifest(manifest).latest for manifest in own]
+    times = [read_manifest_time(manifest).latest for manifest in own]
     times += [arrivals.written(delivery).latest for found in arrivals.listed.values() for delivery in found]
     timeout = min(run.options["connect_timeout"], arguments.FORMER_SITE_TIMEOUT)
     options = {**run.options, "sources": run.options["skipped_sources"], "connect_timeout": timeout}
-    for source in arguments.sources(options):
+    for source in arguments.build_sources(options):
         with contextlib.suppress(DsmError), contextlib.closing(source.link):
             found = [delivery for delivery in source.deliveries() if not delivery.reasons]
             history.look_up({delivery.name for delivery in found})
             new = [
                 delivery
                 for delivery in found
-                if delivery.key not in history.complete and not history.whole_of(delivery)
+                if delivery.key not in history.complete and not history.find_backup_of_remains(delivery)
             ]
             if not new:
                 continue
@@ -47,7 +48,7 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
             what = (
                 f"{source.label} is skipped, because only another cluster has delivered there. It has {len(new)} "
                 f"deliveries that the store lacks, the last from {last.text}. To keep them as backups of the "
-                f"former production: {command('save_former_production')}"
+                f"former production: {format_command('save_former_production')}"
             )
             is_newest = last.latest > max(times, default=0) and not run.options["snapshot_started"]
             if not is_newest or run.passes([Reason("SOURCE_SKIPPED", what, _REMEDY, hard=False)]):

@@ -21,18 +21,18 @@ REMEDY = (
 )
 
 
-def refuse(found: t.Iterable[Delivery], settled: t.Container[str] = ()) -> None:
+def refuse_split_file_parts(found: t.Iterable[Delivery], settled: t.Container[str] = ()) -> None:
     """Add a reason to those deliveries of a source that are parts of one file.
 
     :param settled: the keys of deliveries that need no transfer
     """
     files = {one.name: one for one in found if [item.source for item in one.items] == [one.name]}
     sizes = {name: delivery.size for name, delivery in files.items()}
-    for series in split_files.series_in(files):
+    for series in split_files.find_file_series(files):
         parts = [files[path] for path in series.paths]
         new = [part for part in parts if part.key not in settled]
         is_one_go = series.has_letters or series.is_zip or _are_written_without_a_pause(parts)
-        if new and is_one_go and series.is_split(sizes, lambda path: _head(files[path])):
+        if new and is_one_go and series.is_split(sizes, lambda path: _read_head(files[path])):
             message = f"{parts[0].name} seems to be a part of a split file, and no backup by itself."
             if len(parts) > 1:
                 message = (
@@ -48,7 +48,7 @@ def _are_written_without_a_pause(parts: t.Iterable[Delivery]) -> bool:
     return all(later - earlier < PAUSE for earlier, later in zip(times, times[1:]))
 
 
-def _head(delivery: Delivery) -> bytes:
+def _read_head(delivery: Delivery) -> bytes:
     """Return the beginning of a file. One that cannot be read does not show that it is whole."""
     try:
         return delivery.source.link.retry(delivery.head)

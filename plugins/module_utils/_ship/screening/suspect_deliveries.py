@@ -13,59 +13,66 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..._base.errors import DsmError
-from ..._base.parsers.json_documents import Problem
+from ..._base.parsers.json_documents import DocumentProblem
 from ..._store.archives import archive_reader, sstable
 from ..._store.backups import backup_time, suspects
-from ..._store.backups.freshness import schedule_of
+from ..._store.backups.freshness import parse_backup_schedule
 from ..._store.backups.manifest import Manifest
-from ..._store.backups.suspects import Shape
+from ..._store.backups.suspects import BackupShape
 from ..._store.retention import backup_fragments
 from ..._store.store import ClusterStore
 from ..arguments import Options
-from ..deliveries import Arrivals
-from ..delivery_history import History
+from ..deliveries import DeliveryCollector
+from ..delivery_history import DeliveryHistory
 from ..sources import HEAD, Delivery, Source
 from . import backup_owners
-from .delivery_floods import flood, flood_in_the_past
+from .delivery_floods import check_delivery_flood, check_past_delivery_flood
 
 #: Deliveries that are so many seconds older than the newest backup, or older than all, displace no recent one.
 _ARCHIVED_AFTER = 30 * 86400
 #: Files of one backup whose format is looked at
 _MOST_READ = 32
-_MAY_BE_AUDIT_LOG = Problem(
+_MAY_BE_AUDIT_LOG = DocumentProblem(
     "MAY_BE_AUDIT_LOG",
     "backups of the audit log are delivered to the same directory, and dsm_backup_exclude does not name them",
 )
-_UNDATED = Problem("CLOCK_SKEW", "its files are dated in the future, so it may be older than those that came with it")
+_UNDATED = DocumentProblem(
+    "CLOCK_SKEW", "its files are dated in the future, so it may be older than those that came with it"
+)
 
 
-class Screening:
+class SuspectScreening:
     """The suspicions of one run. ``new``: the deliveries that the store lacks, except one that the run requested."""
 
     def __init__(
-        self, store: ClusterStore, options: Options, history: History, arrivals: Arrivals, new: t.Sequence[Delivery]
+        self,
+        store: ClusterStore,
+        options: Options,
+        history: DeliveryHistory,
+        arrivals: DeliveryCollector,
+        new: t.Sequence[Delivery],
     ) -> None:
         self._store = store
         self._arrivals = arrivals
         self._options = options
         self._history = history
-        self._shapes: dict[str, Shape] = {}
+        self._shapes: dict[str, BackupShape] = {}
         self._trusted: dict[Source, list[Manifest]] = {}
         self._names = {manifest.source["path"] for manifest in history.trusted}
         self._contents = {manifest.content for manifest in history.trusted}
-        self._floods: dict[Delivery, list[Problem]] = {}
+        self._floods: dict[Delivery, list[DocumentProblem]] = {}
         self._undated = self._find_undated(new)
         #: deliveries with the name and the size of a good backup, which are probably that one with another time
         self._familiar: set[Delivery] = set()
-        if new and schedule_of(options["cron_schedule"]):
-            known = history.names_and_sizes()
-            self._familiar = {delivery for delivery in new if _name_and_size(delivery) in known}
+        if new and parse_backup_schedule(options["cron_schedule"]):
+            known = history.list_names_and_sizes()
+            self._familiar = {delivery for delivery in new if _read_name_and_size(delivery) in known}
             for source in dict.fromkeys(delivery.source for delivery in new):
                 self._find_floods(source, [delivery for delivery in new if delivery.source is source])
 
-    def at_source(self, delivery: Delivery) -> list[Problem]:
+    def check_at_source(self, delivery: Delivery) -> list[DocumentProblem]:
         """Return why a delivery is suspect, as far as that shows without transferring it."""
-        problems = self._judged(delivery, _peek(delivery) if self._before(delivery.source) else [])
+        problems = self._judged(delivery, _peek_at_source(delivery) if self._before(delivery.source) else [])
         if delivery in self._familiar:
             return [problem for problem in problems if problem.code != "FLOOD"]
         return problems
@@ -75,10 +82,10 @@ class Screening:
 
         Another copy of a good backup has none.
         """
-        heads = _heads(data, manifest)
+        heads = _read_heads(data, manifest)
         problems = [] if manifest.content in self._contents else self._judged(delivery, heads)
         return (
-            replace(manifest, suspect=tuple(problems), begins=_of_delivery(delivery, heads).begins)
+            replace(manifest, suspect=tuple(problems), begins=_build_delivery_shape(delivery, heads).begins)
             if problems
             else manifest
         )
@@ -89,21 +96,23 @@ class Screening:
     def trust(self, source: Source, manifest: Manifest) -> None:
         """Compare later deliveries with a backup that this run has published."""
         trusted = self._of(source)
-        if not trusted or not backup_time.of_manifest(trusted[-1]).is_newer_than(backup_time.of_manifest(manifest)):
+        if not trusted or not backup_time.read_manifest_time(trusted[-1]).is_newer_than(
+            backup_time.read_manifest_time(manifest)
+        ):
             trusted.append(manifest)
         self._names.add(manifest.source["path"])
         self._contents.add(manifest.content)
 
-    def usual_files(self, source: Source, manifest: Manifest) -> int:
+    def count_usual_files(self, source: Source, manifest: Manifest) -> int:
         """Return how many files the backups before a trusted one have at least, if it is the newest and has fewer.
 
         Otherwise 0.
         """
         trusted = self._of(source)
-        fuller = backup_fragments.fuller_than_newest(trusted) if trusted[-1] is manifest else []
+        fuller = backup_fragments.list_fuller_backups(trusted) if trusted[-1] is manifest else []
         return min((len(backup.core) for backup in fuller), default=0)
 
-    def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
+    def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[DocumentProblem]:
         if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):
             # It was refused for its size, and a person has accepted that.
             return []
@@ -115,8 +124,12 @@ class Screening:
             found.append(_MAY_BE_AUDIT_LOG)
         return found
 
-    def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
-        return list(suspects.differences(_of_delivery(delivery, heads), self._before(delivery.source), self._names))
+    def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[DocumentProblem]:
+        return list(
+            suspects.check_against_earlier_backups(
+                _build_delivery_shape(delivery, heads), self._before(delivery.source), self._names
+            )
+        )
 
     def _of(self, source: Source) -> list[Manifest]:
         """Return the trusted backups that the cluster of a source has delivered there, oldest first."""
@@ -125,15 +138,15 @@ class Screening:
             cluster = place.rival if place.is_foreign and source.named_for else self._arrivals.mine
             own = (manifest for manifest in self._history.trusted if manifest.fingerprint == cluster)
             at = source.endpoint.host, source.path
-            self._trusted[source] = [manifest for manifest in own if backup_owners.is_from(manifest.source, *at)]
+            self._trusted[source] = [manifest for manifest in own if backup_owners.is_from_source(manifest.source, *at)]
         return self._trusted[source]
 
-    def _before(self, source: Source) -> list[Shape]:
+    def _before(self, source: Source) -> list[BackupShape]:
         last = self._of(source)[-suspects.COMPARED :]
         for manifest in last:
             if manifest.id not in self._shapes:
-                heads = _heads(Path(self._store.data_path(manifest.id)), manifest)
-                self._shapes[manifest.id] = _shape(
+                heads = _read_heads(Path(self._store.data_path(manifest.id)), manifest)
+                self._shapes[manifest.id] = _build_shape(
                     manifest.source["path"], manifest.bytes, [file.path for file in manifest.files], heads
                 )
         return [self._shapes[manifest.id] for manifest in last]
@@ -153,45 +166,49 @@ class Screening:
         trusted = self._of(source)
         if not trusted:
             return
-        oldest, newest = backup_time.of_manifest(trusted[0]), backup_time.of_manifest(trusted[-1])
+        oldest, newest = backup_time.read_manifest_time(trusted[0]), backup_time.read_manifest_time(trusted[-1])
         written = {delivery: self._arrivals.written(delivery) for delivery in arrived}
         long_ago = max(oldest.latest, newest.latest - _ARCHIVED_AFTER)
         ancient = {delivery: taken for delivery, taken in written.items() if taken.is_before(long_ago)}
         others = [delivery for delivery in arrived if delivery not in ancient]
         unknown = [delivery for delivery in others if delivery not in self._familiar]
         continuing = [delivery for delivery in unknown if not newest.is_newer_than(written[delivery])]
-        self._floods.update(dict.fromkeys(ancient, flood_in_the_past([*ancient.values()], self._history.schedules())))
+        self._floods.update(
+            dict.fromkeys(ancient, check_past_delivery_flood([*ancient.values()], self._history.schedules()))
+        )
         self._floods.update(dict.fromkeys(others, self._flood(trusted, others)))
         self._floods.update(dict.fromkeys(continuing, self._flood(trusted, continuing)))
 
-    def _flood(self, trusted: t.Sequence[Manifest], deliveries: t.Sequence[Delivery]) -> list[Problem]:
+    def _flood(self, trusted: t.Sequence[Manifest], deliveries: t.Sequence[Delivery]) -> list[DocumentProblem]:
         """Return a problem if these deliveries are too many."""
         schedules = self._history.schedules()
         fit = [delivery for delivery in deliveries if delivery.key not in self._history.unfit]
-        if not flood(len(fit), trusted, schedules):
+        if not check_delivery_flood(len(fit), trusted, schedules):
             return []
         # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
-        usual = [delivery for delivery in fit if not self._differences(delivery, _peek(delivery))]
-        return flood(len(usual), trusted, schedules)
+        usual = [delivery for delivery in fit if not self._differences(delivery, _peek_at_source(delivery))]
+        return check_delivery_flood(len(usual), trusted, schedules)
 
 
-def _name_and_size(delivery: Delivery) -> tuple[str, int]:
+def _read_name_and_size(delivery: Delivery) -> tuple[str, int]:
     return posixpath.basename(delivery.name), delivery.size
 
 
-def _of_delivery(delivery: Delivery, heads: t.Sequence[bytes]) -> Shape:
-    return _shape(delivery.name, delivery.size, [item.path for item in delivery.core], heads)
+def _build_delivery_shape(delivery: Delivery, heads: t.Sequence[bytes]) -> BackupShape:
+    return _build_shape(delivery.name, delivery.size, [item.path for item in delivery.core], heads)
 
 
-def _shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> Shape:
+def _build_shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> BackupShape:
     """Return the shape of a backup. ``heads``: the beginnings of those large files that were read."""
     if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
-        return Shape(name, size, frozenset({"snapshot"}))
+        return BackupShape(name, size, frozenset({"snapshot"}))
     is_single = len(paths) == 1 and bool(heads)
-    return Shape(name, size, frozenset(map(archive_reader.format_of, heads)), heads[0][:8] if is_single else b"")
+    return BackupShape(
+        name, size, frozenset(map(archive_reader.detect_archive_format, heads)), heads[0][:8] if is_single else b""
+    )
 
 
-def _heads(data: Path, manifest: Manifest) -> list[bytes]:
+def _read_heads(data: Path, manifest: Manifest) -> list[bytes]:
     """Return the beginnings of the largest file of a backup, and of those that are not much smaller."""
     files = sorted(manifest.files, key=lambda file: file.size, reverse=True)[:_MOST_READ]
     heads = []
@@ -201,7 +218,7 @@ def _heads(data: Path, manifest: Manifest) -> list[bytes]:
     return heads
 
 
-def _peek(delivery: Delivery) -> list[bytes]:
+def _peek_at_source(delivery: Delivery) -> list[bytes]:
     """Return the beginning of the largest file at the source. If it cannot be read, the transfer says why."""
     try:
         return [delivery.head()]

@@ -19,11 +19,11 @@ import zlib
 from itertools import count, takewhile
 
 from ..._base.errors import Unreadable
-from ..._base.filesystem.disk import pieces
-from ..._base.parsers.json_documents import Problem
+from ..._base.filesystem.disk import read_in_chunks
+from ..._base.parsers.json_documents import DocumentProblem
 from . import archive_reader, sidecar_files, split_files, sstable
-from .archive_reader import Reading
-from .streams import SIP, Budget, Joined, OverLimit
+from .archive_reader import ArchiveResult
+from .streams import SIP, JoinedFile, UnpackBudget, UnpackLimitError
 
 #: A backup may unpack to this many bytes, plus so many times its own size. Tables of Cassandra shrink far less.
 UNPACKED_BASE, UNPACKED_RATIO = 128 << 20, 100
@@ -38,52 +38,59 @@ _NOT_IN_TEXT = re.compile(rb"[\x00-\x08\x0e-\x1f]|\A-----BEGIN ")
 Remark = t.Callable[[str], object]
 
 
-class Checked(t.NamedTuple):
+class CompletenessResult(t.NamedTuple):
     """What the files of a backup have shown."""
 
     #: ``archive``, ``snapshot``, both joined by ``+``, or ``unknown``
     structure: str
-    problems: list[Problem]
+    problems: list[DocumentProblem]
     #: why it is not known whether the backup is complete, or ""
     not_checked: str = ""
 
 
-def check_published(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None) -> Checked:
-    """Like :func:`check`, for a backup that a store has taken already. It is not damaged because it is very large."""
-    checked = check(directory, paths, remark)
+def check_published_completeness(
+    directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None
+) -> CompletenessResult:
+    """Like :func:`check_completeness`, for a backup that a store has taken already.
+
+    It is not damaged because it is very large.
+    """
+    checked = check_completeness(directory, paths, remark)
     for problem in checked.problems:
         if problem.code == OVER_LIMIT:
             remark(f"{problem.message}, so only its checksums were compared.")
     return checked._replace(problems=[problem for problem in checked.problems if problem.code != OVER_LIMIT])
 
 
-def check(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None) -> Checked:
+def check_completeness(
+    directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None
+) -> CompletenessResult:
     """Read the files of a backup to their ends. Raises :class:`Unreadable` if the disk fails."""
-    backup = _Backup(directory, paths, remark)
+    backup = _BackupFiles(directory, paths, remark)
     for path in sorted(backup.sizes):
         try:
             backup.read(path)
-        except OverLimit:
-            too_large = Problem(OVER_LIMIT, f"{path} unpacks to more than {backup.budget.limit} bytes")
-            return Checked("unknown", [*backup.problems, too_large], "it unpacks to more than the limit")
+        except UnpackLimitError:
+            too_large = DocumentProblem(OVER_LIMIT, f"{path} unpacks to more than {backup.budget.limit} bytes")
+            return CompletenessResult("unknown", [*backup.problems, too_large], "it unpacks to more than the limit")
         except OSError as error:
             message = f"{error.filename or os.path.join(directory, path)}: {error.strerror or error}"
             raise Unreadable(message, remedy="Check the disk.") from None
     return backup.result()
 
 
-class _Backup:
+class _BackupFiles:
     """The files of one backup, and what those that were read have shown."""
 
     def __init__(self, directory: str, paths: t.Iterable[str], remark: Remark) -> None:
         self._directory = directory
         self._remark = remark
-        self.sizes = {path: _size(self._place(path)) for path in paths}
-        self.budget = Budget(UNPACKED_BASE + UNPACKED_RATIO * sum(self.sizes.values()))
-        self.problems: list[Problem] = []
-        series = split_files.series_in({path for path in self.sizes if not self._is_sidecar(path)})
+        self.sizes = {path: _read_size(self._place(path)) for path in paths}
+        self.budget = UnpackBudget(UNPACKED_BASE + UNPACKED_RATIO * sum(self.sizes.values()))
+        self.problems: list[DocumentProblem] = []
+        series = split_files.find_file_series({path for path in self.sizes if not self._is_sidecar(path)})
         self._series = {one.paths[0]: one for one in series}
-        self._later_parts = _later_parts(series)
+        self._later_parts = _find_later_parts(series)
         self._read_as_parts: set[str] = set()
         self._kinds: set[str] = set()
         self._not_checked: set[str] = set()
@@ -96,26 +103,26 @@ class _Backup:
         elif path not in self._read_as_parts:
             self._read_file(path)
 
-    def result(self) -> Checked:
+    def result(self) -> CompletenessResult:
         reasons = sorted(self._not_checked) if self._kinds else [archive_reader.UNKNOWN_FORMAT]
         if reasons and not self.problems:
-            return Checked("unknown", [], ", and ".join(reasons))
-        return Checked("+".join(sorted(self._kinds)) or "unknown", self.problems)
+            return CompletenessResult("unknown", [], ", and ".join(reasons))
+        return CompletenessResult("+".join(sorted(self._kinds)) or "unknown", self.problems)
 
     def _read_component(self, path: str, table: str) -> None:
         """Read a file of an SSTable. It is no archive, although its data may begin like a file of zstd."""
         self._kinds.add("snapshot")
-        self.problems.extend(_table(self._directory, path, self.sizes))
+        self.problems.extend(_check_sstable(self._directory, path, self.sizes))
         if f"{table}-{_DIGEST}" not in self.sizes:
             self._not_checked.add(f"a table of Cassandra has no {_DIGEST}")
 
     def _read_file(self, path: str) -> None:
         if gap := self._gap(path):
-            self.problems.append(Problem("TRUNCATED", f"{path} is a part of a split file, and {gap}"))
+            self.problems.append(DocumentProblem("TRUNCATED", f"{path} is a part of a split file, and {gap}"))
             self._read_as_parts.update(self._series[path].paths if path in self._series else ())
             return
         with open(self._place(path), "rb") as file:
-            reading = archive_reader.read(file, self.budget)
+            reading = archive_reader.check_archive(file, self.budget)
         name = path
         if reading.damage and (later := self._continuation(path)):
             reading = self._read_joined([path, *later])
@@ -124,7 +131,7 @@ class _Backup:
             self._kinds.add("archive")
         if reading.damage:
             message = f"{name} is not a complete {reading.kind} file: {reading.damage}"
-            self.problems.append(Problem("TRUNCATED", message))
+            self.problems.append(DocumentProblem("TRUNCATED", message))
         elif reading.not_checked and (reading.kind or not self._is_note(path)):
             self._not_checked.add(reading.not_checked)
         if reading.not_checked == archive_reader.OTHER_BYTES:
@@ -134,11 +141,11 @@ class _Backup:
         """Return what is missing of the split file whose first remaining part this is, in any format; else ""."""
         series = self._series.get(path)
         if path.endswith(".zip"):
-            is_alone = f"{path[:-2]}01" not in self.sizes and not archive_reader.format_of(self._head(path))
+            is_alone = f"{path[:-2]}01" not in self.sizes and not archive_reader.detect_archive_format(self._head(path))
             return "the parts before it are missing" if is_alone and self._parts_before(path) else ""
         if not series:
             return ""
-        if gap := series.gap():
+        if gap := series.describe_gap():
             return gap if series.is_split(self.sizes, self._head) else ""
         if not series.final:
             return ""
@@ -150,17 +157,17 @@ class _Backup:
     def _parts_before(self, final: str) -> int | None:
         with open(self._place(final), "rb") as file:
             file.seek(max(0, self.sizes[final] - split_files.ZIP_TAIL))
-            return split_files.parts_before(file.read())
+            return split_files.count_earlier_zip_parts(file.read())
 
     def _continuation(self, path: str) -> list[str]:
         """Return the later parts of a split archive. Numbered files that all begin like archives are no parts."""
         later = self._later_parts.get(path, [])
-        return [] if all(archive_reader.format_of(self._head(part)) for part in later) else later
+        return [] if all(archive_reader.detect_archive_format(self._head(part)) for part in later) else later
 
-    def _read_joined(self, parts: t.Sequence[str]) -> Reading:
+    def _read_joined(self, parts: t.Sequence[str]) -> ArchiveResult:
         self._read_as_parts.update(parts)
-        with io.BufferedReader(Joined([self._place(part) for part in parts]), SIP) as file:
-            return archive_reader.read(file, self.budget)
+        with io.BufferedReader(JoinedFile([self._place(part) for part in parts]), SIP) as file:
+            return archive_reader.check_archive(file, self.budget)
 
     def _is_note(self, path: str) -> bool:
         """Return whether a file only describes the others: a checksum file, a signature, or a short text."""
@@ -178,7 +185,7 @@ class _Backup:
         return os.path.join(self._directory, path)
 
 
-def _later_parts(series: t.Iterable[split_files.Series]) -> dict[str, list[str]]:
+def _find_later_parts(series: t.Iterable[split_files.FileSeries]) -> dict[str, list[str]]:
     """Return the files that are named like the first part of a split file, each with the later parts in their order.
 
     They end before a part that is missing: a plain tar has no checksum that would show the gap.
@@ -191,7 +198,7 @@ def _later_parts(series: t.Iterable[split_files.Series]) -> dict[str, list[str]]
     return found
 
 
-def _size(path: str) -> int:
+def _read_size(path: str) -> int:
     """Return the size of a file. If it cannot be read, opening it says why."""
     try:
         return os.path.getsize(path)
@@ -199,7 +206,7 @@ def _size(path: str) -> int:
         return 0
 
 
-def _table(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Problem]:
+def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[DocumentProblem]:
     """Yield the problems of an SSTable that one of its files shows.
 
     ``TOC.txt`` lists the other files, and ``Digest.crc32`` has the CRC of the data.
@@ -211,14 +218,14 @@ def _table(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Pr
     with open(os.path.join(directory, path), "rb") as file:
         content = file.read(sstable.LONGEST_CONTENTS + 1)
     if component == sstable.CONTENTS and len(content) > sstable.LONGEST_CONTENTS:
-        yield Problem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
+        yield DocumentProblem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
     elif component == sstable.CONTENTS:
-        needed = [f"{table}-{suffix}" for suffix in sstable.components(content) if suffix not in sstable.REBUILT]
+        needed = [f"{table}-{suffix}" for suffix in sstable.parse_toc(content) if suffix not in sstable.REBUILT]
         for name in [file_name for file_name in needed if file_name not in listed][:_MOST_REPORTED]:
-            yield Problem("COMPONENT_MISSING", f"{name} is missing")
+            yield DocumentProblem("COMPONENT_MISSING", f"{name} is missing")
     elif data in listed:
         checksum = 0
-        for piece in pieces(os.path.join(directory, data)):
+        for piece in read_in_chunks(os.path.join(directory, data)):
             checksum = zlib.crc32(piece, checksum)
         if content.strip() != b"%d" % checksum:
-            yield Problem("TRUNCATED", f"{data} does not match the digest written by Cassandra")
+            yield DocumentProblem("TRUNCATED", f"{data} does not match the digest written by Cassandra")

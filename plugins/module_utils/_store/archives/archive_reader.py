@@ -13,7 +13,7 @@ import typing as t
 import zipfile
 
 from . import compression_frames, unpacking
-from .streams import PIECE, Budget, Damaged, FileStream, NotChecked, OverLimit, Stream
+from .streams import PIECE, DamagedArchiveError, FileStream, NotCheckableError, Stream, UnpackBudget, UnpackLimitError
 
 #: Bytes that show the format of a file
 HEAD = tarfile.BLOCKSIZE
@@ -30,7 +30,7 @@ _LOCKED = 0x1 | 0x20 | 0x40
 _UNBOUNDED, _SIP = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA), 128
 
 
-class Reading(t.NamedTuple):
+class ArchiveResult(t.NamedTuple):
     """What one file has shown. It is complete if it has neither ``damage`` nor a reason why it is ``not_checked``."""
 
     kind: str
@@ -38,26 +38,26 @@ class Reading(t.NamedTuple):
     not_checked: str = ""
 
 
-def format_of(head: bytes) -> str:
+def detect_archive_format(head: bytes) -> str:
     """Return the kind of archive that begins with these bytes; '' if it is none."""
     if _is_tar(head):
         return "tar"
     if head.startswith(compression_frames.SKIPPABLE):
-        return "lz4" if compression_frames.after_skippable(head).startswith(compression_frames.LZ4) else "zstd"
+        return "lz4" if compression_frames.strip_skippable_frames(head).startswith(compression_frames.LZ4) else "zstd"
     return next((kind for kind, magic in _MAGIC.items() if head.startswith(magic)), "")
 
 
-def read(file: t.BinaryIO, budget: Budget) -> Reading:
-    """Read a file to its end. Raises :class:`OverLimit`, and ``OSError`` if the disk fails."""
+def check_archive(file: t.BinaryIO, budget: UnpackBudget) -> ArchiveResult:
+    """Read a file to its end. Raises :class:`UnpackLimitError`, and ``OSError`` if the disk fails."""
     stream = FileStream(file)
-    kind = format_of(stream.peek(HEAD))
+    kind = detect_archive_format(stream.peek(HEAD))
     if not kind:
-        return Reading("", not_checked=UNKNOWN_FORMAT)
+        return ArchiveResult("", not_checked=UNKNOWN_FORMAT)
     try:
-        why = _zip(file, budget) if kind == "zip" else _content(stream, budget, _MOST_LAYERS)
-    except OverLimit:
+        why = _read_zip(file, budget) if kind == "zip" else _read_content(stream, budget, _MOST_LAYERS)
+    except UnpackLimitError:
         raise
-    except NotChecked as error:
+    except NotCheckableError as error:
         why = str(error)
     except NotImplementedError:
         why = "the Python of the store does not know this kind of zip"
@@ -67,32 +67,32 @@ def read(file: t.BinaryIO, budget: Budget) -> Reading:
         # Damaged archives make the readers raise nearly anything, even EINVAL for a wrong offset.
         if isinstance(error, OSError) and error.errno not in (None, errno.EINVAL):
             raise
-        return Reading(kind, damage=str(error) or type(error).__name__)
-    return Reading(kind, not_checked=why)
+        return ArchiveResult(kind, damage=str(error) or type(error).__name__)
+    return ArchiveResult(kind, not_checked=why)
 
 
-def _content(stream: Stream, budget: Budget, layers: int) -> str:
+def _read_content(stream: Stream, budget: UnpackBudget, layers: int) -> str:
     """Read a stream and what is packed into it. Returns why a part of it is not checked, or ""."""
-    kind = format_of(stream.peek(HEAD))
+    kind = detect_archive_format(stream.peek(HEAD))
     if kind == "tar":
-        why = _tars(stream, budget)
+        why = _read_tars(stream, budget)
     elif kind in unpacking.MAGIC and layers:
-        why = _compressed(kind, stream, budget, layers)
+        why = _read_compressed(kind, stream, budget, layers)
     else:
         why = f"a {kind} file is packed into another one" if kind else ""
     stream.drain()
     return why
 
 
-def _compressed(kind: str, stream: Stream, budget: Budget, layers: int) -> str:
+def _read_compressed(kind: str, stream: Stream, budget: UnpackBudget, layers: int) -> str:
     if stream.peek(4) in compression_frames.SKIPPABLE:
         # Only the first frame with content tells zstd from lz4.
-        compression_frames.pass_skippable(stream, budget)
+        compression_frames.skip_skippable_frames(stream, budget)
         if not stream.peek(1):
-            raise Damaged("it ends before its first frame with content")
+            raise DamagedArchiveError("it ends before its first frame with content")
         kind = "lz4" if stream.peek(4) == compression_frames.LZ4 else "zstd"
-    with contextlib.closing(unpacking.unpacked(kind, stream, budget)) as pieces:
-        why = _content(Stream(budget.counted(pieces)), budget, layers - 1)
+    with contextlib.closing(unpacking.unpack_streams(kind, stream, budget)) as pieces:
+        why = _read_content(Stream(budget.count_pieces(pieces)), budget, layers - 1)
     return why or (OTHER_BYTES if stream.peek(1) else "")
 
 
@@ -115,7 +115,7 @@ def _is_tar(head: bytes) -> bool:
 _END: type[Exception] = tarfile.EOFHeaderError  # type: ignore[attr-defined]
 
 
-class _Header(tarfile.TarInfo):
+class _TarHeader(tarfile.TarInfo):
     """Records whether an archive has an end marker, because ``tarfile`` also accepts the end of the file."""
 
     @classmethod
@@ -128,43 +128,43 @@ class _Header(tarfile.TarInfo):
             raise
 
 
-def _tars(stream: Stream, budget: Budget) -> str:
+def _read_tars(stream: Stream, budget: UnpackBudget) -> str:
     """Read a tar archive, and those that were appended to it."""
     while _is_tar(stream.peek(HEAD)):
-        _tar(stream, budget)
+        _read_tar(stream, budget)
         stream.skip_zeros()
     return OTHER_BYTES if stream.peek(1) else ""
 
 
-def _tar(stream: t.Any, budget: Budget) -> None:
-    with tarfile.TarFile(fileobj=stream, tarinfo=_Header) as archive:
+def _read_tar(stream: t.Any, budget: UnpackBudget) -> None:
+    with tarfile.TarFile(fileobj=stream, tarinfo=_TarHeader) as archive:
         while archive.next() is not None:
-            budget.spend(Budget.HEADER)
+            budget.spend(UnpackBudget.HEADER)
             # Otherwise, ``archive`` keeps all members in memory.
             archive.members = []  # type: ignore[attr-defined]
         if not getattr(archive, "ended", False) or stream.read(HEAD) != bytes(HEAD):
-            raise Damaged("it ends without an end-of-archive marker")
+            raise DamagedArchiveError("it ends without an end-of-archive marker")
 
 
-def _zip(file: t.BinaryIO, budget: Budget) -> str:
+def _read_zip(file: t.BinaryIO, budget: UnpackBudget) -> str:
     """Read the central directory and all members that can be read. Returns why others cannot, or ""."""
     with zipfile.ZipFile(file) as archive:
         members = archive.infolist()
-        reasons = [_zip_member(archive, member, budget) for member in members]
+        reasons = [_read_zip_member(archive, member, budget) for member in members]
     # If a zip is cut soon after a member that is a zip itself, ``zipfile`` takes the directory of that member.
     if not any(member.header_offset == 0 for member in members):
         return "the directory of a zip lacks its first member"
     return next(filter(None, reasons), "")
 
 
-def _zip_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo, budget: Budget) -> str:
-    budget.spend(Budget.HEADER)
+def _read_zip_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo, budget: UnpackBudget) -> str:
+    budget.spend(UnpackBudget.HEADER)
     if member.flag_bits & _LOCKED:
         return "a member of a zip is encrypted"
     try:
         with archive.open(member) as content:
             if member.compress_type in _UNBOUNDED:
-                _drain_in_sips(content, budget)
+                _drain_in_small_reads(content, budget)
             while data := content.read(PIECE):
                 budget.spend(len(data))
     except NotImplementedError:
@@ -172,7 +172,7 @@ def _zip_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo, budget: Budge
     return ""
 
 
-def _drain_in_sips(member: t.Any, budget: Budget) -> None:
+def _drain_in_small_reads(member: t.Any, budget: UnpackBudget) -> None:
     """Read a zip member of which a few kilobytes may unpack to gigabytes."""
     member.MIN_READ_SIZE = _SIP
     budget.spend(PIECE)

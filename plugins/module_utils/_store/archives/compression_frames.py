@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .streams import Budget, Damaged, Stream
+from .streams import DamagedArchiveError, Stream, UnpackBudget
 
 ZSTD = b"\x28\xb5\x2f\xfd"
 LZ4 = b"\x04\x22\x4d\x18"
@@ -32,100 +32,102 @@ class Frame(t.NamedTuple):
     obstacle: str
 
 
-def pass_skippable(stream: Stream, budget: Budget) -> None:
+def skip_skippable_frames(stream: Stream, budget: UnpackBudget) -> None:
     """Pass over the skippable frames that come next."""
     while stream.peek(4) in SKIPPABLE:
-        budget.spend(Budget.HEADER)
-        size = _number(_take(stream, 8)[4:])
-        for _piece in _pieces(stream, size):
+        budget.spend(UnpackBudget.HEADER)
+        size = _parse_number(_read_exactly(stream, 8)[4:])
+        for _piece in _read_pieces(stream, size):
             pass
 
 
-def after_skippable(head: bytes) -> bytes:
+def strip_skippable_frames(head: bytes) -> bytes:
     """Return the beginning of a file without its skippable frames."""
     while head.startswith(SKIPPABLE):
-        head = head[8 + _number(head[4:8]) :]
+        head = head[8 + _parse_number(head[4:8]) :]
     return head
 
 
-def zstd_frame(stream: Stream, budget: Budget) -> Frame:
+def read_zstd_frame(stream: Stream, budget: UnpackBudget) -> Frame:
     """Read the header of the frame that comes next."""
-    start = _take(stream, 5)
+    start = _read_exactly(stream, 5)
     flags = start[4]
     is_one_segment = bool(flags & 0x20)
-    window = _take(stream, 0 if is_one_segment else 1)
-    dictionary = _take(stream, (0, 1, 2, 4)[flags & 0x03])
-    content_size = _take(stream, (int(is_one_segment), 2, 4, 8)[flags >> 6])
-    memory = _number(content_size) if is_one_segment else _window_size(window[0])
+    window = _read_exactly(stream, 0 if is_one_segment else 1)
+    dictionary = _read_exactly(stream, (0, 1, 2, 4)[flags & 0x03])
+    content_size = _read_exactly(stream, (int(is_one_segment), 2, 4, 8)[flags >> 6])
+    memory = _parse_number(content_size) if is_one_segment else _compute_window_size(window[0])
     obstacle = ""
-    if _number(dictionary):
+    if _parse_number(dictionary):
         obstacle = _NEEDS_DICTIONARY
     elif memory > _LARGEST_WINDOW:
         obstacle = f"zstd would need more than {_LARGEST_WINDOW >> 20} MiB of memory for it"
-    blocks = _zstd_blocks(stream, budget, has_checksum=bool(flags & 0x04))
+    blocks = _read_zstd_blocks(stream, budget, has_checksum=bool(flags & 0x04))
     return Frame(start + window + dictionary + content_size, blocks, obstacle)
 
 
-def _window_size(descriptor: int) -> int:
+def _compute_window_size(descriptor: int) -> int:
     base = 1 << (10 + (descriptor >> 3))
     return base + base // 8 * (descriptor & 0x07)
 
 
-def _zstd_blocks(stream: Stream, budget: Budget, has_checksum: bool) -> t.Iterator[bytes]:
+def _read_zstd_blocks(stream: Stream, budget: UnpackBudget, has_checksum: bool) -> t.Iterator[bytes]:
     is_last = False
     while not is_last:
-        budget.spend(Budget.HEADER)
-        header = _zstd_block_header(stream)
-        fields = _number(header)
+        budget.spend(UnpackBudget.HEADER)
+        header = _read_zstd_block_header(stream)
+        fields = _parse_number(header)
         is_last = bool(fields & 0x01)
         repeats_one_byte = fields & 0x06 == 0x02
         yield header
-        yield from _pieces(stream, 1 if repeats_one_byte else fields >> 3)
-    yield _take(stream, _CHECKSUM if has_checksum else 0)
+        yield from _read_pieces(stream, 1 if repeats_one_byte else fields >> 3)
+    yield _read_exactly(stream, _CHECKSUM if has_checksum else 0)
 
 
-def _zstd_block_header(stream: Stream) -> bytes:
+def _read_zstd_block_header(stream: Stream) -> bytes:
     """Return the header of the next block that is not empty. A file that was left full of zeros has millions."""
     if stream.peek(3) != bytes(3):
-        return _take(stream, 3)
+        return _read_exactly(stream, 3)
     zeros_of_header = stream.skip_zeros() % 3
-    return bytes(zeros_of_header) + _take(stream, 3 - zeros_of_header)
+    return bytes(zeros_of_header) + _read_exactly(stream, 3 - zeros_of_header)
 
 
-def lz4_frame(stream: Stream, budget: Budget) -> Frame:
+def read_lz4_frame(stream: Stream, budget: UnpackBudget) -> Frame:
     """Read the header of the frame that comes next."""
-    start = _take(stream, 6)
+    start = _read_exactly(stream, 6)
     flags = start[4]
-    content_size = _take(stream, 8 if flags & 0x08 else 0)
-    dictionary = _take(stream, 4 if flags & 0x01 else 0)
-    header_checksum = _take(stream, 1)
-    blocks = _lz4_blocks(stream, budget, each_has_checksum=bool(flags & 0x10), has_checksum=bool(flags & 0x04))
+    content_size = _read_exactly(stream, 8 if flags & 0x08 else 0)
+    dictionary = _read_exactly(stream, 4 if flags & 0x01 else 0)
+    header_checksum = _read_exactly(stream, 1)
+    blocks = _read_lz4_blocks(stream, budget, each_has_checksum=bool(flags & 0x10), has_checksum=bool(flags & 0x04))
     return Frame(start + content_size + dictionary + header_checksum, blocks, _NEEDS_DICTIONARY if dictionary else "")
 
 
-def _lz4_blocks(stream: Stream, budget: Budget, each_has_checksum: bool, has_checksum: bool) -> t.Iterator[bytes]:
+def _read_lz4_blocks(
+    stream: Stream, budget: UnpackBudget, each_has_checksum: bool, has_checksum: bool
+) -> t.Iterator[bytes]:
     end_mark = bytes(4)
-    while (header := _take(stream, 4)) != end_mark:
-        budget.spend(Budget.HEADER)
-        size = _number(header) & 0x7FFFFFFF
+    while (header := _read_exactly(stream, 4)) != end_mark:
+        budget.spend(UnpackBudget.HEADER)
+        size = _parse_number(header) & 0x7FFFFFFF
         yield header
-        yield from _pieces(stream, size + (_CHECKSUM if each_has_checksum else 0))
-    yield end_mark + _take(stream, _CHECKSUM if has_checksum else 0)
+        yield from _read_pieces(stream, size + (_CHECKSUM if each_has_checksum else 0))
+    yield end_mark + _read_exactly(stream, _CHECKSUM if has_checksum else 0)
 
 
-def _pieces(stream: Stream, count: int) -> t.Iterator[bytes]:
+def _read_pieces(stream: Stream, count: int) -> t.Iterator[bytes]:
     """Yield exactly so many bytes."""
     while count:
         piece = stream.read(count)
         if not piece:
-            raise Damaged("it ends in the middle of a frame")
+            raise DamagedArchiveError("it ends in the middle of a frame")
         count -= len(piece)
         yield piece
 
 
-def _take(stream: Stream, count: int) -> bytes:
-    return b"".join(_pieces(stream, count))
+def _read_exactly(stream: Stream, count: int) -> bytes:
+    return b"".join(_read_pieces(stream, count))
 
 
-def _number(data: bytes) -> int:
+def _parse_number(data: bytes) -> int:
     return int.from_bytes(data, "little")

@@ -69,7 +69,7 @@ _PLAIN = re.compile(
 _ALGORITHMS = {32: "md5", 40: "sha1", 56: "sha224", 64: "sha256", 96: "sha384", 128: "sha512"}
 
 
-class Sum(NamedTuple):
+class ChecksumLine(NamedTuple):
     """One line of a checksum file: ``name`` is empty where it has none."""
 
     algorithm: str
@@ -77,19 +77,19 @@ class Sum(NamedTuple):
     name: str
 
 
-def excluded(name: str, patterns: tuple[str, ...]) -> str:
+def find_exclude_pattern(name: str, patterns: tuple[str, ...]) -> str:
     """Return the pattern that matches a name, ignoring case; '' if none does."""
-    if not patterns or not _any_of(patterns).match(name.lower()):
+    if not patterns or not _compile_patterns(patterns).match(name.lower()):
         return ""
     return next(pattern for pattern in patterns if fnmatch.fnmatchcase(name.lower(), pattern.lower()))
 
 
 @functools.lru_cache(maxsize=64)
-def _any_of(patterns: tuple[str, ...]) -> Pattern[str]:
+def _compile_patterns(patterns: tuple[str, ...]) -> Pattern[str]:
     return re.compile("|".join(f"(?:{fnmatch.translate(pattern.lower())})" for pattern in patterns))
 
 
-def is_sums(name: str, size: int) -> bool:
+def is_checksum_file(name: str, size: int) -> bool:
     """Return whether a file is a checksum file, by its name and size (bytes)."""
     return size <= LARGEST_SUMS and _SUMS.search(name) is not None
 
@@ -97,25 +97,25 @@ def is_sums(name: str, size: int) -> bool:
 def is_sidecar(name: str, size: int) -> bool:
     """Return whether a file is a checksum file, a signature, or an empty marker that other files are complete."""
     if size > LARGEST_SIGNATURE:
-        return is_sums(name, size)
-    return is_sums(name, size) or bool(_SIGNATURE.search(name)) or (not size and bool(_MARKER.search(name)))
+        return is_checksum_file(name, size)
+    return is_checksum_file(name, size) or bool(_SIGNATURE.search(name)) or (not size and bool(_MARKER.search(name)))
 
 
-def named_after(name: str) -> str:
+def find_sidecar_subject(name: str) -> str:
     """Return the file that a checksum file or signature is named after; '' for a list such as ``SHA256SUMS``, signed or
     not.
     """
-    subject = _ENDING.sub("", signed(name) or name)
+    subject = _ENDING.sub("", find_signed_file(name) or name)
     return "" if _SUMS.search(subject) else subject
 
 
-def signed(name: str) -> str:
+def find_signed_file(name: str) -> str:
     """Return the file that a signature belongs to; '' if ``name`` is not a signature."""
     bare = _SIGNATURE.sub("", name)
     return "" if bare == name else bare
 
 
-def beside(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, list[str]]:
+def match_sidecars_to_deliveries(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, list[str]]:
     """For each delivery, the checksum files and signatures in its directory that may belong to it, best matches first.
 
     Names are not enough: ``backup.md5`` may be for ``backup.tar.gz``, and ``all.sha256`` for any file.
@@ -123,7 +123,7 @@ def beside(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, li
     found: dict[str, list[str]] = {name: [] for name in deliveries}
     lists = []
     for name in sidecars:
-        subject = named_after(name)
+        subject = find_sidecar_subject(name)
         sums = _SUMS.search(name) is not None
         if subject in found:
             found[subject].insert(0, name)
@@ -136,10 +136,10 @@ def beside(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, li
     return {name: [*own, *lists][:MOST_SIDECARS] for name, own in found.items()}
 
 
-def read_sums(data: bytes) -> list[Sum]:
+def parse_checksum_file(data: bytes) -> list[ChecksumLine]:
     """Return the checksums in a checksum file. Other lines are ignored."""
     found = []
-    for line in _text(data).splitlines():
+    for line in _decode_text(data).splitlines():
         match = _TAGGED.match(line.strip()) or _PLAIN.match(line.strip())
         algorithm = _ALGORITHMS.get(len(match["value"])) if match else None
         if match is None or algorithm is None:
@@ -156,18 +156,20 @@ def read_sums(data: bytes) -> list[Sum]:
             name = re.sub(r"\\(.)", lambda found: {"n": "\n", "r": "\r"}.get(found[1], found[1]), name)
         elif re.match(r"[A-Za-z]:\\|\.?\\", name):
             name = name.replace("\\", "/")
-        found.append(Sum(algorithm, match["value"].lower(), name))
+        found.append(ChecksumLine(algorithm, match["value"].lower(), name))
     return found
 
 
-def _text(data: bytes) -> str:
+def _decode_text(data: bytes) -> str:
     """Decode a checksum file: PowerShell writes UTF-16 with a byte order mark."""
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return data.decode("utf-16", "replace")
     return data.decode("utf-8-sig", "surrogateescape")
 
 
-def claims(path: str, sums: Iterable[Sum], files: Collection[str]) -> dict[str, set[tuple[str, str]]]:
+def match_checksums_to_files(
+    path: str, sums: Iterable[ChecksumLine], files: Collection[str]
+) -> dict[str, set[tuple[str, str]]]:
     """Return the pairs (algorithm, value) that the checksum file at ``path`` has for each of ``files``.
 
     ``files`` are absolute paths. Names are relative to the directory of the checksum file. If there is no such file,
@@ -175,11 +177,11 @@ def claims(path: str, sums: Iterable[Sum], files: Collection[str]) -> dict[str, 
     too, unless the checksum file is named after the file.
     """
     directory = posixpath.dirname(path)
-    subject = named_after(posixpath.basename(path))
+    subject = find_sidecar_subject(posixpath.basename(path))
     own = posixpath.join(directory, subject)
     ends: dict[tuple[str, ...], list[str]] = {}
     for file in files:
-        ends.setdefault(_end(file), []).append(file)
+        ends.setdefault(_split_path_end(file), []).append(file)
     found: dict[str, set[tuple[str, str]]] = {}
     for checksum in sums:
         meant = posixpath.normpath(posixpath.join(directory, checksum.name)) if checksum.name else own
@@ -187,18 +189,18 @@ def claims(path: str, sums: Iterable[Sum], files: Collection[str]) -> dict[str, 
             if posixpath.basename(checksum.name) == subject:
                 meant = own
             else:
-                same = ends.get(_end(checksum.name), [])
+                same = ends.get(_split_path_end(checksum.name), [])
                 meant = same[0] if len(same) == 1 else ""
         if meant in files:
             found.setdefault(meant, set()).add((checksum.algorithm, checksum.value))
     return found
 
 
-def _end(path: str) -> tuple[str, ...]:
+def _split_path_end(path: str) -> tuple[str, ...]:
     return tuple(path.split("/")[-2:])
 
 
-def implausible(sizes: Mapping[str, int], largest: int = 0) -> list[str]:
+def list_too_small_files(sizes: Mapping[str, int], largest: int = 0) -> list[str]:
     """Return the names of files that are not empty, but far too small for a backup; ``largest`` (bytes): size of the
     largest other file.
     """

@@ -30,7 +30,7 @@ _END_OF_ZIP = b"PK\x05\x06"
 _END_SIZE, ZIP_TAIL = 22, 22 + 0xFFFF
 
 
-class Series(t.NamedTuple):
+class FileSeries(t.NamedTuple):
     """Files whose paths differ only in a counter at their end."""
 
     stem: str
@@ -63,16 +63,17 @@ class Series(t.NamedTuple):
         first, *later = self.paths
         if not later:
             is_later_part = self.has_letters and self._has_packed_name() and self._first_counter != "aa"
-            return is_later_part and not archive_reader.format_of(head(first))
+            return is_later_part and not archive_reader.detect_archive_format(head(first))
         if not self._is_sized_like_parts([sizes[path] for path in self.paths]):
             return False
         header = head(first)[:2]
         beginnings = (head(path) for path in dict.fromkeys((later[0], later[-1])))
         return not any(
-            archive_reader.format_of(begins) or (header and begins.startswith(header)) for begins in beginnings
+            archive_reader.detect_archive_format(begins) or (header and begins.startswith(header))
+            for begins in beginnings
         )
 
-    def gap(self) -> str:
+    def describe_gap(self) -> str:
         """Return which part is missing by the names of the others, or ""."""
         if min(self.by_number) > 1:
             return f"the parts before {self.paths[0]} are missing"
@@ -104,17 +105,17 @@ class Series(t.NamedTuple):
         return last < full[0] and (len(full) > 1 or any(full[0] % unit == 0 for unit in _ROUND))
 
 
-def series_in(paths: t.Collection[str]) -> list[Series]:
+def find_file_series(paths: t.Collection[str]) -> list[FileSeries]:
     """Return the series that the names of files form."""
     groups: dict[tuple[str, bool], dict[int, str]] = collections.defaultdict(dict)
     for path in paths:
         if counter := _COUNTER.search(path):
-            groups[path[: counter.start()], counter[0].isdigit()][_number(counter[0])] = path
-    found = [Series(stem, dict(sorted(by_number.items()))) for (stem, _has_digits), by_number in groups.items()]
+            groups[path[: counter.start()], counter[0].isdigit()][_parse_counter(counter[0])] = path
+    found = [FileSeries(stem, dict(sorted(by_number.items()))) for (stem, _has_digits), by_number in groups.items()]
     return [one._replace(final=f"{one.stem}ip") if one.is_zip and f"{one.stem}ip" in paths else one for one in found]
 
 
-def _number(counter: str) -> int:
+def _parse_counter(counter: str) -> int:
     """Return the number of a part. ``aa`` is 1."""
     if counter.isdigit():
         return int(counter)
@@ -122,7 +123,7 @@ def _number(counter: str) -> int:
     return 26 * high + low + 1
 
 
-def parts_before(tail: bytes) -> int | None:
+def count_earlier_zip_parts(tail: bytes) -> int | None:
     """Return how many parts come before the file of a zip that ends with these bytes. None if it has no such end."""
     at = tail.rfind(_END_OF_ZIP)
     if at < 0 or len(tail) - at < _END_SIZE:

@@ -20,18 +20,18 @@ _NEVER_EMPTY = frozenset(
 )
 
 
-def contents_of(path: str) -> str:
+def find_toc_path(path: str) -> str:
     """Return the path of the ``TOC.txt`` that must list this file if it is empty; '' if it must not be empty."""
     table, dash, component = path.rpartition("-")
     return "" if not dash or "/" in component or component in _NEVER_EMPTY else f"{table}-{CONTENTS}"
 
 
-def components(contents: bytes) -> list[str]:
+def parse_toc(contents: bytes) -> list[str]:
     """Return the components that a ``TOC.txt`` lists, such as ``Data.db``."""
     return [line.strip() for line in contents.decode("ascii", "replace").split("\n") if line.strip()]
 
 
-def names_all(contents: str, sizes: Mapping[str, int]) -> bool:
+def toc_lists_all_files(contents: str, sizes: Mapping[str, int]) -> bool:
     """Return whether a ``TOC.txt`` lists every file of its table, judged by its size alone: it has one line for each
     file.
 

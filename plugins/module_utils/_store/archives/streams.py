@@ -18,19 +18,19 @@ PIECE = 1 << 20
 SIP = 64 << 10
 
 
-class Damaged(Exception):
+class DamagedArchiveError(Exception):
     """A file is cut off, or contradicts itself."""
 
 
-class NotChecked(Exception):
+class NotCheckableError(Exception):
     """A file may be complete, but cannot be read to its end here. The text says why, and names no file."""
 
 
-class OverLimit(Exception):
+class UnpackLimitError(Exception):
     """A backup unpacks to more than its limit."""
 
 
-class Budget:
+class UnpackBudget:
     """The bytes that the files of one backup may still unpack to."""
 
     #: A header counts as this many bytes, because reading it takes as long.
@@ -43,9 +43,9 @@ class Budget:
     def spend(self, count: int) -> None:
         self._left -= count
         if self._left < 0:
-            raise OverLimit
+            raise UnpackLimitError
 
-    def counted(self, pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
+    def count_pieces(self, pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
         """Yield pieces as long as the budget lasts."""
         for piece in pieces:
             self.spend(len(piece))
@@ -87,7 +87,7 @@ class Stream:
 
     def seek(self, position: int) -> None:
         if position < self._position:
-            raise Damaged("a member begins before the end of the one before it")
+            raise DamagedArchiveError("a member begins before the end of the one before it")
         while self._position < position and self.peek(1):
             self.advance(min(position - self._position, len(self._held) - self._used))
 
@@ -121,7 +121,7 @@ class FileStream(Stream):
         self._used = 0
 
 
-class Joined(io.RawIOBase):
+class JoinedFile(io.RawIOBase):
     """The parts of a file that was split, as one file."""
 
     def __init__(self, paths: t.Sequence[str]) -> None:
@@ -139,7 +139,7 @@ class Joined(io.RawIOBase):
     def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
         origins = {os.SEEK_SET: 0, os.SEEK_CUR: self._position, os.SEEK_END: self._starts[-1]}
         if origins[whence] + offset < 0:
-            raise Damaged("it refers to a place before its beginning")
+            raise DamagedArchiveError("it refers to a place before its beginning")
         self._position = origins[whence] + offset
         return self._position
 

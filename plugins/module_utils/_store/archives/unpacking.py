@@ -19,7 +19,7 @@ import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 from . import compression_frames
-from .streams import PIECE, SIP, Budget, Damaged, NotChecked, Stream
+from .streams import PIECE, SIP, DamagedArchiveError, NotCheckableError, Stream, UnpackBudget
 
 MAGIC = {
     "gzip": b"\x1f\x8b\x08",
@@ -28,7 +28,7 @@ MAGIC = {
     "zstd": compression_frames.ZSTD,
     "lz4": compression_frames.LZ4,
 }
-_FRAMES = {"zstd": compression_frames.zstd_frame, "lz4": compression_frames.lz4_frame}
+_FRAMES = {"zstd": compression_frames.read_zstd_frame, "lz4": compression_frames.read_lz4_frame}
 #: Files without content, which a program that works can unpack
 _EMPTY = {
     "zstd": compression_frames.ZSTD + bytes.fromhex("2000010000"),
@@ -38,68 +38,68 @@ _EMPTY = {
 Pieces = t.Generator[bytes, None, None]
 
 
-def unpacked(kind: str, stream: Stream, budget: Budget) -> Pieces:
+def unpack_streams(kind: str, stream: Stream, budget: UnpackBudget) -> Pieces:
     """Yield the content of all streams that come next. Other bytes after them are left in ``stream``."""
     if kind in _FRAMES:
-        yield from _through_program(kind, _frames(kind, stream, budget))
+        yield from _unpack_with_program(kind, _read_frames(kind, stream, budget))
         return
-    while _has_another(stream, (MAGIC[kind],)):
-        budget.spend(Budget.HEADER)
+    while _has_another_stream(stream, (MAGIC[kind],)):
+        budget.spend(UnpackBudget.HEADER)
         if kind == "gzip":
-            yield from _inflated(stream)
+            yield from _inflate_gzip(stream)
         elif kind == "bzip2":
-            yield from _decompressed(stream, bz2.BZ2Decompressor())
+            yield from _decompress_stream(stream, bz2.BZ2Decompressor())
         else:
-            yield from _decompressed(stream, lzma.LZMADecompressor(lzma.FORMAT_XZ))
+            yield from _decompress_stream(stream, lzma.LZMADecompressor(lzma.FORMAT_XZ))
 
 
-def _has_another(stream: Stream, magics: tuple[bytes, ...]) -> bool:
+def _has_another_stream(stream: Stream, magics: tuple[bytes, ...]) -> bool:
     """Pass over padding, and return whether a stream begins after it."""
     stream.skip_zeros()
     head = stream.peek(len(magics[0]))
     if head in magics:
         return True
     if head and any(magic.startswith(head) for magic in magics):
-        raise Damaged("it ends in the first bytes of a stream")
+        raise DamagedArchiveError("it ends in the first bytes of a stream")
     return False
 
 
-def _more_of(stream: Stream) -> bytes:
+def _peek_more(stream: Stream) -> bytes:
     data = stream.peek(SIP)
     if not data:
-        raise Damaged("it ends in the middle of a stream")
+        raise DamagedArchiveError("it ends in the middle of a stream")
     return data
 
 
-def _inflated(stream: Stream) -> t.Iterator[bytes]:
+def _inflate_gzip(stream: Stream) -> t.Iterator[bytes]:
     decoder = zlib.decompressobj(wbits=16 + zlib.MAX_WBITS)
     while not decoder.eof:
-        data = _more_of(stream)
+        data = _peek_more(stream)
         yield decoder.decompress(data, PIECE)
         left = decoder.unused_data if decoder.eof else decoder.unconsumed_tail
         stream.advance(len(data) - len(left))
 
 
-def _decompressed(stream: Stream, decoder: bz2.BZ2Decompressor | lzma.LZMADecompressor) -> t.Iterator[bytes]:
+def _decompress_stream(stream: Stream, decoder: bz2.BZ2Decompressor | lzma.LZMADecompressor) -> t.Iterator[bytes]:
     given = 0
     while not decoder.eof:
         data = b""
         if decoder.needs_input:
             stream.advance(given)
-            data = _more_of(stream)
+            data = _peek_more(stream)
             given = len(data)
         yield decoder.decompress(data, PIECE)
     stream.advance(given - len(decoder.unused_data))
 
 
-def _frames(kind: str, stream: Stream, budget: Budget) -> t.Iterator[bytes]:
+def _read_frames(kind: str, stream: Stream, budget: UnpackBudget) -> t.Iterator[bytes]:
     """Yield the frames that have content. After one that cannot be unpacked, the rest is only searched for a cut."""
     obstacle = ""
-    while _has_another(stream, (MAGIC[kind], *compression_frames.SKIPPABLE)):
+    while _has_another_stream(stream, (MAGIC[kind], *compression_frames.SKIPPABLE)):
         if stream.peek(4) in compression_frames.SKIPPABLE:
-            compression_frames.pass_skippable(stream, budget)
+            compression_frames.skip_skippable_frames(stream, budget)
             continue
-        budget.spend(Budget.HEADER)
+        budget.spend(UnpackBudget.HEADER)
         frame = _FRAMES[kind](stream, budget)
         obstacle = obstacle or frame.obstacle
         if obstacle:
@@ -108,10 +108,10 @@ def _frames(kind: str, stream: Stream, budget: Budget) -> t.Iterator[bytes]:
             yield frame.header
             yield from frame.rest
     if obstacle:
-        raise NotChecked(obstacle)
+        raise NotCheckableError(obstacle)
 
 
-def _through_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
+def _unpack_with_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
     """Yield what a program unpacks. It is ended when the caller stops reading."""
     try:
         process = subprocess.Popen(
@@ -119,10 +119,10 @@ def _through_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
         )
     except OSError:
         Stream(packed).drain()
-        raise NotChecked(_lacks(program)) from None
+        raise NotCheckableError(_describe_missing_program(program)) from None
     with process, ThreadPoolExecutor(max_workers=1) as thread:
         try:
-            feeding = thread.submit(_feed, t.cast("t.IO[bytes]", process.stdin), packed)
+            feeding = thread.submit(_feed_program, t.cast("t.IO[bytes]", process.stdin), packed)
             output = t.cast("t.IO[bytes]", process.stdout)
             while piece := output.read(PIECE):
                 yield piece
@@ -135,23 +135,23 @@ def _through_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
         return
     Stream(packed).drain()
     if process.returncode < 0:
-        raise NotChecked(f"{program} was ended by signal {-process.returncode}; check the memory of the store")
-    if not _works(program):
-        raise NotChecked(_lacks(program))
-    raise Damaged(f"{program} cannot unpack it (exit code {process.returncode})")
+        raise NotCheckableError(f"{program} was ended by signal {-process.returncode}; check the memory of the store")
+    if not _program_works(program):
+        raise NotCheckableError(_describe_missing_program(program))
+    raise DamagedArchiveError(f"{program} cannot unpack it (exit code {process.returncode})")
 
 
-def _feed(pipe: t.IO[bytes], pieces: t.Iterator[bytes]) -> None:
+def _feed_program(pipe: t.IO[bytes], pieces: t.Iterator[bytes]) -> None:
     """Write to a program, until it has all or has ended."""
     with contextlib.suppress(BrokenPipeError), pipe:
         for piece in pieces:
             pipe.write(piece)
 
 
-def _works(program: str) -> bool:
+def _program_works(program: str) -> bool:
     """Return whether a program unpacks a good file. One that does not must not make good backups look damaged."""
     return subprocess.run([program, "-dc"], input=_EMPTY[program], capture_output=True, check=False).returncode == 0
 
 
-def _lacks(program: str) -> str:
+def _describe_missing_program(program: str) -> str:
     return f"the store has no working program {program}; install the package {program} there, and verify again"

@@ -13,15 +13,15 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..._base.parsers.json_documents import Problem
+from ..._base.parsers.json_documents import DocumentProblem
 from ..._cluster.log_records import BackupRecord
-from ..ledger.events import contradictions
-from ..ledger.ledger_state import STRAY, Folded
-from ..retention.pins import NO_NOTES, Notes
+from ..ledger.events import list_manifest_contradictions
+from ..ledger.ledger_state import STRAY, EventLogState
+from ..retention.pins import NO_NOTES, BackupNotes
 from . import backup_time
-from .backup_time import Arrival, Position, Taken
+from .backup_time import BackupArrival, BackupPosition, BackupTime
 from .manifest import Manifest
-from .node_compatibility import Pair, copy_of, copy_of_record, pairs_of
+from .node_compatibility import BackupNodePair, list_node_pairs, read_recorded_sealing_facts, read_sealing_facts
 from .suspects import is_audit_log
 
 #: Codes of backups that are never changed: from another cluster, or from a newer release.
@@ -29,21 +29,21 @@ FOREIGN = ("FOREIGN", "NEWER_SCHEMA", "UNKNOWN_SCHEMA")
 
 
 @dataclass
-class Entry:
+class BackupEntry:
     """One directory of ``backups/``."""
 
     id: str
     state: str  # published, incomplete (no manifest), failed (unusable manifest) or removing
     manifest: Manifest | None
-    problems: list[Problem]
-    notes: Notes = NO_NOTES
+    problems: list[DocumentProblem]
+    notes: BackupNotes = NO_NOTES
     verdict: str = "failed"  # or ok, or unverified
     record: BackupRecord = field(default_factory=BackupRecord)  # in the event log
-    pairs: t.Sequence[Pair] = ()  # how sure it is that each node opens it
+    pairs: t.Sequence[BackupNodePair] = ()  # how sure it is that each node opens it
     content: str = ""  # the same for equal backups; "" without a manifest that can be trusted
     rank: int = 0  # of its cluster, see :meth:`ledger.Folded.rank`
     first: tuple[int, str] = (0, "")  # number and time of the first publication of its content
-    suspect: t.Sequence[Problem] = ()  # why nothing relies on it until it is cleared
+    suspect: t.Sequence[DocumentProblem] = ()  # why nothing relies on it until it is cleared
 
     @property
     def arrival(self) -> dict[str, t.Any]:
@@ -51,10 +51,10 @@ class Entry:
         return {"sequence": self.first[0], "published_at": self.first[1]}
 
     @property
-    def taken(self) -> Taken:
+    def taken(self) -> BackupTime:
         if self.manifest:
-            return backup_time.of_manifest(self.manifest, self.first[1])
-        return backup_time.of_record(self.id, self.record)
+            return backup_time.read_manifest_time(self.manifest, self.first[1])
+        return backup_time.read_record_time(self.id, self.record)
 
     @property
     def usable(self) -> bool:
@@ -71,13 +71,13 @@ class Entry:
 
     @property
     def foreign(self) -> bool:
-        return bool(self.having(*FOREIGN))
+        return bool(self.select_problems(*FOREIGN))
 
-    def having(self, *codes: str) -> list[Problem]:
+    def select_problems(self, *codes: str) -> list[DocumentProblem]:
         return [problem for problem in self.problems if problem.code in codes]
 
 
-def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
+def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool) -> BackupEntry:
     """Return the entry of a backup's directory, with what the event log knows about it added."""
     name = entry.id
     manifest = entry.manifest
@@ -86,19 +86,21 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
     entry.first = (manifest.sequence, manifest.published_at) if manifest else (int(name[:8]), "")
     if manifest and not manifest.is_backup:
         message = f"{name} is not a backup: {manifest.files[0].path} only has the checksum of another file"
-        entry.problems.append(Problem("CHECKSUM_FILE", message))
+        entry.problems.append(DocumentProblem("CHECKSUM_FILE", message))
         return entry
     if manifest:
-        entry.pairs = pairs_of(copy_of(manifest), state.opened)
-        entry.suspect = _suspicion(manifest, state)
-    differing = contradictions(manifest, record) if manifest else []
+        entry.pairs = list_node_pairs(read_sealing_facts(manifest), state.opened)
+        entry.suspect = _list_suspicions(manifest, state)
+    differing = list_manifest_contradictions(manifest, record) if manifest else []
     if differing:
         facts = ", ".join(fact for fact in differing if fact != "manifest") or "times, members or provenance"
         message = f"{name} has a manifest that differs from the event log ({facts}): one was changed"
-        entry.problems.append(Problem("TAMPERED", message))
+        entry.problems.append(DocumentProblem("TAMPERED", message))
     if differing or not manifest:
         # It may be repaired, and the event log still tells which nodes need it.
-        entry.pairs = list(dict.fromkeys([*entry.pairs, *pairs_of(copy_of_record(name, record), state.opened)]))
+        entry.pairs = list(
+            dict.fromkeys([*entry.pairs, *list_node_pairs(read_recorded_sealing_facts(name, record), state.opened)])
+        )
         return entry
     entry.content = manifest.content
     entry.verdict = record.get("verdict", "unverified")
@@ -106,54 +108,58 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
     if earlier[0] < manifest.sequence:
         entry.first = earlier
     if log_damaged and entry.verdict == "ok":
-        entry.problems.append(Problem("LEDGER_BROKEN", f"{name} was verified, but the event log is damaged since then"))
+        entry.problems.append(
+            DocumentProblem("LEDGER_BROKEN", f"{name} was verified, but the event log is damaged since then")
+        )
         entry.verdict = "unverified"
     return entry
 
 
-def _suspicion(manifest: Manifest, state: Folded) -> t.Sequence[Problem]:
+def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[DocumentProblem]:
     """Return why a backup is suspect now. Earlier releases have published backups of the audit log like any other."""
     found = manifest.suspect
     if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
-        found = (*found, Problem("AUDIT_LOG", "its name says that it has the audit log only"))
+        found = (*found, DocumentProblem("AUDIT_LOG", "its name says that it has the audit log only"))
     return () if found and state.is_cleared(manifest.id) else found
 
 
-def positions(entries: t.Iterable[Entry]) -> dict[int, Position]:
+def compute_entry_positions(entries: t.Iterable[BackupEntry]) -> dict[int, BackupPosition]:
     """Return the position of each backup, by the number of its first copy."""
     last_copy_first = sorted(entries, key=lambda entry: entry.id, reverse=True)
     first_copies = {entry.first[0]: entry for entry in last_copy_first}
-    return backup_time.positions(map(_arrival, first_copies.values()))
+    return backup_time.compute_backup_positions(map(_build_arrival, first_copies.values()))
 
 
-def _arrival(entry: Entry) -> Arrival:
+def _build_arrival(entry: BackupEntry) -> BackupArrival:
     manifest = entry.manifest
     if not manifest:
         # A directory that the event log does not know keeps the place that its number gives it.
-        return Arrival(entry.first[0], entry.taken if entry.record else None)
+        return BackupArrival(entry.first[0], entry.taken if entry.record else None)
     was_requested = manifest.snapshot_source == "observed"
-    return Arrival(entry.first[0], entry.taken, was_requested, entry.first[1], manifest.ledger["sequence"])
+    return BackupArrival(entry.first[0], entry.taken, was_requested, entry.first[1], manifest.ledger["sequence"])
 
 
-def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
+def group_equal_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEntry]]:
     """Return the backups in groups of equal content, oldest first. The first copy shows whose backup it is."""
-    groups: dict[str, list[Entry]] = {}
+    groups: dict[str, list[BackupEntry]] = {}
     for entry in sorted(entries, key=lambda entry: (entry.first[0], entry.id)):
         groups.setdefault(entry.content or entry.id, []).append(entry)
-    position = positions(group[0] for group in groups.values())
+    position = compute_entry_positions(group[0] for group in groups.values())
     return sorted(groups.values(), key=lambda group: (group[0].rank, position[group[0].first[0]]))
 
 
-def published(entries: t.Iterable[Entry]) -> list[list[Entry]]:
-    """Like :func:`equals`, for published backups that count.
+def group_published_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEntry]]:
+    """Like :func:`group_equal_backups`, for published backups that count.
 
     Suspect ones do not, nor do those that a replaced production went on delivering.
     """
-    groups = equals(entry for entry in entries if entry.manifest and entry.manifest.is_backup and not entry.suspect)
+    groups = group_equal_backups(
+        entry for entry in entries if entry.manifest and entry.manifest.is_backup and not entry.suspect
+    )
     return [group for group in groups if group[0].rank != STRAY]
 
 
-def suspect_since_last_good(entries: t.Iterable[Entry]) -> list[Entry]:
+def list_latest_suspects(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:
     """Return the suspect backups that arrived after the last one that is not, oldest first."""
     arrived = sorted(
         (entry for entry in entries if entry.content and entry.rank != STRAY), key=lambda entry: entry.first[0]
@@ -162,12 +168,12 @@ def suspect_since_last_good(entries: t.Iterable[Entry]) -> list[Entry]:
     return [entry for entry in arrived if entry.first[0] > last_good]
 
 
-def distinct(entries: t.Iterable[Entry]) -> list[Entry]:
-    """Return the first copy of each of the :func:`published` backups."""
-    return [group[0] for group in published(entries)]
+def list_distinct_backups(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:
+    """Return the first copy of each of the :func:`group_published_backups` backups."""
+    return [group[0] for group in group_published_backups(entries)]
 
 
-def not_checked_sentence(reasons: t.Iterable[str]) -> str:
+def describe_unchecked_backups(reasons: t.Iterable[str]) -> str:
     """Return how many backups are not known to be complete, and why; "" if none.
 
     :param reasons: :attr:`Entry.not_checked` of each backup

@@ -14,7 +14,7 @@ import math
 import re
 import typing as t
 
-from ..._base.parsers.json_documents import utc_seconds, utc_text
+from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._cluster.log_records import BackupRecord
 from ..archives import sstable
 from .manifest import Manifest
@@ -29,7 +29,7 @@ _TIME_IN_ID = re.compile(r"\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z")
 Described = t.Mapping[str, t.Any]
 
 
-class Taken(t.NamedTuple):
+class BackupTime(t.NamedTuple):
     """The earliest and the latest time at which a backup can have been taken.
 
     Its age, and the data that a recovery from it loses, count from the earliest. That is the time that people see.
@@ -39,12 +39,12 @@ class Taken(t.NamedTuple):
     latest: float
 
     @classmethod
-    def at(cls, moment: float) -> Taken:
+    def at(cls, moment: float) -> BackupTime:
         return cls(moment, moment)
 
     @property
     def text(self) -> str:
-        return utc_text(self.earliest)
+        return format_utc_time(self.earliest)
 
     def age(self, now: float) -> float:
         return now - self.earliest
@@ -56,16 +56,16 @@ class Taken(t.NamedTuple):
     def may_be_before(self, moment: float) -> bool:
         return self.earliest < moment
 
-    def is_newer_than(self, other: Taken) -> bool:
+    def is_newer_than(self, other: BackupTime) -> bool:
         return self.latest > other.latest
 
 
-def of_manifest(manifest: Manifest, first_published: str = "") -> Taken:
+def read_manifest_time(manifest: Manifest, first_published: str = "") -> BackupTime:
     """Return when a backup was taken.
 
     :param first_published: when the store got the same backup for the first time, if it was fetched again
     """
-    return _taken(
+    return _compute_backup_time(
         files=[(file.path, file.mtime) for file in manifest.files],
         clock_skew=manifest.source.get("clock_skew"),
         started=manifest.snapshot_started,
@@ -79,11 +79,11 @@ def is_undated(manifest: Manifest) -> bool:
     return COPIED in manifest.accepted and not manifest.snapshot_started
 
 
-def of_described(backup: Described) -> Taken | None:
+def read_result_time(backup: Described) -> BackupTime | None:
     """Return the same for a backup in the result of a module, or None if that has no time at all."""
     if "taken" in backup:
-        return Taken(*backup["taken"])
-    found = _taken(
+        return BackupTime(*backup["taken"])
+    found = _compute_backup_time(
         files=[(str(file.get("path")), file["mtime"]) for file in backup.get("files") or ()],
         clock_skew=(backup.get("source") or {}).get("clock_skew"),
         started=backup.get("snapshot_started"),
@@ -93,14 +93,14 @@ def of_described(backup: Described) -> Taken | None:
     return found if found.latest < math.inf else None
 
 
-def of_record(backup_id: str, record: BackupRecord) -> Taken:
+def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
     """Return the same from the event log, for a backup whose manifest is gone. Its ID has the time of its last file."""
     stamp = _TIME_IN_ID.fullmatch(backup_id)
     try:
-        last_file = utc_seconds("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0
+        last_file = parse_utc_time("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0
     except ValueError:
         last_file = 0.0
-    return _taken(
+    return _compute_backup_time(
         files=[("", last_file)],
         clock_skew=record.get("clock_skew"),
         started=record.get("snapshot_started"),
@@ -109,7 +109,7 @@ def of_record(backup_id: str, record: BackupRecord) -> Taken:
     )
 
 
-def of_files(files: t.Sequence[tuple[str, float]], clock_skew: int | None) -> Taken | None:
+def read_file_times(files: t.Sequence[tuple[str, float]], clock_skew: int | None) -> BackupTime | None:
     """Return when the first and the last file of a backup were written, or None if its source reports no times.
 
     :param files: the path and the modification time of each file
@@ -120,42 +120,42 @@ def of_files(files: t.Sequence[tuple[str, float]], clock_skew: int | None) -> Ta
         return None
     # Tables of Cassandra may keep the times at which they were written, long before the snapshot.
     has_tables = any(path.endswith(f"-{sstable.CONTENTS}") for path, _mtime in files)
-    return Taken(max(times) if has_tables else min(times), max(times))
+    return BackupTime(max(times) if has_tables else min(times), max(times))
 
 
-def _taken(
+def _compute_backup_time(
     files: t.Sequence[tuple[str, float]],
     clock_skew: int | None,
     started: str | None,
     is_exact: bool,
     published: str | None,
-) -> Taken:
+) -> BackupTime:
     """Return the time that follows from the facts of a backup. None is later than its arrival in the store.
 
     :param started: the start of the snapshot. Unless it ``is_exact``, it may have started later.
     """
-    arrived = utc_seconds(published) if published else math.inf
-    earliest, latest = of_files(files, clock_skew) or Taken.at(arrived)
+    arrived = parse_utc_time(published) if published else math.inf
+    earliest, latest = read_file_times(files, clock_skew) or BackupTime.at(arrived)
     if started:
-        earliest = utc_seconds(started)
+        earliest = parse_utc_time(started)
         latest = earliest if is_exact else max(earliest, latest)
-    return Taken(min(earliest, arrived), min(latest, arrived))
+    return BackupTime(min(earliest, arrived), min(latest, arrived))
 
 
 # -- which backup is newer? --------------------------------------------------------------------------------------------
 
 
-class Arrival(t.NamedTuple):
+class BackupArrival(t.NamedTuple):
     """What decides the position of a backup among the others."""
 
     number: int  # the one in its ID
-    taken: Taken | None
+    taken: BackupTime | None
     was_requested: bool = False  # a run has started it, and seen it arrive
     published: str = ""
     events_before: int = 0  # the length of the event log when it was published
 
 
-class Position(t.NamedTuple):
+class BackupPosition(t.NamedTuple):
     """A key that sorts backups from old to new."""
 
     era: int  # how often the clock of the store has gone back before it arrived
@@ -163,17 +163,17 @@ class Position(t.NamedTuple):
     number: int
 
 
-def arrival_of(backup: Described) -> Arrival:
-    return Arrival(
+def read_arrival(backup: Described) -> BackupArrival:
+    return BackupArrival(
         number=int(backup["sequence"]),
-        taken=of_described(backup),
+        taken=read_result_time(backup),
         was_requested=backup.get("snapshot_source") == "observed",
         published=str(backup.get("published_at") or ""),
         events_before=int((backup.get("ledger") or {}).get("sequence") or 0),
     )
 
 
-def positions(arrivals: t.Iterable[Arrival]) -> dict[int, Position]:
+def compute_backup_positions(arrivals: t.Iterable[BackupArrival]) -> dict[int, BackupPosition]:
     """Return the position of each backup, by its number. The latest time decides, and arrival breaks ties.
 
     Arrival also decides where times tell nothing: a requested backup is newer than all that were there before it, and
@@ -189,15 +189,15 @@ def positions(arrivals: t.Iterable[Arrival]) -> dict[int, Position]:
             newest = -math.inf
         time = arrival.taken.latest if arrival.taken else newest
         newest = max(newest, time)
-        found[arrival.number] = Position(era, newest if arrival.was_requested else time, arrival.number)
+        found[arrival.number] = BackupPosition(era, newest if arrival.was_requested else time, arrival.number)
         previous = arrival if arrival.published else previous
     return found
 
 
-def _clock_went_back(previous: Arrival, following: Arrival) -> bool:
+def _clock_went_back(previous: BackupArrival, following: BackupArrival) -> bool:
     """Return whether a backup was published after another, and has an earlier time of publication."""
     # An interrupted transfer keeps its number, and may be finished after backups with higher ones.
     was_published_later = following.events_before >= previous.events_before
     if not (previous.published and following.published and was_published_later):
         return False
-    return utc_seconds(following.published) < utc_seconds(previous.published) - MAX_SKEW
+    return parse_utc_time(following.published) < parse_utc_time(previous.published) - MAX_SKEW

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether a node opens a backup (safety rule "backup fits node"). Only :func:`opens` decides that. Pure.
+"""Decides whether a node can decrypt a backup (safety rule "backup fits node"). No other code does. Pure.
 
 A node opens the master key only with its own copy, which is sealed for its machine and one DSM release, and is in the
 database ("Introduction to Fortanix DSM Backup and Restore", 3.0 step 2).
@@ -22,7 +22,7 @@ from ..._cluster.parsers import versions
 Certainty = t.Literal["proved", "golden", "presumed", "impossible"]
 
 
-class Against(enum.Enum):
+class DecryptionObstacle(enum.Enum):
     """What rules out that a node opens a backup."""
 
     DAMAGED = "the backup is damaged"
@@ -32,7 +32,7 @@ class Against(enum.Enum):
     SEALED_FOR_OTHER_RELEASE = "the node runs another release than its copies of the master key are sealed for"
 
 
-class Evidence(t.NamedTuple):
+class DecryptionEvidence(t.NamedTuple):
     """What is known about one backup and one node. An empty release is unknown, and fits any other."""
 
     made_by: str  # the release that made the backup
@@ -45,31 +45,31 @@ class Evidence(t.NamedTuple):
     is_damaged: bool = False
 
 
-class Answer(t.NamedTuple):
+class DecryptionVerdict(t.NamedTuple):
     """How sure it is that a node opens a backup. If that is impossible, ``against`` has all reasons."""
 
     certainty: Certainty
-    against: tuple[Against, ...] = ()
+    against: tuple[DecryptionObstacle, ...] = ()
 
 
-def opens(evidence: Evidence) -> Answer:
+def judge_decryptability(evidence: DecryptionEvidence) -> DecryptionVerdict:
     """Return whether a node opens a backup. An earlier success outweighs doubts, but nothing that rules it out."""
-    if against := tuple(_against(evidence)):
-        return Answer("impossible", against)
+    if against := tuple(_list_obstacles(evidence)):
+        return DecryptionVerdict("impossible", against)
     if evidence.has_opened:
-        return Answer("proved")
-    return Answer("golden" if evidence.copy_is_certain else "presumed")
+        return DecryptionVerdict("proved")
+    return DecryptionVerdict("golden" if evidence.copy_is_certain else "presumed")
 
 
-def _against(evidence: Evidence) -> t.Iterator[Against]:
+def _list_obstacles(evidence: DecryptionEvidence) -> t.Iterator[DecryptionObstacle]:
     if evidence.is_damaged:
-        yield Against.DAMAGED
-    if versions.differ(evidence.made_by, evidence.node_runs):
-        yield Against.MADE_BY_OTHER_RELEASE
+        yield DecryptionObstacle.DAMAGED
+    if versions.releases_differ(evidence.made_by, evidence.node_runs):
+        yield DecryptionObstacle.MADE_BY_OTHER_RELEASE
     if evidence.has_failed:
-        yield Against.DID_NOT_OPEN
+        yield DecryptionObstacle.DID_NOT_OPEN
     sealed = evidence.sealed_releases
     if not sealed or evidence.copy_is_refuted:
-        yield Against.NO_COPY
-    if sealed and all(versions.differ(release, evidence.node_runs) for release in sealed):
-        yield Against.SEALED_FOR_OTHER_RELEASE
+        yield DecryptionObstacle.NO_COPY
+    if sealed and all(versions.releases_differ(release, evidence.node_runs) for release in sealed):
+        yield DecryptionObstacle.SEALED_FOR_OTHER_RELEASE

@@ -10,10 +10,10 @@ from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from typing import Iterable, Sequence
 
-from ..._base.parsers.cron import CronError, Schedule, parse
-from ..._base.parsers.json_documents import Problem, utc_seconds, utc_text
-from .backup_status import Entry, distinct
-from .backup_time import MAX_SKEW, of_manifest
+from ..._base.parsers.cron import CronError, CronSchedule, parse_cron_schedule
+from ..._base.parsers.json_documents import DocumentProblem, format_utc_time, parse_utc_time
+from .backup_status import BackupEntry, list_distinct_backups
+from .backup_time import MAX_SKEW, read_manifest_time
 from .manifest import Manifest
 
 
@@ -22,34 +22,34 @@ def is_in_the_future(moment: float, now: float) -> bool:
     return moment > now + MAX_SKEW
 
 
-def age(moment: float, now: float) -> int | None:
+def compute_age(moment: float, now: float) -> int | None:
     """Return the seconds since something has happened; None if the clock is behind it by more than clocks usually
     differ.
     """
     return None if is_in_the_future(moment, now) else max(0, int(now - moment))
 
 
-def schedule_of(text: str | None) -> Schedule | None:
+def parse_backup_schedule(text: str | None) -> CronSchedule | None:
     """Return the schedule of the backups, or None if there is none that can be understood."""
     try:
-        return parse(text) if text else None
+        return parse_cron_schedule(text) if text else None
     except CronError:
         return None
 
 
-def last_due(schedule: Schedule, now: float, grace: float) -> float | None:
+def find_last_due_time(schedule: CronSchedule, now: float, grace: float) -> float | None:
     """Return the last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
-    due = schedule.last_until(datetime.fromtimestamp(now - grace, tz=timezone.utc))
+    due = schedule.find_last_firing(datetime.fromtimestamp(now - grace, tz=timezone.utc))
     return due.timestamp() if due is not None else None
 
 
-def times_due(schedule: Schedule, since: float, until: float, enough: int) -> int:
+def count_due_backups(schedule: CronSchedule, since: float, until: float, enough: int) -> int:
     """Return how many backups were due between two times (s), or ``enough`` if there were more."""
     start, end = (datetime.fromtimestamp(moment, tz=timezone.utc) for moment in (since, until))
-    return schedule.firings_between(start, end, enough)
+    return schedule.count_firings(start, end, enough)
 
 
-def scheduled_start(schedule: Schedule, written: float) -> str | None:
+def find_scheduled_start(schedule: CronSchedule, written: float) -> str | None:
     """Return the start (UTC) of the scheduled snapshot whose oldest file was ``written`` at this time (s, corrected for
     clock skew).
 
@@ -59,70 +59,74 @@ def scheduled_start(schedule: Schedule, written: float) -> str | None:
     if schedule.every is not None:
         return None
     moment = datetime.fromtimestamp(written, tz=timezone.utc)
-    last = schedule.last_until(moment)
-    if last is None or schedule.last_until(moment + timedelta(seconds=MAX_SKEW)) != last:
+    last = schedule.find_last_firing(moment)
+    if last is None or schedule.find_last_firing(moment + timedelta(seconds=MAX_SKEW)) != last:
         return None
-    return utc_text(last.timestamp())
+    return format_utc_time(last.timestamp())
 
 
-def latest(entries: Iterable[Entry]) -> list[Manifest]:
+def list_newest_manifests(entries: Iterable[BackupEntry]) -> list[Manifest]:
     """Return the manifests of the two newest backups, oldest first, with the time at which their content first
     arrived."""
-    return [replace(entry.manifest, published_at=entry.first[1]) for entry in distinct(entries)[-2:] if entry.manifest]
+    return [
+        replace(entry.manifest, published_at=entry.first[1])
+        for entry in list_distinct_backups(entries)[-2:]
+        if entry.manifest
+    ]
 
 
-def problems(
+def check_freshness(
     published: Sequence[Manifest],
     *,
     now: float,
     max_age: float | None = None,
-    schedule: Schedule | None = None,
+    schedule: CronSchedule | None = None,
     grace: float = 0.0,
     min_ratio: float = 0.0,
-) -> list[Problem]:
+) -> list[DocumentProblem]:
     """Return the problems of the newest of ``published`` (oldest first): NO_BACKUP, STALE, LATE, CLOCK_SKEW,
     SHRUNK.
     """
     if not published:
-        return [Problem("NO_BACKUP", "there is no stored backup")]
+        return [DocumentProblem("NO_BACKUP", "there is no stored backup")]
     last = published[-1]
     found = []
-    taken = of_manifest(last)
+    taken = read_manifest_time(last)
     seconds = taken.age(now)
     if max_age is not None and seconds > max_age:
-        arrived_late = taken.age(utc_seconds(last.published_at)) > MAX_SKEW
+        arrived_late = taken.age(parse_utc_time(last.published_at)) > MAX_SKEW
         came = f" and stored {last.published_at}" if arrived_late else ""
         message = (
-            f"the newest backup {last.id} was taken {taken.text}{came}, so it is {spoken(seconds)} old; "
+            f"the newest backup {last.id} was taken {taken.text}{came}, so it is {format_age(seconds)} old; "
             f"{max_age:.0f} s are allowed"
         )
-        found.append(Problem("STALE", message))
-    if is_in_the_future(utc_seconds(last.published_at), now):
+        found.append(DocumentProblem("STALE", message))
+    if is_in_the_future(parse_utc_time(last.published_at), now):
         message = (
             f"the newest backup {last.id} was stored in the future: {last.published_at}, the time is now "
-            f"{utc_text(now)}"
+            f"{format_utc_time(now)}"
         )
-        found.append(Problem("CLOCK_SKEW", message))
-    due = last_due(schedule, now, grace) if schedule is not None else None
+        found.append(DocumentProblem("CLOCK_SKEW", message))
+    due = find_last_due_time(schedule, now, grace) if schedule is not None else None
     if due is not None and taken.may_be_before(due - MAX_SKEW):
         message = (
-            f"a backup was due {utc_text(due)} and should have arrived within {grace:.0f} s; the newest, {last.id}, "
-            f"was taken {taken.text}"
+            f"a backup was due {format_utc_time(due)} and should have arrived within {grace:.0f} s; the newest, "
+            f"{last.id}, was taken {taken.text}"
         )
-        found.append(Problem("LATE", message))
+        found.append(DocumentProblem("LATE", message))
     if len(published) > 1 and last.bytes < published[-2].bytes * min_ratio:
         message = (
             f"the newest backup {last.id} has {last.bytes} bytes, the one before {published[-2].bytes}: less than "
             f"{min_ratio:g} of it"
         )
-        found.append(Problem("SHRUNK", message))
+        found.append(DocumentProblem("SHRUNK", message))
     return found
 
 
-def spoken(seconds: float) -> str:
+def format_age(seconds: float) -> str:
     """Return an age in days, hours, minutes or seconds. Only a clock that is behind makes it negative."""
     if seconds < -MAX_SKEW:
-        return f"an unknown time (the clock is at least {spoken(-seconds)} behind)"
+        return f"an unknown time (the clock is at least {format_age(-seconds)} behind)"
     for unit, length in (("days", 86400), ("hours", 3600)):
         if seconds >= 2 * length:
             return f"{seconds / length:.1f}".replace(".0", "") + f" {unit}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The manifest of a published backup: what was stored, where it came from, and which node may open it. Pure.
+"""The manifest of a published backup: what was stored, where it came from, and which node may decrypt it. Pure.
 
 A backup is published by its manifest alone (safety rule "manifest last"). The document carries a checksum of itself,
 the SHA-256 of every file, the identity of the cluster, and ``sealed_for``: the nodes whose sealed copy of the cluster
@@ -16,25 +16,34 @@ import re
 from dataclasses import dataclass, field
 from typing import Any, Iterable, Mapping
 
-from ..._base.parsers.json_documents import Problem
+from ..._base.parsers.json_documents import DocumentProblem
 from ..archives.sidecar_files import is_sidecar
-from ..document_formats import COUNT, HASH, SCHEMA, TIME, Document, Rule, one_of, require
+from ..document_formats import (
+    COUNT,
+    HASH,
+    SCHEMA,
+    TIME,
+    DocumentFormat,
+    ValueRule,
+    build_choice_rule,
+    require_conditions,
+)
 
 BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
 CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)
-ID = Rule(str, BACKUP_ID.match, "an ID like 00000007-20261122T005300Z")
+ID = ValueRule(str, BACKUP_ID.match, "an ID like 00000007-20261122T005300Z")
 _BAD_PATHS = (
     (re.compile(r"[\ud800-\udfff]"), "is not valid UTF-8"),
     (re.compile(r"^\Z|^/|/\Z"), "is not a relative path to a file"),
     (re.compile(r"[\x00-\x1f\x7f]"), "holds control characters"),
     (re.compile(r"(^|/)\.{0,2}(/|\Z)"), "leaves its directory"),
 )
-_PATH = Rule(str, lambda path: not path_problem(path), "a printable path inside the backup", "BAD_NAME")
-_SECONDS = Rule(int, lambda number: abs(number) < 1 << 64, "a time of at most 64 bits")
+_PATH = ValueRule(str, lambda path: not check_relative_path(path), "a printable path inside the backup", "BAD_NAME")
+_SECONDS = ValueRule(int, lambda number: abs(number) < 1 << 64, "a time of at most 64 bits")
 _FORM = {
-    "cluster_id": Rule(str, CLUSTER_ID.match, "16 hex digits"),
+    "cluster_id": ValueRule(str, CLUSTER_ID.match, "16 hex digits"),
     "fingerprint": HASH,
-    "generation": Rule(int, lambda number: number > 0, "1 or more"),
+    "generation": ValueRule(int, lambda number: number > 0, "1 or more"),
     "id": ID,
     "sequence": int,
     "published_at": TIME,
@@ -42,9 +51,9 @@ _FORM = {
     "version": str,
     "members": [{"name": str, "addresses": [str], "host_id": str}],
     "snapshot_started": (TIME, None),
-    "snapshot_source": one_of("observed", "attested", "unknown"),
+    "snapshot_source": build_choice_rule("observed", "attested", "unknown"),
     "sealed_for": [{"node": str, "platform_id": str, "version": str, "joined_at": (TIME, None), "member": bool}],
-    "provenance": one_of("by_source", "by_template", "proved_by_restore"),
+    "provenance": build_choice_rule("by_source", "by_template", "proved_by_restore"),
     "structure": str,
     "source": {"host": str, "path": str, "layout": str, "key": str, "hash": str, "clock_skew": (_SECONDS, None)},
     "files": [{"path": _PATH, "size": COUNT, "mtime": _SECONDS, "sha256": HASH}],
@@ -55,7 +64,7 @@ _FORM = {
 }
 # Only suspect backups have these keys. Releases that do not know them count them as failed, and so do not rely on them.
 _OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str}
-_DOCUMENT = Document("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
+_DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -69,7 +78,7 @@ class FileEntry:
 
 
 @dataclass(frozen=True)
-class Sealed:
+class SealedKeyCopy:
     """A node whose sealed copy of the master key was in the database; ``joined_at`` (UTC), ``member`` at the
     snapshot."""
 
@@ -95,7 +104,7 @@ class Manifest:
     members: tuple[Mapping[str, Any], ...]
     snapshot_started: str | None
     snapshot_source: str
-    sealed_for: tuple[Sealed, ...]
+    sealed_for: tuple[SealedKeyCopy, ...]
     provenance: str
     structure: str
     source: Mapping[str, Any]
@@ -103,7 +112,7 @@ class Manifest:
     accepted: tuple[str, ...] = ()
     ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
     #: How it differed from the backups before it when it arrived.
-    suspect: tuple[Problem, ...] = ()
+    suspect: tuple[DocumentProblem, ...] = ()
     #: The first bytes of a suspect file, in hexadecimal.
     begins: str = ""
     #: Checksum of the document that was read; '' for a new manifest.
@@ -111,7 +120,7 @@ class Manifest:
 
     def __post_init__(self) -> None:
         self.bytes = sum(file.size for file in self.files)
-        self.digest = tree_digest(self.files)
+        self.digest = compute_tree_digest(self.files)
         core = [file for file in self.files if not is_sidecar(file.path.rpartition("/")[2], file.size)]
         #: The files without checksum files and signatures.
         self.core = core
@@ -136,7 +145,7 @@ class Manifest:
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
 
 
-def tree_digest(files: Iterable[FileEntry]) -> str:
+def compute_tree_digest(files: Iterable[FileEntry]) -> str:
     """SHA-256 over lines ``<sha256>  <path>\\n`` sorted by path: the output of ``sha256sum`` for the same tree."""
     total = hashlib.sha256()
     for entry in sorted(files, key=lambda item: item.path.encode("utf-8")):
@@ -144,28 +153,31 @@ def tree_digest(files: Iterable[FileEntry]) -> str:
     return total.hexdigest()
 
 
-def path_problem(path: str) -> str | None:
+def check_relative_path(path: str) -> str | None:
     """Return why ``path`` is not a safe relative path, or None."""
     return next((why for pattern, why in _BAD_PATHS if pattern.search(path)), None)
 
 
-def dump(manifest: Manifest) -> bytes:
+def dump_manifest(manifest: Manifest) -> bytes:
     """Return the bytes of ``manifest.json``."""
     return _DOCUMENT.dump(manifest.as_dict())
 
 
-def parse(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
-    """Parse a manifest. ``cluster_id`` and ``backup_id`` say where it was found. Raises :class:`Invalid`."""
+def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
+    """Parse a manifest. ``cluster_id`` and ``backup_id`` say where it was found.
+
+    Raises :class:`InvalidDocumentError`.
+    """
     what = f"manifest of {backup_id}"
     value, checksum = _DOCUMENT.parse(data, what, cluster_id=cluster_id, id=backup_id)
     totals = value.pop("bytes"), value.pop("digest")
     value["files"] = files = tuple(FileEntry(**item) for item in value["files"])
-    value["sealed_for"] = tuple(Sealed(**item) for item in value["sealed_for"])
+    value["sealed_for"] = tuple(SealedKeyCopy(**item) for item in value["sealed_for"])
     value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
-    value["suspect"] = tuple(Problem(**item) for item in value.get("suspect", ()))
+    value["suspect"] = tuple(DocumentProblem(**item) for item in value.get("suspect", ()))
     found = Manifest(checksum=checksum, **value)
     dated = found.snapshot_source != "unknown"
-    require(
+    require_conditions(
         what,
         (files, "EMPTY", "it lists no file"),
         (len({file.path for file in files}) == len(files), "INCONSISTENT", "a file is listed twice"),

@@ -7,19 +7,19 @@
 from __future__ import annotations
 
 from ..._base.errors import Refused
-from ..._base.output.playbook_commands import YOUR_NAME, is_placeholder
+from ..._base.output.playbook_commands import YOUR_NAME, is_name_placeholder
 from ..store import ClusterStore
-from .backup_status import Entry
+from .backup_status import BackupEntry
 from .suspects import is_cleared_with
 
 
-def clear(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) -> list[str]:
+def clear_suspect_backup(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) -> list[str]:
     """Clear a backup, and all that are like it. Returns the IDs of those that were suspect."""
-    if is_placeholder(who):
+    if is_name_placeholder(who):
         raise Refused(
             f"who is {who}, which is no person.", "NAME_IS_PLACEHOLDER", f"Replace {YOUR_NAME} with your name."
         )
-    store.published(backup_id)
+    store.require_manifest(backup_id)
     named = store.entry(backup_id)
     entries = store.entries()
     if not named.suspect:
@@ -29,5 +29,5 @@ def clear(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) 
     return [entry.id for entry in entries if entry.suspect and (entry.id == backup_id or _is_like(entry, named))]
 
 
-def _is_like(entry: Entry, named: Entry) -> bool:
+def _is_like(entry: BackupEntry, named: BackupEntry) -> bool:
     return bool(named.record.get("suspect")) and is_cleared_with(entry.record, named.record, entry.id < named.id)

@@ -15,9 +15,9 @@ import re
 import typing as t
 from collections import Counter
 
-from ..._base.output.playbook_commands import YOUR_NAME, command, option, rehearse
-from ..._base.parsers.json_documents import Problem
-from ..ad_hoc_commands import on_store
+from ..._base.output.playbook_commands import YOUR_NAME, format_command, format_extra_var, format_rehearse_command
+from ..._base.parsers.json_documents import DocumentProblem
+from ..ad_hoc_commands import format_store_command
 
 Record = t.Mapping[str, t.Any]
 
@@ -38,7 +38,7 @@ BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
 IN_DOUBT = "SHARED_DIRECTORY"
 END_THE_DOUBT = (
     "Give each cluster a directory of its own, or switch off the one that is not production. Then take a new backup: "
-    f"{command('ship_backups', dsm_backup_now='true')}."
+    f"{format_command('ship_backups', dsm_backup_now='true')}."
 )
 
 _ARCHIVE_ENDINGS = (".gz", ".tar", ".tbz", ".tgz", ".txz", ".tzst", ".xz", ".zip", ".zst", ".zstd")
@@ -48,7 +48,7 @@ _AUDIT = re.compile("audit(s|logs?|backups?)?(?![a-z])", re.IGNORECASE)
 _ABOUT_AUDIT = re.compile(r"(no|with|without|and|excl(ude)?|incl(ude)?)[-_.]?audit", re.IGNORECASE)
 
 
-class Shape(t.NamedTuple):
+class BackupShape(t.NamedTuple):
     """What a backup looks like from outside.
 
     ``forms``: for each large file the kind of archive, ``snapshot`` for tables of Cassandra, or "" for anything else.
@@ -66,28 +66,30 @@ class Shape(t.NamedTuple):
         return self.head[:2].hex()
 
 
-def differences(new: Shape, before: t.Sequence[Shape], names: t.Container[str]) -> t.Iterator[Problem]:
+def check_against_earlier_backups(
+    new: BackupShape, before: t.Sequence[BackupShape], names: t.Container[str]
+) -> t.Iterator[DocumentProblem]:
     """Yield how a delivery differs from the trusted backups of its source.
 
     :param before: the last ones
     :param names: the names of all of them at the source
     """
     read = [shape for shape in before if shape.forms]
-    if change := _change_of_form(new, read) or _change_of_beginning(new, read):
-        yield Problem("OTHER_FORMAT", change)
+    if change := _describe_format_change(new, read) or _describe_header_change(new, read):
+        yield DocumentProblem("OTHER_FORMAT", change)
     smallest = min((shape.size for shape in before), default=0)
     if smallest >= SMALLEST_COMPARED and new.size * ALIKE < smallest:
-        yield Problem("SHRUNK", f"it has {new.size} bytes, and the backups before it have at least {smallest}")
+        yield DocumentProblem("SHRUNK", f"it has {new.size} bytes, and the backups before it have at least {smallest}")
     stem, ending = posixpath.splitext(new.name)
     is_strange = ending[1:].isalpha() and ending not in _ARCHIVE_ENDINGS
     endings = {posixpath.splitext(shape.name)[1] for shape in before}
     if is_strange and stem in names:
-        yield Problem("RENAMED", f"it has the name of an earlier backup with {ending} added, and other content")
+        yield DocumentProblem("RENAMED", f"it has the name of an earlier backup with {ending} added, and other content")
     elif is_strange and ending not in endings and posixpath.splitext(stem)[1] in endings:
-        yield Problem("RENAMED", f"it is named like the backups before it with {ending} added")
+        yield DocumentProblem("RENAMED", f"it is named like the backups before it with {ending} added")
 
 
-def _change_of_form(new: Shape, before: t.Sequence[Shape]) -> str:
+def _describe_format_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
     """Return a sentence about the format that a delivery has and no backup before it had; "" if there is none."""
     usual = frozenset[str]().union(*(shape.forms for shape in before))
     unusual = new.forms - usual
@@ -99,7 +101,7 @@ def _change_of_form(new: Shape, before: t.Sequence[Shape]) -> str:
     return f"{subject} is {what}, and the backups before it are {' or '.join(sorted(usual))}"
 
 
-def _change_of_beginning(new: Shape, before: t.Sequence[Shape]) -> str:
+def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
     """Return a sentence if a file of no known format lacks the header that those before it share, else ""."""
     unknown = [shape for shape in before if shape.head and not any(shape.forms)]
     if any(new.forms) or not new.head or not unknown or new.size < SMALLEST_COMPARED:
@@ -113,16 +115,20 @@ def _change_of_beginning(new: Shape, before: t.Sequence[Shape]) -> str:
     return "it begins with other bytes than all backups before it, as after encryption"
 
 
-def is_bloated(size: int, before: t.Sequence[Shape]) -> bool:
+def is_bloated(size: int, before: t.Sequence[BackupShape]) -> bool:
     """Return whether a delivery is far larger than the backups before it."""
     return bool(before) and size > BLOATED * max(shape.size for shape in before)
 
 
-def flood(arrived: int, scheduled: int, by_hand: int, since: str) -> list[Problem]:
+def check_backup_count(arrived: int, scheduled: int, by_hand: int, since: str) -> list[DocumentProblem]:
     """Return a problem if far more backups have arrived than were scheduled."""
     if arrived <= 2 * scheduled + by_hand:
         return []
-    return [Problem("FLOOD", f"{arrived} backups arrived since {since}, and dsm_backup_schedule explains {scheduled}")]
+    return [
+        DocumentProblem(
+            "FLOOD", f"{arrived} backups arrived since {since}, and dsm_backup_schedule explains {scheduled}"
+        )
+    ]
 
 
 def is_audit_log(path: str) -> bool:
@@ -144,24 +150,25 @@ def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
     return all(suspect.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
 
 
-def explained(problems: t.Iterable[Problem]) -> str:
+def describe_suspicion(problems: t.Iterable[DocumentProblem]) -> str:
     """Return the reasons for a suspicion as a part of a sentence."""
     return ", and ".join(problem.message for problem in problems)
 
 
-def is_in_doubt(problems: t.Iterable[Problem]) -> bool:
+def is_in_doubt(problems: t.Iterable[DocumentProblem]) -> bool:
     """Return whether a backup is suspect because it may be one of another cluster."""
     return any(problem.code == IN_DOUBT for problem in problems)
 
 
-def remedy(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[Problem]) -> str:
+def format_suspect_remedy(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[DocumentProblem]) -> str:
     """Return what to do about a suspect backup."""
-    clear = on_store(
+    clear = format_store_command(
         "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
     )
     if is_in_doubt(problems):
         return f"{END_THE_DOUBT} If you know that production has made this backup, clear it: {clear}"
     return (
         "Check the delivery host for an intruder, and the backup settings of DSM for a change. If the backup is good, "
-        f"rehearse it: {rehearse()} {option('dsm_backup_id', backup_id)}. Or clear it and all that are like it: {clear}"
+        f"rehearse it: {format_rehearse_command()} {format_extra_var('dsm_backup_id', backup_id)}. "
+        f"Or clear it and all that are like it: {clear}"
     )

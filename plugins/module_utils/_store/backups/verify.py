@@ -16,25 +16,25 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..._base.errors import DsmError, Refused, Unreadable
-from ..._base.filesystem.disk import pieces
+from ..._base.filesystem.disk import read_in_chunks
 from ..._base.output import tables
-from ..._base.output.playbook_commands import CHECK_BACKUP_JOB, command
-from ..._base.parsers.cron import Schedule
-from ..._base.parsers.json_documents import Problem, digest
-from ..._base.reasons import Reason, Reasons, split
+from ..._base.output.playbook_commands import CHECK_BACKUP_JOB, format_command
+from ..._base.parsers.cron import CronSchedule
+from ..._base.parsers.json_documents import DocumentProblem, hash_json
+from ..._base.reasons import Reason, Reasons, split_by_acceptance
 from .. import bundles
-from ..ad_hoc_commands import on_store
+from ..ad_hoc_commands import format_store_command
 from ..archives import archive_check
 from ..ledger import events
-from ..site_lag import lag_problems, other_site, sites
+from ..site_lag import check_replication_lag, list_site_statuses, read_other_site
 from ..store import ClusterStore
 from . import freshness, suspects
-from .backup_status import Entry, distinct, not_checked_sentence, suspect_since_last_good
+from .backup_status import BackupEntry, describe_unchecked_backups, list_distinct_backups, list_latest_suspects
 from .manifest import Manifest
 
 _NOTHING_NEW = f"{CHECK_BACKUP_JOB}. Override this only if no backup can arrive now, as while production is lost."
 _REMEDIES = {
-    "NO_BACKUP": f"Ship one: {command('ship_backups')}.",
+    "NO_BACKUP": f"Ship one: {format_command('ship_backups')}.",
     "STALE": f"{_NOTHING_NEW} If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age.",
     "LATE": _NOTHING_NEW,
     "CLOCK_SKEW": "Repair time synchronisation of the store.",
@@ -49,7 +49,7 @@ _REMEDIES = {
 }
 
 
-class Request(t.NamedTuple):
+class VerifyOptions(t.NamedTuple):
     """The options of the module ``backup_verify``. Its ``slice`` is ``turn`` (0 for auto) of ``turns``."""
 
     ids: t.Sequence[str]
@@ -57,7 +57,7 @@ class Request(t.NamedTuple):
     turn: int
     turns: int
     max_age: float | None
-    schedule: Schedule | None
+    schedule: CronSchedule | None
     grace: float
     min_ratio: float
     max_lag: float | None
@@ -67,11 +67,11 @@ class Request(t.NamedTuple):
 
 
 @dataclass
-class Verdict:
+class BackupVerdict:
     """The result for one backup, see ``verdicts`` of the module."""
 
     id: str
-    reasons: list[Problem] = field(default_factory=list)
+    reasons: list[DocumentProblem] = field(default_factory=list)
     bytes: int = 0
     files: int = 0
     seconds: float = 0.0
@@ -89,53 +89,53 @@ class Verdict:
     def as_dict(self) -> dict[str, t.Any]:
         return dict(vars(self), verdict=self.verdict, reasons=[reason._asdict() for reason in self.reasons])
 
-    def row(self) -> tables.Row:
+    def row(self) -> tables.BackupTableRow:
         cells = (
             "whole" if self.files else "nothing",
             "not checked" if self.not_checked and not self.reasons else self.verdict,
             "; ".join(reason.message for reason in self.reasons) or self.not_checked,
         )
-        return tables.Row(self.id, self.bytes, cells, alone=bool(self.reasons))
+        return tables.BackupTableRow(self.id, self.bytes, cells, alone=bool(self.reasons))
 
 
-def read_back(data: str, manifest: Manifest) -> list[Problem]:
+def check_files_against_manifest(data: str, manifest: Manifest) -> list[DocumentProblem]:
     """Return how the files of a new copy differ from its manifest in presence, size and SHA-256."""
-    return list(_differences(data, manifest, Verdict(manifest.id)))
+    return list(_list_differences(data, manifest, BackupVerdict(manifest.id)))
 
 
-def _differences(data: str, manifest: Manifest, verdict: Verdict) -> t.Iterator[Problem]:
+def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> t.Iterator[DocumentProblem]:
     """Yield how a directory differs from a manifest. For a partial verdict, the files are not read."""
     wanted = {item.path: item for item in manifest.files}
     try:
-        for name, status in _files(data):
+        for name, status in _walk_files(data):
             item = wanted.pop(name, None)
             if item is None:
-                yield Problem("EXTRA_FILE", f"{name!r} is not in the manifest")
+                yield DocumentProblem("EXTRA_FILE", f"{name!r} is not in the manifest")
             elif not stat.S_ISREG(status.st_mode):
-                yield Problem("NOT_A_FILE", f"{name} is not a regular file")
+                yield DocumentProblem("NOT_A_FILE", f"{name} is not a regular file")
             else:
                 if status.st_size != item.size:
-                    yield Problem("WRONG_SIZE", f"{name} has {status.st_size} bytes, {item.size} were stored")
-                if not verdict.partial and _sha256(os.path.join(data, name), verdict) != item.sha256:
-                    yield Problem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the stored one")
-        yield from (Problem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
+                    yield DocumentProblem("WRONG_SIZE", f"{name} has {status.st_size} bytes, {item.size} were stored")
+                if not verdict.partial and _hash_from_disk(os.path.join(data, name), verdict) != item.sha256:
+                    yield DocumentProblem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the stored one")
+        yield from (DocumentProblem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
     except OSError as error:
-        yield Problem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
+        yield DocumentProblem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
 
 
-def _files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_result]]:
+def _walk_files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_result]]:
     """Yield everything in a tree except its directories. Links are not followed."""
     for name in sorted(os.listdir(os.path.join(root, below))):
         status = os.lstat(os.path.join(root, below, name))
-        yield from _files(root, f"{below}{name}/") if stat.S_ISDIR(status.st_mode) else [(below + name, status)]
+        yield from _walk_files(root, f"{below}{name}/") if stat.S_ISDIR(status.st_mode) else [(below + name, status)]
 
 
-def _sha256(path: str, verdict: Verdict) -> str:
+def _hash_from_disk(path: str, verdict: BackupVerdict) -> str:
     """Return the hash of a file as it is on the disk, and not in the page cache. Counts it in ``verdict``."""
     with open(path, "rb") as file:
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
     hasher = hashlib.sha256()
-    for piece in pieces(path):
+    for piece in read_in_chunks(path):
         hasher.update(piece)
         verdict.bytes += len(piece)
     verdict.files += 1
@@ -145,27 +145,27 @@ def _sha256(path: str, verdict: Verdict) -> str:
 class Verification:
     """One run. It can take hours while others prune and repair, so each backup is looked up when its turn comes."""
 
-    def __init__(self, store: ClusterStore, request: Request, write: bool) -> None:
+    def __init__(self, store: ClusterStore, request: VerifyOptions, write: bool) -> None:
         self.store = store
         self.request = request
         self.write = write
         self.turn = request.turn
-        self.verdicts: list[Verdict] = []
+        self.verdicts: list[BackupVerdict] = []
         self.reasons = Reasons()  # about the store as a whole
         self.notes: list[str] = []
 
     def run(self) -> None:
         """Check the store as a whole, read the chosen backups, and record each verdict."""
         entries = [entry for entry in self.store.entries() if entry.state != "removing"]
-        entries = [entry for entry in entries if not entry.having("CHECKSUM_FILE")]
+        entries = [entry for entry in entries if not entry.select_problems("CHECKSUM_FILE")]
         self._check_newest(entries)
         self._check_event_log(entries)
         self._read_chosen(entries)
         self._check_unread(entries)
 
-    def _check_newest(self, entries: t.Sequence[Entry]) -> None:
+    def _check_newest(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add the reasons why the newest backup is missing, too old, incomplete or suspect."""
-        suspect = suspect_since_last_good(entries)
+        suspect = list_latest_suspects(entries)
         for code, message in self._problems(entries):
             has_only_suspects = code == "NO_BACKUP" and suspect
             if not has_only_suspects:
@@ -173,7 +173,7 @@ class Verification:
         if suspect and not self.request.ids:
             self._doubt_suspects(suspect)
 
-    def _check_event_log(self, entries: t.Sequence[Entry]) -> None:
+    def _check_event_log(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add the reasons why the event log is damaged, or differs from the store. A damaged one is not written to."""
         log = self.store.ledger
         damage = [Reason("LEDGER_BROKEN", problem.message, log.remedy, hard=False) for problem in log.chain().problems]
@@ -187,7 +187,7 @@ class Verification:
         if is_about_all_backups and not lost_history:
             self._compare_with_log(entries)
 
-    def _chosen(self, entries: t.Sequence[Entry]) -> t.Sequence[str]:
+    def _chosen(self, entries: t.Sequence[BackupEntry]) -> t.Sequence[str]:
         """Return the ids of the backups to verify. For ``newest`` these are all candidates, the best one first.
 
         A damaged backup of which the store has an intact copy only waits to be pruned.
@@ -203,7 +203,7 @@ class Verification:
         self.notes += [f"{name} is damaged, and was shipped again as {copy}." for name, copy in replaced.items()]
         return [entry.id for entry in entries if entry.state != "incomplete" and entry.id not in replaced]
 
-    def _read_chosen(self, entries: t.Sequence[Entry]) -> None:
+    def _read_chosen(self, entries: t.Sequence[BackupEntry]) -> None:
         """Verify the chosen backups. One that is gone only fails if it was asked for by its id."""
         chosen = self._chosen(entries)
         listed = {entry.id for entry in entries}
@@ -214,81 +214,92 @@ class Verification:
                 if self.request.newest:
                     break
             elif self.request.ids:
-                self.verdicts.append(Verdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
+                self.verdicts.append(
+                    BackupVerdict(name, [DocumentProblem("NOT_PUBLISHED", f"there is no backup {name!r}")])
+                )
             else:
                 self.notes.append(f"{name} was pruned before it could be read.")
         if chosen and not self.verdicts:
             self._doubt("NO_BACKUP", "all backups to read were pruned in the meantime")
 
-    def _check_unread(self, entries: t.Sequence[Entry]) -> None:
+    def _check_unread(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add a reason if a backup that failed earlier was not due, so that only its sizes were compared."""
         unread = {verdict.id for verdict in self.verdicts if verdict.partial and not verdict.reasons}
         if failed := [entry.id for entry in entries if entry.id in unread and not entry.usable]:
-            self._doubt("STILL_FAILED", f"{_some(failed)} failed an earlier verification, and was not read in this run")
+            self._doubt(
+                "STILL_FAILED",
+                f"{_format_first_names(failed)} failed an earlier verification, and was not read in this run",
+            )
 
     def _doubt(self, code: str, message: str, remedy: str = "") -> None:
         self.reasons.add(code, f"{message}.", remedy or _REMEDIES[code], hard=code == "NO_BACKUP")
 
-    def _doubt_suspects(self, suspect: t.Sequence[Entry]) -> None:
+    def _doubt_suspects(self, suspect: t.Sequence[BackupEntry]) -> None:
         """The newest backups are suspect, so a failover would take an older one."""
         newest = suspect[-1]
         others = f" (so are {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
-        message = f"the newest backup {newest.id} is suspect{others}: {suspects.explained(newest.suspect)}"
+        message = f"the newest backup {newest.id} is suspect{others}: {suspects.describe_suspicion(newest.suspect)}"
         self._doubt(
             "SUSPECT",
             message,
-            suspects.remedy(self.store.root, self.store.identity.cluster_id, newest.id, newest.suspect),
+            suspects.format_suspect_remedy(self.store.root, self.store.identity.cluster_id, newest.id, newest.suspect),
         )
 
-    def _problems(self, entries: t.Sequence[Entry]) -> t.Iterator[Problem]:
+    def _problems(self, entries: t.Sequence[BackupEntry]) -> t.Iterator[DocumentProblem]:
         """Yield the problems with age, size and provenance of the newest backup, its parts, and the other site."""
         request = self.request
-        latest = freshness.latest(entries)
+        latest = freshness.list_newest_manifests(entries)
         now = time.time()
         limits = {name: getattr(request, name) for name in ("max_age", "schedule", "grace", "min_ratio")}
-        yield from freshness.problems(latest, now=now, **limits)
+        yield from freshness.check_freshness(latest, now=now, **limits)
         if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
             message = f"only its delivery host shows that the newest backup {latest[-1].id} belongs to this cluster"
-            yield Problem("PROVENANCE", message)
-        parts_by_cluster = bundles.states(self.store) if request.require else {}
+            yield DocumentProblem("PROVENANCE", message)
+        parts_by_cluster = bundles.read_bundle_states(self.store) if request.require else {}
         for cluster, parts in parts_by_cluster.items():
             if any(entry.manifest and entry.manifest.fingerprint == cluster for entry in entries):
-                for code, message in bundles.missing(parts, request.require):
-                    yield Problem(code, f"the backups of generation {cluster[:16]} are incomplete: {message}")
+                for code, message in bundles.check_required_bundles(parts, request.require):
+                    yield DocumentProblem(code, f"the backups of generation {cluster[:16]} are incomplete: {message}")
         if request.max_lag is not None:
-            yield from lag_problems(other_site(self.store), now, request.max_lag)
+            yield from check_replication_lag(read_other_site(self.store), now, request.max_lag)
 
     def _provenance(self, manifest: Manifest) -> str:
         proved = any(backup == manifest.id for backup, _node in self.store.ledger.state().opened)
         return "proved_by_restore" if proved else manifest.provenance
 
-    def _compare_with_log(self, entries: t.Sequence[Entry]) -> None:
+    def _compare_with_log(self, entries: t.Sequence[BackupEntry]) -> None:
         """Check that the store and the event log list the same backups."""
         store = self.store
         absent = [store.entry(name) for name in list(store.ledger.state().backups) if not store.has_manifest(name)]
         if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
             # A run that holds the lock is still deleting them.
             with contextlib.suppress(Refused), store.locked(write=False):
-                remedy = f"Pruning puts intact backups back: {command('prune_backups')}."
-                self._doubt("LOST", f"{_some(begun)} was half removed by an interrupted run, and may be intact", remedy)
+                remedy = f"Pruning puts intact backups back: {format_command('prune_backups')}."
+                self._doubt(
+                    "LOST",
+                    f"{_format_first_names(begun)} was half removed by an interrupted run, and may be intact",
+                    remedy,
+                )
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
             whose = {"store": store.root, "cluster_id": store.identity.cluster_id}
-            record = on_store("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
+            record = format_store_command("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
             remedy = f"Find out what deleted it. Then record that {lost[0]} is gone: {record}"
-            self._doubt("LOST", f"{_some(lost)} was stored and never pruned, but no longer exists", remedy)
+            self._doubt(
+                "LOST", f"{_format_first_names(lost)} was stored and never pruned, but no longer exists", remedy
+            )
         if unknown := [
             entry.id for entry in entries if entry.manifest and not entry.record and store.has_manifest(entry.id)
         ]:
-            self._doubt("UNRECORDED", f"the event log has no record of {_some(unknown)}")
+            self._doubt("UNRECORDED", f"the event log has no record of {_format_first_names(unknown)}")
 
-    def _due(self, entries: t.Sequence[Entry]) -> set[str]:
+    def _due(self, entries: t.Sequence[BackupEntry]) -> set[str]:
         """Return the ids in this slice: a fixed share, or the share that was read longest ago and all unverified ones.
 
         In the second case, it also advances :attr:`turn`.
         """
         turns = self.request.turns
         if self.turn:
-            return {entry.id for entry in entries if int(digest(entry.id), 16) % turns + 1 == self.turn}
+            return {entry.id for entry in entries if int(hash_json(entry.id), 16) % turns + 1 == self.turn}
         reads = [event for event in self.store.ledger.chain().events if event.kind == "verified"]
         last_turn = next((event.data.get("slice") for event in reversed(reads) if event.data.get("turns") == turns), 0)
         self.turn = last_turn % turns + 1 if isinstance(last_turn, int) else 1
@@ -300,7 +311,7 @@ class Verification:
 
     def _verify(self, name: str, due: bool) -> bool:
         """Verify one backup. Returns false if it was pruned in the meantime."""
-        verdict = Verdict(name)
+        verdict = BackupVerdict(name)
         known = len(self.store.ledger.chain().events)
         started = time.monotonic()
         with contextlib.ExitStack() as held:
@@ -311,7 +322,7 @@ class Verification:
                     return False
                 self._read(entry, verdict, due)
             except (OSError, Unreadable) as error:
-                verdict.reasons.append(Problem("UNREADABLE", str(error)))
+                verdict.reasons.append(DocumentProblem("UNREADABLE", str(error)))
             verdict.seconds = round(time.monotonic() - started, 3)
             self.verdicts.append(verdict)
             try:
@@ -323,7 +334,7 @@ class Verification:
                     self.reasons.add(failure.code, failure.message, failure.remedy)
         return True
 
-    def _read(self, entry: Entry, verdict: Verdict, due: bool) -> None:
+    def _read(self, entry: BackupEntry, verdict: BackupVerdict, due: bool) -> None:
         manifest = entry.manifest
         data = self.store.data_path(entry.id)
         verdict.reasons += [
@@ -335,17 +346,17 @@ class Verification:
         verdict.published_at = manifest.published_at
         verdict.provenance = self._provenance(manifest)
         verdict.partial = not due and self.request.turns > 1
-        verdict.reasons += _differences(data, manifest, verdict)
+        verdict.reasons += _list_differences(data, manifest, verdict)
         if verdict.reasons:
             return
         if verdict.partial:
             verdict.not_checked = entry.not_checked
         else:
-            verdict.structure, verdict.reasons, verdict.not_checked = archive_check.check_published(
+            verdict.structure, verdict.reasons, verdict.not_checked = archive_check.check_published_completeness(
                 data, [file.path for file in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
             )
 
-    def _record(self, verdict: Verdict, known: int) -> t.Iterator[events.Record]:
+    def _record(self, verdict: BackupVerdict, known: int) -> t.Iterator[events.Record]:
         """Yield the event of a verdict.
 
         An ``ok`` does not overrule what others recorded after the first ``known`` events.
@@ -359,7 +370,9 @@ class Verification:
                 return
             if event.kind == "verified" and event.data.get("verdict") != "ok":
                 found = ", ".join(event.data.get("codes") or ["failed"])
-                verdict.reasons.append(Problem("CONTRADICTED", f"another run found it damaged meanwhile: {found}"))
+                verdict.reasons.append(
+                    DocumentProblem("CONTRADICTED", f"another run found it damaged meanwhile: {found}")
+                )
                 return
         codes = sorted({reason.code for reason in verdict.reasons})
         data = {"verdict": verdict.verdict, "digest": verdict.digest, "bytes": verdict.bytes, "codes": codes}
@@ -368,16 +381,16 @@ class Verification:
         if request.turns > 1:
             # Each read of a rotation is recorded, because that moves the backup to the end of the queue.
             yield "verified", name, dict(data, slice=self.turn, turns=request.turns)
-        elif not events.repeated(recorded, request.run_id, "verified", name, data):
+        elif not events.find_repeated_event(recorded, request.run_id, "verified", name, data):
             yield "verified", name, data
 
     def results(self, accept: t.Sequence[str], report_only: bool) -> dict[str, t.Any]:
         """Return the module's results. Raises with all reasons if anything failed, unless ``report_only``."""
-        (standing, accepted) = split(self.reasons, accept)
+        (standing, accepted) = split_by_acceptance(self.reasons, accept)
         entries = self.store.entries()
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
         summary = " ".join(filter(None, (self._summary(standing, entries), self._not_checked())))
-        remedy = f"Ship it again while the delivery host still has it: {command('ship_backups')}."
+        remedy = f"Ship it again while the delivery host still has it: {format_command('ship_backups')}."
         damage = [
             Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
         ]
@@ -385,19 +398,21 @@ class Verification:
         if codes and not report_only:
             code = codes.pop() if len(codes) == 1 else "VERIFY_FAILED"
             raise DsmError(summary, code, reasons=standing + damage, verdicts=verdicts)
-        rows = tables.condensed(verdict.row() for verdict in self.verdicts)
+        rows = tables.merge_similar_rows(verdict.row() for verdict in self.verdicts)
         return {
             "summary": summary,
             "verdicts": verdicts,
-            "table": tables.lines(("BACKUP", "BYTES READ", "READ", "VERDICT", "WHY"), rows) if rows else [summary],
+            "table": tables.format_table(("BACKUP", "BYTES READ", "READ", "VERDICT", "WHY"), rows)
+            if rows
+            else [summary],
             "turn": self.turn,
-            "sites": sites(self.store, entries),
+            "sites": list_site_statuses(self.store, entries),
             "reasons": [reason.as_dict() for reason in standing],
             "accepted": [reason.as_dict() for reason in accepted],
             "notes": self.notes,
         }
 
-    def _summary(self, standing: t.Sequence[Reason], entries: t.Sequence[Entry]) -> str:
+    def _summary(self, standing: t.Sequence[Reason], entries: t.Sequence[BackupEntry]) -> str:
         """Return the answer in one sentence."""
         if not self.verdicts:
             return "Verification failed: no backup was read."
@@ -420,13 +435,13 @@ class Verification:
         if standing:
             old = all(reason.code in ("STALE", "LATE") for reason in standing)
             return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."
-        ages = [entry.taken.age(time.time()) for entry in distinct(entries)[-1:]]
-        return f"{intact}, {newest} is {freshness.spoken(ages[0])} old." if ages else f"{intact}."
+        ages = [entry.taken.age(time.time()) for entry in list_distinct_backups(entries)[-1:]]
+        return f"{intact}, {newest} is {freshness.format_age(ages[0])} old." if ages else f"{intact}."
 
     def _not_checked(self) -> str:
         """Return a sentence about the backups that are not known to be complete; "" if there is none."""
-        return not_checked_sentence([verdict.not_checked for verdict in self.verdicts if not verdict.reasons])
+        return describe_unchecked_backups([verdict.not_checked for verdict in self.verdicts if not verdict.reasons])
 
 
-def _some(names: t.Sequence[str]) -> str:
+def _format_first_names(names: t.Sequence[str]) -> str:
     return ", ".join(names[:5]) + (f" and {len(names) - 5} more" if len(names) > 5 else "")

@@ -14,9 +14,15 @@ import hashlib
 import json
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
-from ..._base.parsers.json_documents import Invalid, Problem, canonical, digest, load
+from ..._base.parsers.json_documents import (
+    DocumentProblem,
+    InvalidDocumentError,
+    encode_canonical_json,
+    hash_json,
+    parse_json_object,
+)
 from ..backups.manifest import Manifest
-from ..document_formats import COUNT, TIME, Rule, fits, is_time, one_of, problems
+from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
 
 #: Kind, subject and data of an event that is to be recorded.
 Record = Tuple[str, str, Mapping[str, Any]]
@@ -31,17 +37,17 @@ READ_FROM = "read_from"
 REPAIRED = "ledger.jsonl"
 
 
-class _Kind(NamedTuple):
+class _EventKind(NamedTuple):
     form: Mapping[str, Any]  # of the values in its data that are evaluated; each may be missing or null
     needs: tuple[str, ...] = ()  # keys that its data must have
     undone_by: tuple[str, ...] = ()  # after one of these kinds, an equal event about the same subject is new
 
 
-def _named(key: str, form: Mapping[str, Any]) -> Rule:
+def _build_list_rule(key: str, form: Mapping[str, Any]) -> ValueRule:
     def test(items: list[Any]) -> bool:
-        return all(fits(item, form, False) and item.get(key) for item in items)
+        return all(fits_format(item, form, False) and item.get(key) for item in items)
 
-    return Rule(list, test, f"a list of objects with {', '.join(form)}, as in the manifest of a backup")
+    return ValueRule(list, test, f"a list of objects with {', '.join(form)}, as in the manifest of a backup")
 
 
 #: Templates render an unknown time as an empty string.
@@ -51,34 +57,39 @@ _PLACE = {"addresses": [str], "host_id": str}
 #: What a copy of the master key is sealed for: the serial number of a machine, and a DSM release.
 _SEAL_TARGET = {"platform_id": str, "version": str}
 _SEALED = {"node": str, **_SEAL_TARGET, "joined_at": _TIME, "member": bool}
-_MEMBERS = _named("name", {"name": str, **_PLACE})
-_SNAPSHOT = {"version": str, "snapshot_started": _TIME, "oldest_mtime": int, "sealed_for": _named("node", _SEALED)}
+_MEMBERS = _build_list_rule("name", {"name": str, **_PLACE})
+_SNAPSHOT = {
+    "version": str,
+    "snapshot_started": _TIME,
+    "oldest_mtime": int,
+    "sealed_for": _build_list_rule("node", _SEALED),
+}
 _SLICE = {"slice": COUNT, "slices": COUNT}
-_VERDICT = {"verdict": one_of("ok", "failed"), "codes": [str], "digest": str, "not_checked": str, **_SLICE}
+_VERDICT = {"verdict": build_choice_rule("ok", "failed"), "codes": [str], "digest": str, "not_checked": str, **_SLICE}
 #: Where production moves to. Without hosts, the move is over.
 _MOVE = {"hosts": [str], "target": str, "leaving": [str], "dead": [str], "machines": [_SEAL_TARGET], "redirected": bool}
 KINDS = {
-    "observed_members": _Kind(
+    "observed_members": _EventKind(
         {**_CLUSTER, "members": _MEMBERS, "version": str, "move": _MOVE}, needs=("members", "fingerprint")
     ),
-    "joined": _Kind({**_PLACE, **_SEAL_TARGET, "joined_at": _TIME}, undone_by=("removed", "set_aside")),
-    "backup_started": _Kind({}),
-    "shipped": _Kind(
+    "joined": _EventKind({**_PLACE, **_SEAL_TARGET, "joined_at": _TIME}, undone_by=("removed", "set_aside")),
+    "backup_started": _EventKind({}),
+    "shipped": _EventKind(
         {"fingerprint": str, "digest": str, "manifest": str, "bytes": COUNT, "clock_skew": int, **_SNAPSHOT}
     ),
-    "verified": _Kind(_VERDICT, undone_by=("shipped", "pruned")),
-    "removed": _Kind({}, undone_by=("joined", "restored", "expanded")),
-    "set_aside": _Kind({}, undone_by=("joined", "restored", "expanded", "removed")),
-    "trial_created": _Kind({"by": str, "began": _TIME}, undone_by=("trial_reset",)),
-    "restored": _Kind({**_PLACE, "fingerprint": str, "backup": str}, ("fingerprint", "backup"), ("trial_reset",)),
-    "proved": _Kind({**_SEAL_TARGET, "backup": str}, needs=("backup",)),
-    "expanded": _Kind({**_PLACE, "joined_at": _TIME}, undone_by=("trial_reset", "joined", "removed", "set_aside")),
-    "trial_reset": _Kind(_SEAL_TARGET, undone_by=("trial_created",)),
-    "fenced": _Kind({"fingerprint": str}, needs=("fingerprint",)),
-    "accepted": _Kind(_CLUSTER, needs=("fingerprint",)),
-    "pruned": _Kind({"verdict": str, "key": str}, undone_by=("shipped",)),
-    "no_room": _Kind({"newer": [str], "bytes": COUNT, "files": COUNT}),
-    "cleared": _Kind({"by": str, "why": str, "up_to": str}, needs=("by",)),
+    "verified": _EventKind(_VERDICT, undone_by=("shipped", "pruned")),
+    "removed": _EventKind({}, undone_by=("joined", "restored", "expanded")),
+    "set_aside": _EventKind({}, undone_by=("joined", "restored", "expanded", "removed")),
+    "trial_created": _EventKind({"by": str, "began": _TIME}, undone_by=("trial_reset",)),
+    "restored": _EventKind({**_PLACE, "fingerprint": str, "backup": str}, ("fingerprint", "backup"), ("trial_reset",)),
+    "proved": _EventKind({**_SEAL_TARGET, "backup": str}, needs=("backup",)),
+    "expanded": _EventKind({**_PLACE, "joined_at": _TIME}, undone_by=("trial_reset", "joined", "removed", "set_aside")),
+    "trial_reset": _EventKind(_SEAL_TARGET, undone_by=("trial_created",)),
+    "fenced": _EventKind({"fingerprint": str}, needs=("fingerprint",)),
+    "accepted": _EventKind(_CLUSTER, needs=("fingerprint",)),
+    "pruned": _EventKind({"verdict": str, "key": str}, undone_by=("shipped",)),
+    "no_room": _EventKind({"newer": [str], "bytes": COUNT, "files": COUNT}),
+    "cleared": _EventKind({"by": str, "why": str, "up_to": str}, needs=("by",)),
 }
 #: Kinds that describe a state. The others are evidence, which counts only for the run that recorded it.
 STATE_KINDS = frozenset(KINDS) - {"observed_members", "backup_started", "shipped", "verified", "proved"}
@@ -104,18 +115,18 @@ class Event(NamedTuple):
         return self._asdict()
 
     def line(self) -> bytes:
-        return canonical(self._asdict()) + b"\n"
+        return encode_canonical_json(self._asdict()) + b"\n"
 
 
-_KIND = Rule(str, KINDS.__contains__, "known to this release: was it written by a newer one?", "UNKNOWN")
+_KIND = ValueRule(str, KINDS.__contains__, "known to this release: was it written by a newer one?", "UNKNOWN")
 _EVENT = {**dict.fromkeys(Event._fields, str), "sequence": int, "time": TIME, "kind": _KIND, "data": dict}
 
 
-class Chain(NamedTuple):
+class EventChain(NamedTuple):
     """The content of an event log file, up to its first damaged line."""
 
     events: tuple[Event, ...] = ()
-    problems: tuple[Problem, ...] = ()
+    problems: tuple[DocumentProblem, ...] = ()
     torn: int = 0  # bytes of an unfinished last line, which is ignored: its writer was killed
 
     @property
@@ -123,88 +134,101 @@ class Chain(NamedTuple):
         return self.events[-1] if self.events else None
 
 
-def linked(head: Event | None, **fields: Any) -> Event:
+def link_event(head: Event | None, **fields: Any) -> Event:
     """Return the event that follows ``head`` (None: the first), without checking its fields."""
     fields.update(sequence=head.sequence + 1 if head else 1, previous=head.hash if head else GENESIS)
-    return Event(hash=digest(fields), **fields)
+    return Event(hash=hash_json(fields), **fields)
 
 
-def make(head: Event | None, *, time: str, run_id: str, kind: str, subject: str, data: Mapping[str, Any]) -> Event:
-    """Like :func:`linked`, for a new event. Raises :class:`Invalid`."""
+def build_event(
+    head: Event | None, *, time: str, run_id: str, kind: str, subject: str, data: Mapping[str, Any]
+) -> Event:
+    """Like :func:`link_event`, for a new event. Raises :class:`InvalidDocumentError`."""
     # Check the data as it will be read: Ansible passes subclasses of the types of JSON.
-    data = json.loads(canonical(dict(data)))
-    found = kind_problems(kind, subject, data) + problems(time, TIME, "time")
+    data = json.loads(encode_canonical_json(dict(data)))
+    found = check_event(kind, subject, data) + check_format(time, TIME, "time")
     if found:
-        raise Invalid(found)
-    return linked(head, time=time, run_id=run_id, kind=kind, subject=subject, data=data)
+        raise InvalidDocumentError(found)
+    return link_event(head, time=time, run_id=run_id, kind=kind, subject=subject, data=data)
 
 
-def kind_problems(kind: str, subject: str, data: Mapping[str, Any]) -> list[Problem]:
+def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[DocumentProblem]:
     """Return why an event is invalid: unknown kind, no subject, or missing or malformed values in its data."""
     if kind not in KINDS:
-        return [Problem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
-    wrong = [problem.message for problem in problems(data, KINDS[kind].form, "data", False)]
+        return [DocumentProblem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
+    wrong = [problem.message for problem in check_format(data, KINDS[kind].form, "data", False)]
     wrong += [f"an event {kind} needs data.{name}" for name in KINDS[kind].needs if not data.get(name)]
     if not subject:
         wrong.append("subject is empty: set it to the node, backup or cluster that the event is about")
     if kind == "restored" and not isinstance(data.get("drill"), bool):
         wrong.append("data.drill of an event restored is true (drill) or false (disaster)")
-    return [Problem("WRONG_VALUE", message) for message in wrong]
+    return [DocumentProblem("WRONG_VALUE", message) for message in wrong]
 
 
-def understood(event: Event) -> Event | None:
+def sanitize_event(event: Event) -> Event | None:
     """Return an event without the malformed values that an older release accepted; None if that leaves too little.
 
     A malformed value is never good news: it voids a verdict ``ok``, and hides no node that may open a backup.
     """
     kind = KINDS[event.kind]
-    if not kind.needs and fits(event.data, kind.form, False):
+    if not kind.needs and fits_format(event.data, kind.form, False):
         return event
-    data = _well_formed(event.data, kind.form)
+    data = _select_well_formed(event.data, kind.form)
     if event.kind == "shipped" and isinstance(event.data.get("sealed_for"), list):
-        nodes = (_well_formed(node, _SEALED) for node in event.data["sealed_for"] if isinstance(node, dict))
+        nodes = (_select_well_formed(node, _SEALED) for node in event.data["sealed_for"] if isinstance(node, dict))
         data["sealed_for"] = [node for node in nodes if node.get("node")]
     void = event.kind == "verified" and data.get("verdict") == "ok"
-    return None if void or kind_problems(event.kind, event.subject, data) else event._replace(data=data)
+    return None if void or check_event(event.kind, event.subject, data) else event._replace(data=data)
 
 
-def _well_formed(data: Mapping[str, Any], form: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: value for name, value in data.items() if fits({name: value}, form, False)}
+def _select_well_formed(data: Mapping[str, Any], form: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in data.items() if fits_format({name: value}, form, False)}
 
 
-def read(data: bytes, before: Sequence[Event] = ()) -> Chain:
+def parse_event_log(data: bytes, before: Sequence[Event] = ()) -> EventChain:
     """Parse an event log file, or the part of it that follows the events ``before``."""
     events = list(before)
     torn = len(data) - data.rfind(b"\n") - 1
     try:
-        for event in parse((line + b"\n" for line in data.split(b"\n")[:-1]), before[-1] if before else None):
+        for event in parse_event_lines(
+            (line + b"\n" for line in data.split(b"\n")[:-1]), before[-1] if before else None
+        ):
             events.append(event)
-    except Invalid as error:
-        return Chain(tuple(events), tuple(error.problems), torn)
-    return Chain(tuple(events), (), torn)
+    except InvalidDocumentError as error:
+        return EventChain(tuple(events), tuple(error.problems), torn)
+    return EventChain(tuple(events), (), torn)
 
 
-def parse(lines: Iterable[bytes], head: Event | None = None) -> Iterator[Event]:
-    """Yield the events of complete lines that follow ``head``. Raises :class:`Invalid` at a damaged one."""
+def parse_event_lines(lines: Iterable[bytes], head: Event | None = None) -> Iterator[Event]:
+    """Yield the events of complete lines that follow ``head``.
+
+    Raises :class:`InvalidDocumentError` at a damaged one.
+    """
     for number, line in enumerate(lines, head.sequence + 1 if head else 1):
         if not line.endswith(b"\n"):
             return
         what = f"event log line {number}"
-        value = load(line, what)
-        if not fits(value, _EVENT, True):
-            raise Invalid(problems(value, _EVENT, f"{what}: event"))
+        value = parse_json_object(line, what)
+        if not fits_format(value, _EVENT, True):
+            raise InvalidDocumentError(check_format(value, _EVENT, f"{what}: event"))
         event = Event(**value)
         # A line is in canonical form, so it is what was hashed once the hash itself is cut out.
         start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))
         if hashlib.sha256(start + end).hexdigest() != event.hash or not end.startswith(b'"kind":'):
-            raise Invalid([Problem("CHAIN", f"{what}: its hash does not match its content: it was changed")])
+            raise InvalidDocumentError(
+                [DocumentProblem("CHAIN", f"{what}: its hash does not match its content: it was changed")]
+            )
         if (event.sequence, event.previous) != (number, head.hash if head else GENESIS):
-            raise Invalid([Problem("CHAIN", f"{what} does not match the line before: lines were removed or inserted")])
+            raise InvalidDocumentError(
+                [DocumentProblem("CHAIN", f"{what} does not match the line before: lines were removed or inserted")]
+            )
         head = event
         yield event
 
 
-def repeated(events: Sequence[Event], run_id: str, kind: str, subject: str, data: Mapping[str, Any]) -> Event | None:
+def find_repeated_event(
+    events: Sequence[Event], run_id: str, kind: str, subject: str, data: Mapping[str, Any]
+) -> Event | None:
     """Return the newest event of this kind and subject if it is equal, so that a repeated task does not record it
     again.
 
@@ -215,7 +239,7 @@ def repeated(events: Sequence[Event], run_id: str, kind: str, subject: str, data
         if event.subject == subject and event.kind in KINDS[kind].undone_by:
             return None
         if event.kind == kind and event.subject == subject:
-            same = canonical(dict(event.data)) == canonical(dict(data))
+            same = encode_canonical_json(dict(event.data)) == encode_canonical_json(dict(data))
             return event if same and (kind in STATE_KINDS or event.run_id == run_id != "") else None
     return None
 
@@ -232,7 +256,7 @@ def adds_generation(event: Event) -> bool:
     return is_recovery(event) or (event.kind == "accepted" and bool(event.data.get("declared")))
 
 
-def shipped_data(manifest: Manifest) -> dict[str, Any]:
+def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
     """Return the data of the event ``shipped``: enough to judge the backup without its manifest, and to detect a
     changed manifest.
     """
@@ -245,7 +269,7 @@ def shipped_data(manifest: Manifest) -> dict[str, Any]:
         **({"clock_skew": clock_skew} if clock_skew else {}),
         "fingerprint": manifest.fingerprint,
         "digest": manifest.digest,
-        "manifest": digest(value),
+        "manifest": hash_json(value),
         "bytes": manifest.bytes,
         "generation": manifest.generation,
         "version": manifest.version,
@@ -257,14 +281,14 @@ def shipped_data(manifest: Manifest) -> dict[str, Any]:
     }
 
 
-def contradictions(manifest: Manifest, record: Mapping[str, Any]) -> list[str]:
+def list_manifest_contradictions(manifest: Manifest, record: Mapping[str, Any]) -> list[str]:
     """Return the names of the facts in which a manifest differs from the event log's ``record`` of the same backup.
 
     If the record has no checksum of the manifest, a repair may have replaced the manifest, and its source may differ.
     """
     if record.get("manifest") and record["manifest"] == manifest.checksum:
         return []
-    facts = shipped_data(manifest)
+    facts = build_shipped_data(manifest)
     if not record.get("manifest"):
         del facts["source"]
     return sorted(name for name, value in facts.items() if name in record and record[name] != value)

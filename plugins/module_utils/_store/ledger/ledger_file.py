@@ -14,14 +14,14 @@ import typing as t
 
 from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem.atomic_write import sync_directory
-from ..._base.filesystem.disk import LARGEST, not_written, read_bytes
-from ..._base.parsers.json_documents import Invalid, utc_text
-from ..ad_hoc_commands import on_store
-from ..document_formats import as_reasons
-from ..locks import flocked
+from ..._base.filesystem.disk import LARGEST, explain_write_error, read_bytes
+from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time
+from ..ad_hoc_commands import format_store_command
+from ..document_formats import convert_to_reasons
+from ..locks import hold_file_lock
 from . import events
-from .events import Chain, Event, Record
-from .ledger_state import Folded
+from .events import Event, EventChain, Record
+from .ledger_state import EventLogState
 
 #: Bytes up to which the file is read at once, and bytes that no event has
 _AT_ONCE, _LONGEST_LINE = 64 << 20, 4 << 20
@@ -35,24 +35,24 @@ class LedgerFile:
     def __init__(self, path: str) -> None:
         self.path = path
         root, cluster_id = os.path.split(os.path.dirname(path))
-        repair = on_store("ledger", state="repaired", store=root, cluster_id=cluster_id)
+        repair = format_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id)
         self.remedy = (
             f"Repair it: {repair}. This keeps the damaged file and all intact events, and reports the lost ones."
         )
         self._stamp: object = None
         self._data = bytearray()
-        self._chain = Chain()
-        self._state = Folded()
+        self._chain = EventChain()
+        self._state = EventLogState()
 
-    def chain(self) -> Chain:
+    def chain(self) -> EventChain:
         """Return the events up to the first damaged line."""
         stamp = self._stamp_now()
         if stamp != self._stamp or self._chain.torn:
             data = self.content() if stamp else b""
             if self._chain.problems or self._chain.torn or not data.startswith(self._data):
                 self._data = bytearray()
-                self._chain = Chain()
-                self._state = Folded()
+                self._chain = EventChain()
+                self._state = EventLogState()
             self._take(data[len(self._data) :], stamp)
         return self._chain
 
@@ -77,22 +77,22 @@ class LedgerFile:
             raise Unreadable(f"{self.path} cannot be read: {error.strerror}.", remedy="Check the disk.") from None
         return bytes(found)
 
-    def trusted(self) -> Chain:
+    def require_intact(self) -> EventChain:
         """Return all events. Raises :class:`Unreadable` (LEDGER_BROKEN) if the file is damaged."""
         chain = self.chain()
         if chain.problems:
             message = f"The event log {self.path} is damaged after {len(chain.events)} events."
-            raise Unreadable(message, "LEDGER_BROKEN", self.remedy, as_reasons(chain.problems))
+            raise Unreadable(message, "LEDGER_BROKEN", self.remedy, convert_to_reasons(chain.problems))
         return chain
 
-    def state(self) -> Folded:
+    def state(self) -> EventLogState:
         """Return the state of the cluster. Later calls apply new events to the same object."""
         known = self.chain().events
         return self._state.apply(known[self._state.applied :])
 
     def locked(self) -> t.ContextManager[int]:
         """Wait for other writers, and open the file for writing."""
-        return flocked(self.path, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT)
+        return hold_file_lock(self.path, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT)
 
     def append_all(self, run_id: str, records: t.Iterable[Record], write: bool = True) -> list[Event]:
         """Append one event for each record, all of them or none. A generator runs while the file is locked, so it can
@@ -105,23 +105,23 @@ class LedgerFile:
                 end = self._data[-4096:]
                 if os.pread(descriptor, len(end), len(self._data) - len(end)) != end:
                     self._stamp = None
-                self.trusted()
+                self.require_intact()
                 new = self._following(run_id, records)
                 if new:
                     self._write(descriptor, b"".join(event.line() for event in new))
         except OSError as error:
-            raise not_written(self.path, error) from None
+            raise explain_write_error(self.path, error) from None
         return new
 
     def append(
         self, *, run_id: str, kind: str, subject: str, data: t.Mapping[str, t.Any], write: bool = True
     ) -> tuple[Event, bool]:
-        """Append an event unless it is :func:`events.repeated`. Returns the event and whether it is new."""
+        """Append an event unless it is :func:`events.find_repeated_event`. Returns the event and whether it is new."""
         known = None
 
         def unless_known() -> t.Iterator[Record]:
             nonlocal known
-            known = events.repeated(self.trusted().events, run_id, kind, subject, data)
+            known = events.find_repeated_event(self.require_intact().events, run_id, kind, subject, data)
             if known is None:
                 yield kind, subject, data
 
@@ -131,12 +131,12 @@ class LedgerFile:
     def _following(self, run_id: str, records: t.Iterable[Record]) -> list[Event]:
         new: list[Event] = []
         for kind, subject, data in records:
-            head = new[-1] if new else self.trusted().head
-            now = utc_text(time.time())
+            head = new[-1] if new else self.require_intact().head
+            now = format_utc_time(time.time())
             try:
-                new.append(events.make(head, time=now, run_id=run_id, kind=kind, subject=subject, data=data))
-            except Invalid as error:
-                reasons = as_reasons(error.problems, "Correct kind, subject and data.")
+                new.append(events.build_event(head, time=now, run_id=run_id, kind=kind, subject=subject, data=data))
+            except InvalidDocumentError as error:
+                reasons = convert_to_reasons(error.problems, "Correct kind, subject and data.")
                 raise Refused("This event cannot be recorded.", "BAD_EVENT", reasons=reasons) from None
         return new
 
@@ -160,7 +160,7 @@ class LedgerFile:
 
     def _take(self, lines: bytes, stamp: object) -> None:
         self._data += lines
-        self._chain = events.read(lines, self._chain.events)
+        self._chain = events.parse_event_log(lines, self._chain.events)
         self._stamp = stamp
 
     def _stamp_now(self) -> tuple[int, ...]:

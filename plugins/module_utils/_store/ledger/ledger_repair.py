@@ -18,21 +18,31 @@ import time
 from typing import Any, Container, Mapping, NamedTuple, Sequence
 
 from ..._base.errors import Unreadable
-from ..._base.filesystem.disk import aside_of, write_to_store
-from ..._base.parsers.json_documents import Invalid, Problem, digest, utc_text
+from ..._base.filesystem.disk import build_side_copy_path, write_to_store
+from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time, hash_json
 from ..backups.manifest import Manifest
-from ..document_formats import as_reasons
+from ..document_formats import convert_to_reasons
 from ..store import ClusterStore
 from ..store_identity import Generation, StoreIdentity
-from .events import COPIED_FROM, KINDS, READ_FROM, REPAIRED, Event, is_recovery, linked, read, shipped_data
+from .events import (
+    COPIED_FROM,
+    KINDS,
+    READ_FROM,
+    REPAIRED,
+    Event,
+    build_shipped_data,
+    is_recovery,
+    link_event,
+    parse_event_log,
+)
 from .ledger_file import LedgerFile
-from .ledger_state import fold
+from .ledger_state import fold_events
 
 #: Code in events that a repair adds for backups that may have failed or been deleted.
 DOUBT = "LEDGER_BROKEN"
 
 
-class Lost(NamedTuple):
+class LostEvent(NamedTuple):
     """A lost event and its line number. The other values were read from the damaged line, and may be wrong."""
 
     line: int
@@ -42,7 +52,7 @@ class Lost(NamedTuple):
     data: Mapping[str, Any] | None = None
 
 
-class Evidence(NamedTuple):
+class StoreFacts(NamedTuple):
     """Facts from the store other than the event log; ``names`` are all directories of backups, complete or not."""
 
     identity: StoreIdentity
@@ -50,18 +60,18 @@ class Evidence(NamedTuple):
     names: Container[str]
 
 
-class Repair(NamedTuple):
+class RepairedLog(NamedTuple):
     """The new event log. ``kept``: number of intact events. ``unverified``: backups that have to be verified again.
     ``gone``: backups that are no longer in the store, although no remaining event says that they were pruned."""
 
     events: Sequence[Event]
     kept: int
-    lost: Sequence[Lost]
+    lost: Sequence[LostEvent]
     unverified: Sequence[str]
     gone: Sequence[str]
 
 
-def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str | None]:
+def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[RepairedLog, str | None]:
     """Repair the event log atomically. Also returns the path of the damaged file's copy, None without damage."""
     log = store.ledger
     damaged = bool(log.chain().problems)
@@ -69,25 +79,29 @@ def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str |
         # Another run may have repaired it while this one waited for the lock.
         chain = log.chain()
         if not (damaged and chain.problems):
-            return Repair(chain.events, len(chain.events), (), (), ()), None
+            return RepairedLog(chain.events, len(chain.events), (), (), ()), None
         data = log.content(past_damage=True)
         entries = store.entries()
-        aside = aside_of(log.path, data, "damaged")
-        known = Evidence(
+        aside = build_side_copy_path(log.path, data, "damaged")
+        known = StoreFacts(
             store.identity, [entry.manifest for entry in entries if entry.manifest], {entry.id for entry in entries}
         )
         try:
-            found = rebuilt(data, known, aside=os.path.basename(aside), time=utc_text(time.time()), run_id=run_id)
-        except Invalid as error:
-            reasons = as_reasons(error.problems, "A newer release wrote into this store: update the collection.")
+            found = rebuild_event_log(
+                data, known, aside=os.path.basename(aside), time=format_utc_time(time.time()), run_id=run_id
+            )
+        except InvalidDocumentError as error:
+            reasons = convert_to_reasons(
+                error.problems, "A newer release wrote into this store: update the collection."
+            )
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
         if write:
-            _keep(log, aside, data)
+            _keep_damaged_file(log, aside, data)
             write_to_store(log.path, b"".join(event.line() for event in found.events))
     return found, aside
 
 
-def _keep(log: LedgerFile, aside: str, data: bytes) -> None:
+def _keep_damaged_file(log: LedgerFile, aside: str, data: bytes) -> None:
     """Keep the damaged file. A large one gets a second name if it can, because ``data`` has only its lines."""
     if log.is_large():
         with contextlib.suppress(OSError):
@@ -96,60 +110,60 @@ def _keep(log: LedgerFile, aside: str, data: bytes) -> None:
     write_to_store(aside, data)
 
 
-def rebuilt(data: bytes, evidence: Evidence, *, aside: str, time: str, run_id: str) -> Repair:
+def rebuild_event_log(data: bytes, evidence: StoreFacts, *, aside: str, time: str, run_id: str) -> RepairedLog:
     """Compute the event log that replaces the damaged ``data``, which is kept in a file named ``aside``.
 
-    Raises :class:`Invalid` (NEWER_RELEASE) if the apparent damage may be events of a newer release.
+    Raises :class:`InvalidDocumentError` (NEWER_RELEASE) if the apparent damage may be events of a newer release.
     """
-    kept, lost = _sorted_out(data)
-    book = _Book(evidence, aside, time, run_id)
+    kept, lost = _split_intact_and_lost(data)
+    book = _LogBuilder(evidence, aside, time, run_id)
     gone = book.write(kept, lost) if lost else []
     events = book.events if lost else kept
-    problems = read(b"".join(event.line() for event in events)).problems
+    problems = parse_event_log(b"".join(event.line() for event in events)).problems
     if problems:
-        raise Invalid(problems)
-    backups = fold(events).backups
+        raise InvalidDocumentError(problems)
+    backups = fold_events(events).backups
     unverified = sorted(name for name, record in backups.items() if record["verdict"] == "unverified")
-    return Repair(events, len(kept), lost, unverified, gone)
+    return RepairedLog(events, len(kept), lost, unverified, gone)
 
 
-def _sorted_out(data: bytes) -> tuple[list[Event], list[Lost]]:
+def _split_intact_and_lost(data: bytes) -> tuple[list[Event], list[LostEvent]]:
     """Return the intact events in their order, and the lost ones. An unfinished last line is ignored."""
     intact: dict[int, Event] = {}
-    damaged: dict[int, Lost] = {}
+    damaged: dict[int, LostEvent] = {}
     behind = 0
     for line in data.split(b"\n")[:-1]:
         behind += bool(line)
         try:
             value = json.loads(line)
             number = int(value["sequence"])
-            real_hash = digest({key: field for key, field in value.items() if key != "hash"})
+            real_hash = hash_json({key: field for key, field in value.items() if key != "hash"})
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
             continue
         if real_hash != value.get("hash"):
-            damaged[number] = Lost(number, *(value.get(name) for name in Lost._fields[1:]))
+            damaged[number] = LostEvent(number, *(value.get(name) for name in LostEvent._fields[1:]))
             continue
         if set(value) != set(Event._fields) or str(value["kind"]) not in KINDS:
             message = f"line {number} is intact, but has an unknown kind ({value.get('kind')}) or format"
-            raise Invalid([Problem("NEWER_RELEASE", message)])
+            raise InvalidDocumentError([DocumentProblem("NEWER_RELEASE", message)])
         intact.setdefault(number, Event(**value))
         behind = 0
     end = max(intact, default=0) + behind
-    lost = [damaged.get(number, Lost(number)) for number in range(1, end + 1) if number not in intact]
+    lost = [damaged.get(number, LostEvent(number)) for number in range(1, end + 1) if number not in intact]
     return [intact[number] for number in sorted(intact)], lost
 
 
-class _Book:
+class _LogBuilder:
     """The new event log while it is written."""
 
-    def __init__(self, evidence: Evidence, aside: str, time: str, run_id: str) -> None:
+    def __init__(self, evidence: StoreFacts, aside: str, time: str, run_id: str) -> None:
         self.events: list[Event] = []
         self._evidence = evidence
         self._aside = aside
         self._time = time
         self._run_id = run_id
 
-    def write(self, kept: Sequence[Event], lost: Sequence[Lost]) -> list[str]:
+    def write(self, kept: Sequence[Event], lost: Sequence[LostEvent]) -> list[str]:
         """Write the intact events and replacements for the lost ones. Returns the backups that are gone."""
         # Recoveries whose event is intact need no replacement.
         self._recovered = {event.data.get("fingerprint") for event in kept if is_recovery(event)}
@@ -159,26 +173,26 @@ class _Book:
         for event in kept:
             data = event.data
             if event.sequence > first:
-                self._serve(event)
+                self._add_generation_for_event(event)
                 if event.kind == "shipped":
                     if event.sequence > last and not sure and COPIED_FROM not in data:
                         sure = True
-                        self._join(data.get("sealed_for") or ())
+                        self._add_missing_joins(data.get("sealed_for") or ())
                     # Its manifest has the old hash of the event before it. COPIED_FROM keeps lost_history() from
                     # reporting it.
                     data = {COPIED_FROM: self._aside, **data}
             self._add(event.kind, event.subject, data, event.time, event.run_id)
         for generation in self._evidence.identity.generations:
-            self._succeed(generation)
+            self._add_missing_generation(generation)
         if not sure:
-            self._join(
+            self._add_missing_joins(
                 [
                     {**vars(sealed), "joined_at": None}
                     for newest in self._evidence.manifests[-1:]
                     for sealed in newest.sealed_for
                 ]
             )
-        gone = self._ship(last, sure)
+        gone = self._record_backups_again(last, sure)
         data = {"verdict": "failed", "codes": [DOUBT], "lost": len(lost), "kept_as": self._aside}
         self._add("verified", REPAIRED, data)
         return gone
@@ -186,55 +200,57 @@ class _Book:
     def _add(self, kind: str, subject: str, data: Mapping[str, Any], time: str = "", run_id: str | None = None) -> None:
         head = self.events[-1] if self.events else None
         run_id = self._run_id if run_id is None else run_id
-        self.events.append(linked(head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data))
+        self.events.append(
+            link_event(head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data)
+        )
 
-    def _serve(self, event: Event) -> None:
+    def _add_generation_for_event(self, event: Event) -> None:
         """Add the generation that an event refers to, if the event log does not have it yet."""
         fingerprint = event.data.get("fingerprint")
         generation = self._evidence.identity.generation_of(str(fingerprint))
         if generation is not None:
-            self._succeed(generation)
+            self._add_missing_generation(generation)
         elif event.kind == "accepted" or (event.kind == "proved" and event.data.get("drill") is False):
-            self._take_over(event.subject, str(fingerprint), str(event.data.get("backup") or "unknown"))
+            self._add_missing_restore(event.subject, str(fingerprint), str(event.data.get("backup") or "unknown"))
 
-    def _succeed(self, generation: Generation) -> None:
+    def _add_missing_generation(self, generation: Generation) -> None:
         """Add a generation and its nodes from ``store.json`` if the event log does not have them."""
         if generation.generation == 1:
-            if fold(self.events).generations:
+            if fold_events(self.events).generations:
                 return
         elif generation.fingerprint in self._recovered:
             return
         else:
             (backup,) = generation.because.split()[1:2] or ["unknown"]
-            self._take_over([*generation.members, "unknown"][0], generation.fingerprint, backup)
+            self._add_missing_restore([*generation.members, "unknown"][0], generation.fingerprint, backup)
         if generation.members:
             data = {"members": [{"name": name} for name in generation.members], "fingerprint": generation.fingerprint}
             self._add("observed_members", self._evidence.identity.cluster_id, {**data, READ_FROM: self._aside})
 
-    def _take_over(self, node: str, fingerprint: str, backup: str) -> None:
+    def _add_missing_restore(self, node: str, fingerprint: str, backup: str) -> None:
         if fingerprint not in self._recovered:
             self._recovered.add(fingerprint)
             data = {"fingerprint": fingerprint, "backup": backup, "drill": False, READ_FROM: self._aside}
             self._add("restored", node, data)
 
-    def _join(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
+    def _add_missing_joins(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
         """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
-        joins = fold(self.events).joins
+        joins = fold_events(self.events).joins
         for sealed in sealed_for:
             known = joins.get(sealed["node"])
             if known is None or (sealed.get("joined_at") and known.get("joined_at") != sealed["joined_at"]):
                 data = {name: sealed.get(name) for name in ("joined_at", "platform_id", "version")}
                 self._add("joined", sealed["node"], {**data, READ_FROM: self._aside})
 
-    def _ship(self, last: int, sure: bool) -> list[str]:
+    def _record_backups_again(self, last: int, sure: bool) -> list[str]:
         """Record each backup again, as not verified. Returns the backups that are gone.
 
         :param last: line of the last lost event
         :param sure: whether it is known when each node joined
         """
-        before = fold(self.events).backups
+        before = fold_events(self.events).backups
         for manifest in self._evidence.manifests:
-            data = {**shipped_data(manifest), COPIED_FROM: self._aside}
+            data = {**build_shipped_data(manifest), COPIED_FROM: self._aside}
             if not sure:
                 data["sealed_for"] = [{**sealed, "joined_at": None} for sealed in data["sealed_for"]]
             self._add("shipped", manifest.id, data, manifest.published_at, manifest.run_id)

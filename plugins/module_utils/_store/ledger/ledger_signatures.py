@@ -21,10 +21,16 @@ import typing as t
 
 from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem.disk import make_directory, read_bytes, write_to_store
-from ..._base.parsers.json_documents import Invalid, canonical, digest, load, utc_text
+from ..._base.parsers.json_documents import (
+    InvalidDocumentError,
+    encode_canonical_json,
+    format_utc_time,
+    hash_json,
+    parse_json_object,
+)
 from ..._base.process.runner import Runner
-from ..store import ClusterStore, names_in
-from .events import parse
+from ..store import ClusterStore, list_directory
+from .events import parse_event_lines
 
 #: Namespace of the signatures, which makes them invalid for other purposes (ssh-keygen(1), ``-n``).
 NAMESPACE = "kmsops-evidence"
@@ -40,7 +46,7 @@ _KEY_PROBLEMS = (
 )  # fmt: skip
 
 
-def draft(
+def draft_statement(
     store: ClusterStore,
     began: t.Mapping[str, t.Any] | None,
     reports: t.Sequence[str],
@@ -53,28 +59,28 @@ def draft(
     :param reports: paths of files to be signed as well
     :param checksums: name -> SHA-256 of reports on other hosts
     """
-    hashes, by_timers = _hashes(store)
+    hashes, by_timers = _read_event_hashes(store)
     count = len(hashes) - 1
     start = count if began is None else int(began.get("sequence") or 0)
-    if began and start and not _fits({"events": start, "head": began.get("hash")}, hashes):
+    if began and start and not _fits_log({"events": start, "head": began.get("hash")}, hashes):
         raise Refused(
             f"The event log is not the one that this run began with: event {start} is missing or another one.",
             "LOG_EXCHANGED",
             "Nothing was signed. Find out who changed the store during the run. The file of the log has the time.",
         )
-    earlier, previous = _kept(store)
+    earlier, previous = _read_statements(store)
     sums = dict(checksums or {})
     for path in reports:
-        content = _report(path)
-        sums[report_name(content, path)] = hashlib.sha256(content).hexdigest()
+        content = _read_report(path)
+        sums[read_report_name(content, path)] = hashlib.sha256(content).hexdigest()
 
     head = {"events": count, "head": hashes[-1]}
-    lost = [name for name, statement in earlier.items() if not _fits(statement, hashes)]
+    lost = [name for name, statement in earlier.items() if not _fits_log(statement, hashes)]
     log_state = {**head, "signed": _count_signed(earlier.values(), hashes), "lost": lost}
     head_is_signed = bool(earlier) and earlier[max(earlier)].get("head") == hashes[-1]
     if head_is_signed and not sums:
         return {}, log_state
-    written = _ranges(number for number in range(start + 1, count + 1) if number not in by_timers)
+    written = _build_ranges(number for number in range(start + 1, count + 1) if number not in by_timers)
     cluster = store.identity.cluster_id
     return dict(head, format=1, cluster=cluster, written=written, reports=sums, previous=previous), log_state
 
@@ -83,19 +89,19 @@ def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Seque
     """Return how many events are covered by the statements that fit this event log."""
     signed: set[int] = set()
     for statement in statements:
-        if _fits(statement, hashes):
+        if _fits_log(statement, hashes):
             for first, last in statement.get("written") or ():
                 signed.update(range(first, last + 1))
     return len(signed)
 
 
-def report_name(content: bytes, path: str) -> str:
+def read_report_name(content: bytes, path: str) -> str:
     """Return the name of a report in a statement: the one that the page gives itself, for other files the file name."""
     found = _REPORT.search(content)
     return found[1].decode("utf-8", "replace") if found else os.path.basename(path)
 
 
-def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
+def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
     """Return the statement with the time of this host, and its signature. Never asks for a passphrase."""
     if not os.path.isfile(key):
         raise Refused(
@@ -115,8 +121,8 @@ def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[di
             f"See what it says: ssh-keygen -y -f {quoted}",
         )
     command = ["ssh-keygen", "-q", "-Y", "sign", "-n", NAMESPACE, "-f", key]
-    statement = {**statement, "signed_at": utc_text(time.time())}
-    done = runner.run(command, stdin=canonical(statement).decode("ascii"), check=False, reading=True)
+    statement = {**statement, "signed_at": format_utc_time(time.time())}
+    done = runner.run(command, stdin=encode_canonical_json(statement).decode("ascii"), check=False, reading=True)
     armored = re.fullmatch(r"-+BEGIN SSH SIGNATURE-+([^-]+)-+END SSH SIGNATURE-+\s*", done.stdout)
     if done.rc != 0 or not armored:
         raise Refused(
@@ -127,11 +133,13 @@ def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[di
     return statement, "".join(armored[1].split())
 
 
-def keep(store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, write: bool) -> tuple[str, bool]:
+def write_signature(
+    store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, write: bool
+) -> tuple[str, bool]:
     """Put a signed statement into the store. Returns its path, and whether it is new."""
     if (
         statement.get("cluster") != store.identity.cluster_id
-        or not _fits(statement, _hashes(store)[0])
+        or not _fits_log(statement, _read_event_hashes(store)[0])
         or not signature
     ):
         raise Refused(
@@ -139,38 +147,38 @@ def keep(store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, 
             "EVIDENCE_FOREIGN",
             "Pass statement and signature as this module returned them, and check store and cluster_id.",
         )
-    path = os.path.join(store.path, "evidence", _name(statement))
+    path = os.path.join(store.path, "evidence", _build_file_name(statement))
     new = not os.path.exists(path)
     if new and write:
         make_directory(os.path.dirname(path))
-        write_to_store(path, canonical({"statement": statement, "signature": signature}) + b"\n")
+        write_to_store(path, encode_canonical_json({"statement": statement, "signature": signature}) + b"\n")
     return path, new
 
 
-def _hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
+def _read_event_hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
     """Return the hash of each event by its number, and the numbers of the timers' events. Keeps no events in memory."""
     hashes = [""]
     by_timers = set()
     try:
         with contextlib.suppress(FileNotFoundError), open(store.ledger.path, "rb") as log:
-            for event in parse(log):
+            for event in parse_event_lines(log):
                 hashes.append(event.hash)
                 if event.run_id.startswith(TIMER):
                     by_timers.add(event.sequence)
-    except Invalid:
-        store.ledger.trusted()
+    except InvalidDocumentError:
+        store.ledger.require_intact()
         # Another run has repaired the log in the meantime.
-        return _hashes(store)
+        return _read_event_hashes(store)
     return hashes, by_timers
 
 
-def _fits(statement: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
+def _fits_log(statement: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
     """Return whether the log still has the event that a statement ends with."""
     count = statement.get("events")
     return isinstance(count, int) and 0 <= count < len(hashes) and statement.get("head") == hashes[count]
 
 
-def _ranges(numbers: t.Iterable[int]) -> list[list[int]]:
+def _build_ranges(numbers: t.Iterable[int]) -> list[list[int]]:
     """Return ascending numbers as [first, last] of each range without gaps."""
     rows: list[list[int]] = []
     for number in numbers:
@@ -181,27 +189,27 @@ def _ranges(numbers: t.Iterable[int]) -> list[list[int]]:
     return rows
 
 
-def _name(statement: t.Mapping[str, t.Any]) -> str:
-    return f"{statement['events']:08d}-{digest(statement)[:16]}.json"
+def _build_file_name(statement: t.Mapping[str, t.Any]) -> str:
+    return f"{statement['events']:08d}-{hash_json(statement)[:16]}.json"
 
 
-def _kept(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
+def _read_statements(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
     """Return all statements by file name, and the SHA-256 of the newest file."""
     found = {}
     data = b""
-    for name in (name for name in names_in(store.path, "evidence") if name.endswith(".json")):
+    for name in (name for name in list_directory(store.path, "evidence") if name.endswith(".json")):
         path = os.path.join(store.path, "evidence", name)
         data = read_bytes(path)
         with contextlib.suppress(ValueError, KeyError, TypeError):
-            statement = load(data, name)["statement"]
-            found[_name(statement)] = statement
+            statement = parse_json_object(data, name)["statement"]
+            found[_build_file_name(statement)] = statement
         if name not in found:
             remedy = "Find out who did that. To go on signing, move the whole directory aside and keep it."
             raise Unreadable(f"The signature {path} was changed.", "EVIDENCE_DAMAGED", remedy)
     return found, hashlib.sha256(data).hexdigest() if found else ""
 
 
-def _report(path: str) -> bytes:
+def _read_report(path: str) -> bytes:
     try:
         return read_bytes(path)
     except FileNotFoundError:

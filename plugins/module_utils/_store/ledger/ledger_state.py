@@ -30,13 +30,22 @@ from ..._cluster.log_records import (
     TrialRecord,
 )
 from ..._cluster.parsers import versions
-from ..backups.manifest import BACKUP_ID, Sealed
-from ..backups.node_compatibility import classify, copy_of_record
+from ..backups.manifest import BACKUP_ID, SealedKeyCopy
+from ..backups.node_compatibility import classify_pair, read_recorded_sealing_facts
 from ..backups.suspects import IN_DOUBT, is_cleared_with
-from ..retention.free_space import Room
-from .events import Event, adds_generation, is_recovery, make, read, understood
+from ..retention.free_space import DiskSpace
+from .events import Event, adds_generation, build_event, is_recovery, parse_event_log, sanitize_event
 
-__all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "wanted_room")
+__all__ = (
+    "STRAY",
+    "Event",
+    "EventLogState",
+    "build_event",
+    "fold_events",
+    "list_skipped_deliveries",
+    "parse_event_log",
+    "read_needed_space",
+)
 
 #: Ranks of a backup: of production; of another cluster; of one that had been replaced when it delivered it.
 OWN, EARLIER, STRAY = 1, 0, -1
@@ -46,12 +55,12 @@ _STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN
 _Record = TypeVar("_Record", bound=EventRecord)
 
 
-def fold(events: Iterable[Event]) -> Folded:
+def fold_events(events: Iterable[Event]) -> EventLogState:
     """Return the state after ``events``."""
-    return Folded().apply(events)
+    return EventLogState().apply(events)
 
 
-class Folded:
+class EventLogState:
     """The state of a cluster. The module ``ledger`` documents its values as the result ``folded``."""
 
     def __init__(self) -> None:
@@ -86,9 +95,9 @@ class Folded:
         self._vouched: dict[str, str] = {}  # backup that was cleared or proved -> the newest backup at that time
         self._newest = ""
 
-    def apply(self, events: Iterable[Event]) -> Folded:
+    def apply(self, events: Iterable[Event]) -> EventLogState:
         """Apply more events. Each kind that changes the state has a method."""
-        for event in map(understood, events):
+        for event in map(sanitize_event, events):
             self.applied += 1
             if event and event.kind != "no_room":
                 getattr(self, f"_on_{event.kind}")(event)
@@ -131,9 +140,9 @@ class Folded:
         for name, backup in sorted(self.backups.items()):
             if not any(node.get("member") for node in backup.get("sealed_for") or ()):
                 continue
-            copy = copy_of_record(name, backup)
+            copy = read_recorded_sealing_facts(name, backup)
             for sealed in copy.sealed_for:
-                if classify(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
+                if classify_pair(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
                     found.append(_make_golden_pair(name, backup, sealed))
         return found
 
@@ -212,7 +221,7 @@ class Folded:
         self.removed.pop(name, None)
         self._out_here.discard(name)
         for nodes in (self._members, self._home):
-            nodes.setdefault(name, _member(event))
+            nodes.setdefault(name, _make_member_record(event))
         self._guests.add(name)
 
     def _on_removed(self, event: Event) -> None:
@@ -246,9 +255,9 @@ class Folded:
             # The machine or its release may be another one than when it was prepared.
             self.joins[name] = _make_record(event, JoinRecord())
         self._guests.discard(name)
-        self._members.setdefault(name, _member(event))
+        self._members.setdefault(name, _make_member_record(event))
         if self._serving == self.accepted_fingerprint:
-            self._home.setdefault(name, _member(event))
+            self._home.setdefault(name, _make_member_record(event))
 
     # -- recoveries and drills --------------------------------------------------------------------------------------
     def _on_restored(self, event: Event) -> None:
@@ -262,8 +271,8 @@ class Folded:
             return
         self._add_generation(event, event.data["backup"])
         self._serving = self.production_fingerprint = fingerprint
-        self._restored_on[fingerprint] = _member(event)
-        self._members = {name: _member(event)}
+        self._restored_on[fingerprint] = _make_member_record(event)
+        self._members = {name: _make_member_record(event)}
         for node, removal in self.removed.items():
             removal["out"] = removal["out"] and event.replicated and node in self._out_here
 
@@ -405,7 +414,7 @@ class Folded:
         not be upgraded yet, so the version of its newest copy is unknown.
         """
         joined = self.joins.get(member, {})
-        if versions.differ(joined.get("version"), event.data.get("version")):
+        if versions.releases_differ(joined.get("version"), event.data.get("version")):
             joined["version"] = ""
 
     def _note_exchange(self, join: Event) -> None:
@@ -452,26 +461,26 @@ class Folded:
         self._generations.setdefault(new["fingerprint"], new)
 
 
-def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
+def list_skipped_deliveries(events: Iterable[Event], here: Container[str]) -> set[str]:
     """Return the keys of deliveries that were skipped for lack of space before a newer one was stored.
 
     They are not transferred later, because they would take the space of newer ones. ``here``: keys of backups that
     were stored.
     """
-    skipped = filter(None, (understood(event) for event in events if event.kind == "no_room"))
+    skipped = filter(None, (sanitize_event(event) for event in events if event.kind == "no_room"))
     return {event.subject for event in skipped if any(key in here for key in event.data.get("newer") or ())}
 
 
-def wanted_room(events: Sequence[Event]) -> Room:
+def read_needed_space(events: Sequence[Event]) -> DiskSpace:
     """Return the space that the newest delivery needs (bytes with headroom) if it was skipped for lack of space; empty
     if a backup was stored since then.
     """
-    for event in filter(None, map(understood, reversed(events))):
+    for event in filter(None, map(sanitize_event, reversed(events))):
         if event.kind == "shipped":
-            return Room()
+            return DiskSpace()
         if event.kind == "no_room" and not event.data.get("newer"):
-            return Room(event.data.get("bytes") or 0, event.data.get("files") or 0)
-    return Room()
+            return DiskSpace(event.data.get("bytes") or 0, event.data.get("files") or 0)
+    return DiskSpace()
 
 
 def _make_record(event: Event, added: _Record) -> _Record:
@@ -481,7 +490,7 @@ def _make_record(event: Event, added: _Record) -> _Record:
     return cast(_Record, {**event.data, **stamp, **added})
 
 
-def _make_golden_pair(backup_id: str, backup: BackupRecord, sealed: Sealed) -> GoldenPair:
+def _make_golden_pair(backup_id: str, backup: BackupRecord, sealed: SealedKeyCopy) -> GoldenPair:
     return {
         "id": backup_id,
         "node": sealed.node,
@@ -494,6 +503,6 @@ def _make_golden_pair(backup_id: str, backup: BackupRecord, sealed: Sealed) -> G
     }
 
 
-def _member(event: Event) -> MemberRecord:
+def _make_member_record(event: Event) -> MemberRecord:
     data = event.data
     return {"name": event.subject, "addresses": list(data.get("addresses") or []), "host_id": data.get("host_id") or ""}

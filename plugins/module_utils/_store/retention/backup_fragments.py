@@ -20,7 +20,7 @@ from ..backups.suspects import COMPARED
 _RECENT = 10 * COMPARED
 
 
-class Wholes:
+class WholeBackupIndex:
     """Backups of which others may be fragments. A search only compares those that have the rarest file."""
 
     def __init__(self, manifests: t.Iterable[Manifest]) -> None:
@@ -33,23 +33,23 @@ class Wholes:
             for sha256 in {file.sha256 for file in manifest.core}:
                 self._having[sha256].append(manifest)
 
-    def of(self, part: Manifest) -> t.Iterator[Manifest]:
+    def find_containing(self, part: Manifest) -> t.Iterator[Manifest]:
         """Yield the backups that have all files of ``part`` and more, the last that was added first."""
         candidates = min((self._having.get(file.sha256, []) for file in part.core), key=len, default=[])
         for whole in reversed(candidates):
-            if len(whole.core) > len(part.core) and _files(part) < _files(whole):
+            if len(whole.core) > len(part.core) and _list_core_files(part) < _list_core_files(whole):
                 yield whole
 
 
-def among(manifests: t.Sequence[Manifest]) -> dict[str, str]:
+def find_fragments(manifests: t.Sequence[Manifest]) -> dict[str, str]:
     """Return the ids of the backups that are fragments of others, each with the id of such another one."""
     if len({len(manifest.core) for manifest in manifests}) < 2:
         return {}
-    wholes = Wholes(manifests)
-    return {part.id: whole.id for part in manifests if (whole := next(wholes.of(part), None))}
+    wholes = WholeBackupIndex(manifests)
+    return {part.id: whole.id for part in manifests if (whole := next(wholes.find_containing(part), None))}
 
 
-def fuller_than_newest(oldest_first: t.Sequence[Manifest]) -> list[Manifest]:
+def list_fuller_backups(oldest_first: t.Sequence[Manifest]) -> list[Manifest]:
     """Return the last backups before the newest if each has more files than it, which may then be incomplete.
 
     Fragments and other copies of the newest say nothing about the usual number of files.
@@ -57,10 +57,10 @@ def fuller_than_newest(oldest_first: t.Sequence[Manifest]) -> list[Manifest]:
     if not oldest_first:
         return []
     recent, newest = oldest_first[-_RECENT:], oldest_first[-1]
-    fragments = among(recent)
+    fragments = find_fragments(recent)
     before = [one for one in recent if one.id not in fragments and one.content != newest.content][-COMPARED:]
     return before if all(len(one.core) > len(newest.core) for one in before) else []
 
 
-def _files(manifest: Manifest) -> set[tuple[str, str]]:
+def _list_core_files(manifest: Manifest) -> set[tuple[str, str]]:
     return {(file.path, file.sha256) for file in manifest.core}

@@ -10,7 +10,7 @@ import math
 from typing import Iterable, NamedTuple, Sequence
 
 
-class Room(NamedTuple):
+class DiskSpace(NamedTuple):
     """Bytes, and inodes for files."""
 
     bytes: int = 0
@@ -20,16 +20,16 @@ class Room(NamedTuple):
         return " and ".join(f"{number} {unit}" for number, unit in zip(self, ("bytes", "inodes")) if number)
 
 
-def total(rooms: Iterable[Room]) -> Room:
-    return Room(*map(sum, zip(*rooms)))
+def sum_disk_space(rooms: Iterable[DiskSpace]) -> DiskSpace:
+    return DiskSpace(*map(sum, zip(*rooms)))
 
 
-def with_headroom(size: int, headroom: float) -> int:
+def add_headroom(size: int, headroom: float) -> int:
     """Return the bytes that must be free for ``size`` bytes; ``headroom`` is a fraction of them."""
     return size + math.ceil(size * headroom)
 
 
-def fitting(newest_first: Sequence[tuple[int, int]], room: int, inodes: int, headroom: float) -> int:
+def count_fitting_backups(newest_first: Sequence[tuple[int, int]], room: int, inodes: int, headroom: float) -> int:
     """Return how many of these backups (bytes, files) fit into the store with headroom, counted from the newest.
 
     Counting ends at the first one that does not fit, so that an older backup never takes the space of a newer one.
@@ -38,6 +38,6 @@ def fitting(newest_first: Sequence[tuple[int, int]], room: int, inodes: int, hea
     for number, (its_size, its_files) in enumerate(newest_first):
         size = size + its_size
         files = files + its_files
-        if with_headroom(size, headroom) > room or files > inodes:
+        if add_headroom(size, headroom) > room or files > inodes:
             return number
     return len(newest_first)

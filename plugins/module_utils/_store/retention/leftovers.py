@@ -12,7 +12,7 @@ import os
 import re
 import time
 
-from ..store import ClusterStore, names_in
+from ..store import ClusterStore, list_directory
 
 #: A file that was to replace the one with the name in the first group
 _TEMPORARY = re.compile(r"\.(.+)\.[a-z0-9_]{8}")
@@ -24,7 +24,7 @@ _ABANDONED = 600
 _DELIVERED = ("data", "bad")
 
 
-def sweep(store: ClusterStore) -> None:
+def delete_leftovers(store: ClusterStore) -> None:
     """Delete what no run uses any more. Requires the lock. What cannot be deleted does no harm."""
     for directory, below, names in os.walk(store.path):
         below[:] = [name for name in below if name not in _DELIVERED]
@@ -40,11 +40,11 @@ def sweep(store: ClusterStore) -> None:
                     _remove_unless_locked(path)
 
 
-def sweep_beside(path: str) -> None:
+def delete_leftovers_beside(path: str) -> None:
     """Delete abandoned temporary files of one file outside of the store."""
     directory, own = os.path.split(path)
     with contextlib.suppress(OSError):
-        for name in names_in(directory):
+        for name in list_directory(directory):
             temporary = _TEMPORARY.fullmatch(name)
             if temporary and temporary[1] == own and _is_abandoned(os.path.join(directory, name)):
                 os.unlink(os.path.join(directory, name))

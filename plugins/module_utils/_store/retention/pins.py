@@ -12,8 +12,8 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from ..._base.parsers.json_documents import Problem, utc_seconds
-from ..document_formats import TIME, Document
+from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
+from ..document_formats import TIME, DocumentFormat
 
 #: A pin is valid for this long (s) after its end, so that a clock that is a day wrong does not end it early.
 MARGIN = 86400.0
@@ -27,7 +27,7 @@ _FORM = {
     "released": (_ANNOTATION, None),
     "notes": [_ANNOTATION],
 }
-_DOCUMENT = Document("kmsops.fortanix_dsm/notes", _FORM)
+_DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/notes", _FORM)
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Annotation:
 
 
 @dataclass(frozen=True)
-class Notes:
+class BackupNotes:
     """The pin, release and notes of one backup."""
 
     pin: Annotation | None = None
@@ -61,7 +61,7 @@ class Notes:
             "notes": [asdict(note) for note in self.notes],
         }
 
-    def changed(self, state: str, annotation: Annotation) -> Notes:
+    def changed(self, state: str, annotation: Annotation) -> BackupNotes:
         """Return the notes after a change to ``state`` pinned, unpinned, released or noted; ``self`` if nothing
         changes.
 
@@ -72,7 +72,7 @@ class Notes:
             return replace(after, notes=(*after.notes, self.last_backup_pin))
         return after
 
-    def _apply(self, state: str, annotation: Annotation) -> Notes:
+    def _apply(self, state: str, annotation: Annotation) -> BackupNotes:
         if state == "pinned":
             return self._pinned(annotation)
         if state == "unpinned":
@@ -85,7 +85,7 @@ class Notes:
             return self
         return replace(self, notes=(*self.notes, annotation))
 
-    def _pinned(self, annotation: Annotation) -> Notes:
+    def _pinned(self, annotation: Annotation) -> BackupNotes:
         """Return the notes with a new pin. If two people pin a backup, the longer pin stays and the other is a note."""
         if self.pin is None:
             return replace(self, pin=annotation)
@@ -93,34 +93,34 @@ class Notes:
             return self
         if self.pin.who == annotation.who:
             return replace(self, pin=annotation)
-        longer, other = sorted((self.pin, annotation), key=_end, reverse=True)
+        longer, other = sorted((self.pin, annotation), key=_read_pin_end, reverse=True)
         # Keep only the newest note of a job that extends its pin every day.
         notes = [note for note in self.notes if (note.who, note.why) != (other.who, other.why) or note.until is None]
         known = any((note.who, note.why, note.until) == (other.who, other.why, other.until) for note in self.notes)
         return self if longer is self.pin and known else replace(self, pin=longer, notes=(*notes, other))
 
-    def holds(self, now: float) -> list[Problem]:
+    def list_pin_reasons(self, now: float) -> list[DocumentProblem]:
         """Return the pin as a reason to keep the backup, if it has not expired."""
-        if self.pin is None or _end(self.pin) + MARGIN < now:
+        if self.pin is None or _read_pin_end(self.pin) + MARGIN < now:
             return []
         until = f" until {self.pin.until}" if self.pin.until else ""
-        return [Problem("PINNED", f"pinned by {self.pin.who} at {self.pin.at}{until}: {self.pin.why}")]
+        return [DocumentProblem("PINNED", f"pinned by {self.pin.who} at {self.pin.at}{until}: {self.pin.why}")]
 
 
-NO_NOTES = Notes()
+NO_NOTES = BackupNotes()
 
 
-def _end(pin: Annotation) -> float:
-    return float("inf") if pin.until is None else utc_seconds(pin.until)
+def _read_pin_end(pin: Annotation) -> float:
+    return float("inf") if pin.until is None else parse_utc_time(pin.until)
 
 
-def dump(notes: Notes, cluster_id: str, backup_id: str) -> bytes:
+def dump_backup_notes(notes: BackupNotes, cluster_id: str, backup_id: str) -> bytes:
     """Return the bytes of ``notes.json``."""
     return _DOCUMENT.dump({"cluster_id": cluster_id, "id": backup_id, **notes.as_dict()})
 
 
-def parse(data: bytes, cluster_id: str, backup_id: str) -> Notes:
-    """Return the notes about ``backup_id``. Raises :class:`Invalid`."""
+def parse_backup_notes(data: bytes, cluster_id: str, backup_id: str) -> BackupNotes:
+    """Return the notes about ``backup_id``. Raises :class:`InvalidDocumentError`."""
     value, _checksum = _DOCUMENT.parse(data, f"notes of {backup_id}", cluster_id=cluster_id, id=backup_id)
     pin, released = (value[name] and Annotation(**value[name]) for name in ("pin", "released"))
-    return Notes(pin, released, tuple(Annotation(**note) for note in value["notes"]))
+    return BackupNotes(pin, released, tuple(Annotation(**note) for note in value["notes"]))

@@ -16,83 +16,93 @@ import time
 import typing as t
 from dataclasses import replace
 
-from ..._base.errors import DsmError, Refused, reasons_of, refuse_unless_accepted
+from ..._base.errors import DsmError, Refused, list_error_reasons, refuse_unless_accepted
 from ..._base.filesystem.atomic_write import sync_directory
-from ..._base.filesystem.disk import UNSUPPORTED, remove_tree, unsupported
+from ..._base.filesystem.disk import UNSUPPORTED, build_file_system_error, remove_tree
 from ..._base.output import tables
-from ..._base.output.playbook_commands import command
-from ..._base.parsers.json_documents import Problem, utc_text
+from ..._base.output.playbook_commands import format_command
+from ..._base.parsers.json_documents import DocumentProblem, format_utc_time
 from ..._base.reasons import Reason, Reasons
 from .. import bundles
-from ..backups.backup_status import FOREIGN, Entry, equals, positions
-from ..backups.backup_time import Position, is_undated
+from ..backups.backup_status import FOREIGN, BackupEntry, compute_entry_positions, group_equal_backups
+from ..backups.backup_time import BackupPosition, is_undated
 from ..backups.manifest import BACKUP_ID
-from ..backups.verify import read_back
-from ..ledger.ledger_state import Event, Folded, wanted_room
+from ..backups.verify import check_files_against_manifest
+from ..ledger.ledger_state import Event, EventLogState, read_needed_space
 from ..store import BAD, MANIFEST, REMOVED, ClusterStore
 from . import backup_fragments, leftovers, retention_policy
-from .free_space import Room, total
-from .retention_policy import Item, Plan, Policy
+from .free_space import DiskSpace, sum_disk_space
+from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
 
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
-Needed = t.Callable[[t.Sequence[Entry], Folded, str], t.Mapping[str, t.Sequence[Problem]]]
+Needed = t.Callable[[t.Sequence[BackupEntry], EventLogState, str], t.Mapping[str, t.Sequence[DocumentProblem]]]
 _LACKING = (
-    f"It is kept for now. Check the disk, and verify the backups: {command('verify_backups')}. Then repair it or "
-    "transfer it again."
+    f"It is kept for now. Check the disk, and verify the backups: {format_command('verify_backups')}. "
+    "Then repair it or transfer it again."
 )
 _AGAIN = "Run again to compute a new plan."
 _FULL = "Enlarge the disk, remove pins, release golden backups that are not the last of their node, or lower keep."
 
 
-def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, needed: Needed, free: Room) -> Plan:
+def plan_pruning(
+    store: ClusterStore, entries: t.Iterable[BackupEntry], policy: RetentionPolicy, needed: Needed, free: DiskSpace
+) -> RetentionPlan:
     """Return the plan of retention for a store. Foreign directories and unfinished transfers are no part of it."""
     state = store.ledger.state()
     incoming = store.incoming()
     ours = {entry.id: entry for entry in entries if BACKUP_ID.match(entry.id) and entry.state != "removing"}
-    incomplete = _clusters_that_lack_parts(store, policy.require)
-    groups = equals(entry for entry in ours.values() if entry.id not in incoming)
+    incomplete = _find_incomplete_clusters(store, policy.require)
+    groups = group_equal_backups(entry for entry in ours.values() if entry.id not in incoming)
 
-    items: list[Item] = []
+    items: list[RetentionItem] = []
     for group in groups:
-        items += _items(store, group, state, incomplete)
-    order = _order(ours.values(), groups)
+        items += _build_retention_items(store, group, state, incomplete)
+    order = _build_sort_keys(ours.values(), groups)
     items.sort(key=lambda item: order[item.id])
 
     trusted = [ours[item.id] for item in items if not item.suspect]
-    wholes = backup_fragments.among([entry.manifest for entry in ours.values() if entry.manifest and entry.content])
+    wholes = backup_fragments.find_fragments(
+        [entry.manifest for entry in ours.values() if entry.manifest and entry.content]
+    )
     # If several of these name the same backup, the last reason counts.
     reasons_to_keep = {
-        **_last_of_other_clusters(trusted, state),
-        **_with_later_fragments(wholes, order),
-        **_last_with_all_files(trusted),
-        **_in_unknown_order(trusted, policy),
-        **_arrived_last(trusted),
-        **_written_last(trusted),
-        **_proved(trusted, state),
+        **_keep_last_of_other_clusters(trusted, state),
+        **_keep_wholes_of_fragments(wholes, order),
+        **_keep_last_with_all_files(trusted),
+        **_keep_undated(trusted, policy),
+        **_keep_last_arrived(trusted),
+        **_keep_last_written(trusted),
+        **_keep_newest_proved(trusted, state),
         **needed(trusted, state, policy.rotated_at),
     }
     items = [
         item._replace(needed=reasons_to_keep.get(item.id, item.needed), part_of=wholes.get(item.id, ""))
         for item in items
     ]
-    return retention_policy.plan(items, policy, time.time(), free)
+    return retention_policy.plan_retention(items, policy, time.time(), free)
 
 
-def _clusters_that_lack_parts(store: ClusterStore, required: t.Sequence[str]) -> set[str]:
+def _find_incomplete_clusters(store: ClusterStore, required: t.Sequence[str]) -> set[str]:
     """Return the fingerprints of the clusters whose backups lack one of the required parts."""
     if not required:
         return set()
-    return {cluster for cluster, parts in bundles.states(store).items() if bundles.missing(parts, required)}
+    return {
+        cluster
+        for cluster, parts in bundles.read_bundle_states(store).items()
+        if bundles.check_required_bundles(parts, required)
+    }
 
 
-def _order(entries: t.Iterable[Entry], groups: t.Sequence[list[Entry]]) -> dict[str, tuple[int, Position]]:
+def _build_sort_keys(
+    entries: t.Iterable[BackupEntry], groups: t.Sequence[list[BackupEntry]]
+) -> dict[str, tuple[int, BackupPosition]]:
     """Return the key that sorts each backup of the groups from old to new: the rank of its cluster, and its position.
 
     Equal backups share the best rank among them, and the position of their first copy.
     """
     by_rank = sorted(entries, key=lambda entry: entry.rank)
     best_rank = {entry.content: entry.rank for entry in by_rank if entry.usable}
-    position = positions(group[0] for group in groups)
+    position = compute_entry_positions(group[0] for group in groups)
     order = {}
     for group in groups:
         for entry in group:
@@ -101,16 +111,18 @@ def _order(entries: t.Iterable[Entry], groups: t.Sequence[list[Entry]]) -> dict[
     return order
 
 
-def _number(entry: Entry) -> int:
+def _parse_backup_number(entry: BackupEntry) -> int:
     """Return the number with which the id of a backup begins."""
     return int(entry.id[:8])
 
 
-def _verified_of_newest_cluster(oldest_first: t.Sequence[Entry]) -> list[Entry]:
+def _list_newest_cluster_verified(oldest_first: t.Sequence[BackupEntry]) -> list[BackupEntry]:
     return [entry for entry in oldest_first if entry.verdict == "ok" and entry.rank == oldest_first[-1].rank]
 
 
-def _in_unknown_order(oldest_first: t.Sequence[Entry], policy: Policy) -> dict[str, t.Sequence[Problem]]:
+def _keep_undated(
+    oldest_first: t.Sequence[BackupEntry], policy: RetentionPolicy
+) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep backups that have the time of a copy, and the one before them: any may be the newest.
 
     It ends when as many later backups are verified as retention keeps.
@@ -123,35 +135,39 @@ def _in_unknown_order(oldest_first: t.Sequence[Entry], policy: Policy) -> dict[s
     if len(later) >= max(policy.keep, policy.max_copies or 0):
         return {}
     candidates = [usable[index] for index in (max(0, undated[0] - 1), *undated)]
-    reason = Problem("NEWEST", "it may be the newest: backups were copied to the source, and lost their times")
+    reason = DocumentProblem("NEWEST", "it may be the newest: backups were copied to the source, and lost their times")
     return {entry.id: [reason] for entry in candidates if not entry.notes.released}
 
 
-def _with_later_fragments(
-    wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, Position]]
-) -> dict[str, t.Sequence[Problem]]:
+def _keep_wholes_of_fragments(
+    wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, BackupPosition]]
+) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep a backup until its later fragments are gone. Without it, they would count.
 
     :param wholes: for each fragment, a backup that has all its files
     """
     return {
-        whole: [Problem("NEWEST", f"the later backup {part} is only a fragment of it")]
+        whole: [DocumentProblem("NEWEST", f"the later backup {part} is only a fragment of it")]
         for part, whole in wholes.items()
         if part in order and whole in order and order[part] > order[whole]
     }
 
 
-def _last_with_all_files(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep the last backup with the usual number of files, while the newest has fewer."""
     usable = {entry.id: entry for entry in oldest_first if entry.usable and entry.rank == oldest_first[-1].rank}
     manifests = [entry.manifest for entry in usable.values() if entry.manifest]
-    fuller = [usable[manifest.id] for manifest in backup_fragments.fuller_than_newest(manifests)]
+    fuller = [usable[manifest.id] for manifest in backup_fragments.list_fuller_backups(manifests)]
     verified = [entry for entry in fuller if entry.verdict == "ok"]
-    reason = Problem("NEWEST", "the last with the usual number of files: the newest has fewer, and may be incomplete")
+    reason = DocumentProblem(
+        "NEWEST", "the last with the usual number of files: the newest has fewer, and may be incomplete"
+    )
     return {entry.id: [reason] for entry in (verified or fuller)[-1:] if not entry.notes.released}
 
 
-def _last_of_other_clusters(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
+def _keep_last_of_other_clusters(
+    oldest_first: t.Sequence[BackupEntry], state: EventLogState
+) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep the newest backup of each replaced cluster, unless a production began with it.
 
     Newer backups of another cluster do not have its keys. If it is unverified, a verified one stays, too.
@@ -159,7 +175,7 @@ def _last_of_other_clusters(oldest_first: t.Sequence[Entry], state: Folded) -> d
     began_with = {record.get("backup") for record in state.generations if record.get("accepted")}
     carried_on = {entry.content for entry in oldest_first if entry.id in began_with}
     # What a cluster has delivered after it was replaced has a rank of its own.
-    by_cluster: dict[tuple[str, int], list[Entry]] = {}
+    by_cluster: dict[tuple[str, int], list[BackupEntry]] = {}
     for entry in oldest_first:
         if entry.manifest and entry.usable and state.accepted_fingerprint not in (None, entry.manifest.fingerprint):
             by_cluster.setdefault((entry.manifest.fingerprint, entry.rank), []).append(entry)
@@ -167,32 +183,38 @@ def _last_of_other_clusters(oldest_first: t.Sequence[Entry], state: Folded) -> d
     for entries in by_cluster.values():
         verified = [entry for entry in entries if entry.verdict == "ok"]
         last += [entries[-1], *verified[-1:]]
-    reason = Problem("NEWEST", "the newest of a replaced cluster: production may lack some of its keys")
+    reason = DocumentProblem("NEWEST", "the newest of a replaced cluster: production may lack some of its keys")
     return {entry.id: [reason] for entry in last if entry.content not in carried_on and not entry.notes.released}
 
 
-def _arrived_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep the last backup that arrived, although others are newer by their times.
 
     The clock of its source may have gone back, which only shows where it is measured.
     """
-    verified = _verified_of_newest_cluster(oldest_first)
+    verified = _list_newest_cluster_verified(oldest_first)
     last = max(reversed(verified), key=lambda entry: entry.first[0], default=None)
     if last is None or last.content == verified[-1].content:
         return {}
-    return {last.id: [Problem("NEWEST", "the last to arrive: it is the newest if the clock of its source went back")]}
+    return {
+        last.id: [
+            DocumentProblem("NEWEST", "the last to arrive: it is the newest if the clock of its source went back")
+        ]
+    }
 
 
-def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep the backup with the latest time, if the clock of the store went back after it."""
-    verified = _verified_of_newest_cluster(oldest_first)
+    verified = _list_newest_cluster_verified(oldest_first)
     last = max(verified, key=lambda entry: entry.taken.latest, default=None)
     if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
         return {}
-    return {last.id: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
+    return {last.id: [DocumentProblem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
 
 
-def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
+def _keep_newest_proved(
+    oldest_first: t.Sequence[BackupEntry], state: EventLogState
+) -> dict[str, t.Sequence[DocumentProblem]]:
     """Return the reason to keep the newest backup that a rehearsal or a recovery has proved.
 
     Of equal ones, the best copy.
@@ -200,16 +222,21 @@ def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Seque
     opened = {backup for backup, _node in state.opened}
     contents = {entry.content for entry in oldest_first if entry.id in opened}
     proved = [entry.id for entry in oldest_first if entry.usable and entry.content in contents]
-    return {name: [Problem("PROVED", "the newest that a rehearsal or a recovery has proved")] for name in proved[-1:]}
+    return {
+        name: [DocumentProblem("PROVED", "the newest that a rehearsal or a recovery has proved")]
+        for name in proved[-1:]
+    }
 
 
-def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t.Container[str]) -> t.Iterator[Item]:
+def _build_retention_items(
+    store: ClusterStore, equal: list[BackupEntry], state: EventLogState, incomplete: t.Container[str]
+) -> t.Iterator[RetentionItem]:
     """Yield the retention items of backups with identical content, the one that counts last.
 
     Only one verified copy counts for retention, preferably a pinned one. If a pinned copy is damaged, that good copy
     gets its pin as well, so that the pinned content is not deleted.
     """
-    pins = {entry.id: _pins(entry, state) for entry in equal}
+    pins = {entry.id: _list_pins(entry, state) for entry in equal}
     best = min(equal, key=lambda entry: (entry.verdict != "ok", bool(entry.suspect), not pins[entry.id]))
     counted = best.id if best.verdict == "ok" else ""
     for entry in equal:
@@ -217,23 +244,23 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
             pins[counted] += pins[entry.id]
 
     first_copy = equal[0]
-    for entry in sorted(equal, key=lambda entry: (entry.usable, entry is best, -_number(entry))):
-        holds = pins[entry.id] + entry.having(*FOREIGN, "WRECK")
+    for entry in sorted(equal, key=lambda entry: (entry.usable, entry is best, -_parse_backup_number(entry))):
+        holds = pins[entry.id] + entry.select_problems(*FOREIGN, "WRECK")
         manifest = entry.manifest
         if manifest is None:
-            size, touched = _measure(store.path_of(entry.id))
+            size, touched = _measure_directory(store.path_of(entry.id))
             latest = entry.taken.latest if entry.record else touched
-            yield Item(entry.id, "failed", size, (latest, latest), holds)
+            yield RetentionItem(entry.id, "failed", size, (latest, latest), holds)
             continue
         latest = first_copy.taken.latest
         skew = (first_copy.manifest or manifest).source["clock_skew"] or 0
         is_duplicate = entry.usable and entry is not best
-        yield Item(
+        yield RetentionItem(
             id=entry.id,
             verdict=entry.verdict,
-            size=Room(manifest.bytes, len(manifest.files)),
+            size=DiskSpace(manifest.bytes, len(manifest.files)),
             times=(latest, latest + skew),
-            holds=holds + entry.having("UNREADABLE"),
+            holds=holds + entry.select_problems("UNREADABLE"),
             content=entry.content if entry.usable else "",
             copy_of=counted if is_duplicate else "",
             complete=manifest.fingerprint not in incomplete,
@@ -242,18 +269,18 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
         )
 
 
-def _pins(entry: Entry, state: Folded) -> list[Problem]:
+def _list_pins(entry: BackupEntry, state: EventLogState) -> list[DocumentProblem]:
     """Return the pins of people, and those that golden backups of DR nodes have until a person releases them."""
-    found = entry.notes.holds(time.time()) + entry.having("NOTES_UNREADABLE")
+    found = entry.notes.list_pin_reasons(time.time()) + entry.select_problems("NOTES_UNREADABLE")
     if entry.notes.released:
         return found
     for node, kind, _reasons in entry.pairs:
         if kind in ("proved", "golden") and not state.is_member(node):
-            found.append(Problem("GOLDEN", f"{kind} for {node}, which is a DR node"))
+            found.append(DocumentProblem("GOLDEN", f"{kind} for {node}, which is a DR node"))
     return found
 
 
-def _measure(directory: str) -> tuple[Room, float]:
+def _measure_directory(directory: str) -> tuple[DiskSpace, float]:
     """Return the size of the files below a directory, and the time of its last change.
 
     What cannot be read counts as new.
@@ -262,14 +289,14 @@ def _measure(directory: str) -> tuple[Room, float]:
         files = [os.lstat(os.path.join(parent, name)) for parent, _below, names in os.walk(directory) for name in names]
         touched = max(status.st_mtime for status in (os.lstat(directory), *files))
     except OSError:
-        return Room(), time.time()
-    return Room(sum(status.st_size for status in files), len(files)), touched
+        return DiskSpace(), time.time()
+    return DiskSpace(sum(status.st_size for status in files), len(files)), touched
 
 
-class Pruning:
+class PruneRun:
     """One run. It collects errors in :attr:`failures`, so that one backup does not keep the others."""
 
-    def __init__(self, store: ClusterStore, policy: Policy, needed: Needed, run_id: str, write: bool) -> None:
+    def __init__(self, store: ClusterStore, policy: RetentionPolicy, needed: Needed, run_id: str, write: bool) -> None:
         self.store = store
         self.policy = policy
         self.needed = needed
@@ -279,10 +306,10 @@ class Pruning:
         #: what this run changes
         self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
         self._cleared: list[str] = []
-        self._freed: list[Room] = []
-        self._entries: dict[str, Entry] = {}
+        self._freed: list[DiskSpace] = []
+        self._entries: dict[str, BackupEntry] = {}
         #: what is wrong with each backup that this run has read
-        self._damage: dict[str, list[Problem]] = {}
+        self._damage: dict[str, list[DocumentProblem]] = {}
         self._events = 0  # that the current plan knows
 
     def run(self, accept: t.Sequence[str]) -> dict[str, t.Any]:
@@ -307,16 +334,16 @@ class Pruning:
         parts = [item for item in plan.items if item.part_of]
         notes += [f"{item.id} is a fragment of {item.part_of}: it does not count." for item in parts]
         return {
-            **_described(plan),
+            **_build_plan_result(plan),
             "removed": removed,
             "lost_history": [name for name in removed if name in plan.lost_history],
             "cleared": self._cleared,
-            "freed": total(self._freed).bytes,
+            "freed": sum_disk_space(self._freed).bytes,
             "notes": notes,
             "accepted": [reason.as_dict() for reason in accepted],
         }
 
-    def _carry_out(self, plan: Plan) -> list[str]:
+    def _carry_out(self, plan: RetentionPlan) -> list[str]:
         """Delete the backups that go, and return their ids. Stops if one that was to stay turns out to be damaged."""
         removed = []
         for name, item in plan.going.items():
@@ -339,13 +366,15 @@ class Pruning:
             self.failures.add(error.code, f"{name}: {error.message}", error.remedy)
         except OSError as error:
             if error.errno in UNSUPPORTED:
-                self.failures += reasons_of(unsupported(self.store.path, "rename a file or flush a directory", error))
+                self.failures += list_error_reasons(
+                    build_file_system_error(self.store.path, "rename a file or flush a directory", error)
+                )
                 return
             message = f"{name} could not be changed: {error.strerror or error} ({error.filename})."
             self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount, then run this again.")
 
     def _read(self) -> None:
-        self._events = len(self.store.ledger.trusted().events)
+        self._events = len(self.store.ledger.require_intact().events)
         self._entries = {entry.id: entry for entry in self.store.entries()}
 
     def _tidy_up(self) -> None:
@@ -356,14 +385,14 @@ class Pruning:
                 self._entries.pop(name, None)
         if self.write:
             with self.guarded("incoming"):
-                store.take_back()
-            leftovers.sweep(store)
+                store.undo_partial_publications()
+            leftovers.delete_leftovers(store)
         half_deleted = [entry.id for entry in self._entries.values() if entry.state == "removing"]
         for name in half_deleted:
             with self.guarded(name):
                 self._resume(store.entry(name, REMOVED))
         for name, path in sorted(self._work_directories().items()):
-            size, touched = _measure(path)
+            size, touched = _measure_directory(path)
             is_abandoned = touched < time.time() - self.policy.incoming_grace
             if is_abandoned:
                 with self.guarded(name):
@@ -386,9 +415,9 @@ class Pruning:
                 paths[f"{entry.id}/{BAD}"] = store.path_of(entry.id, BAD)
         return {name: path for name, path in paths.items() if os.path.isdir(path)}
 
-    def _resume(self, entry: Entry) -> None:
+    def _resume(self, entry: BackupEntry) -> None:
         """Finish an interrupted deletion if data is gone or it is recorded. Otherwise publish the backup again."""
-        problem = self.store.lacking(entry)
+        problem = self.store.check_file_sizes(entry)
         if problem and problem.code == "UNREADABLE":
             raise Refused(problem.message, problem.code, _LACKING)
         if problem or entry.id in self.store.ledger.state().pruned:
@@ -403,14 +432,14 @@ class Pruning:
 
     def _estimate_need(self) -> None:
         """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
-        size, files = wanted_room(self.store.ledger.chain().events)
+        size, files = read_needed_space(self.store.ledger.chain().events)
         trusted = [entry.manifest for entry in self._entries.values() if entry.manifest and not entry.suspect]
         for last in [manifest for manifest in trusted if manifest.is_backup][-1:]:
             size = max(size, int(last.bytes * (1 + self.policy.headroom)))
             files = max(files, len(last.files))
         self.policy = self.policy._replace(need=size, need_files=files)
 
-    def _plan(self) -> Plan:
+    def _plan(self) -> RetentionPlan:
         """Return a plan that relies only on backups that this run has read and found intact.
 
         A damaged one is kept until it is verified: otherwise it would be recorded as deleted in good condition, and
@@ -419,32 +448,32 @@ class Pruning:
         entries = dict(self._entries)
         checked: set[str] = set()
         # In check mode, the file system does not show what this run would have freed so far.
-        free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
+        free = sum_disk_space([DiskSpace(*self.store.free()), *(() if self.write else self._freed)])
         while True:
-            plan = decide(self.store, entries.values(), self.policy, self.needed, free)
-            relied_on = _relied_on(plan) if plan.going else set()
+            plan = plan_pruning(self.store, entries.values(), self.policy, self.needed, free)
+            relied_on = _list_backups_relied_on(plan) if plan.going else set()
             lacking = {}
             for name in relied_on - checked:
-                if problem := self.store.lacking(entries[name]) or self._find_damage(entries[name]):
+                if problem := self.store.check_file_sizes(entries[name]) or self._find_damage(entries[name]):
                     lacking[name] = problem
             if not lacking:
                 return plan
             checked |= relied_on
             for name, problem in sorted(lacking.items()):
-                entries[name] = _distrusted(entries[name], problem)
+                entries[name] = _mark_distrusted(entries[name], problem)
                 reason = Reason(problem.code, problem.message, _LACKING)
                 if reason not in self.failures:
                     self.failures.append(reason)
 
-    def _find_damage(self, entry: Entry) -> Problem | None:
+    def _find_damage(self, entry: BackupEntry) -> DocumentProblem | None:
         """Return how the bytes of a backup differ from its manifest. Each backup is read once in a run."""
         if entry.manifest and entry.id not in self._damage:
-            self._damage[entry.id] = read_back(self.store.data_path(entry.id), entry.manifest)
+            self._damage[entry.id] = check_files_against_manifest(self.store.data_path(entry.id), entry.manifest)
         for code, message in self._damage.get(entry.id, ()):
-            return Problem(code, f"{entry.id}: {message}")
+            return DocumentProblem(code, f"{entry.id}: {message}")
         return None
 
-    def _delete(self, item: Item, plan: Plan) -> None:
+    def _delete(self, item: RetentionItem, plan: RetentionPlan) -> None:
         """Unpublish a backup that is not being read, and erase it if it is still to go."""
         store = self.store
         name = item.id
@@ -463,7 +492,7 @@ class Pruning:
                 raise
             self._erase(entry, codes)
 
-    def _confirm(self, entry: Entry, item: Item, plan: Plan) -> list[str]:
+    def _confirm(self, entry: BackupEntry, item: RetentionItem, plan: RetentionPlan) -> list[str]:
         """Return the codes of why a backup goes, just before it is erased. Raises :class:`Refused` if it has to stay.
 
         :param entry: the backup as it is now
@@ -472,7 +501,7 @@ class Pruning:
         name = entry.id
         if item.verdict == "failed" and entry.usable:
             raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", _AGAIN)
-        new_events = self.store.ledger.trusted().events[self._events :]
+        new_events = self.store.ledger.require_intact().events[self._events :]
         self._events += len(new_events)
         planned = self._entries.get(name, entry)
         backup_has_changed = (entry.notes, entry.problems) != (planned.notes, planned.problems)
@@ -490,11 +519,11 @@ class Pruning:
         os.rename(self.store.path_of(name, old), self.store.path_of(name, new))
         sync_directory(self.store.path_of(name))
 
-    def _erase(self, entry: Entry, codes: t.Iterable[str]) -> None:
+    def _erase(self, entry: BackupEntry, codes: t.Iterable[str]) -> None:
         """Delete the data of an unpublished backup, record that, and delete the rest."""
         store = self.store
         manifest = entry.manifest
-        size, _touched = _measure(store.path_of(entry.id))
+        size, _touched = _measure_directory(store.path_of(entry.id))
         if self.write:
             remove_tree(store.data_path(entry.id))
             # A delivery may be transferred again only if its backup was deleted as failed.
@@ -509,7 +538,7 @@ class Pruning:
         self._freed.append(size)
 
 
-def _relied_on(plan: Plan) -> set[str]:
+def _list_backups_relied_on(plan: RetentionPlan) -> set[str]:
     """Return the ids of the backups whose good condition allows a plan to delete others."""
     in_floor = {name for name, reasons in plan.reasons.items() if dict(reasons).keys() & {"FLOOR", "UNVERIFIED"}}
     needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
@@ -518,7 +547,7 @@ def _relied_on(plan: Plan) -> set[str]:
     return in_floor | needed | (in_their_place & staying) | set(plan.standing_in)
 
 
-def _distrusted(entry: Entry, problem: Problem) -> Entry:
+def _mark_distrusted(entry: BackupEntry, problem: DocumentProblem) -> BackupEntry:
     """Return a backup with a missing, damaged or unreadable file as one that neither counts nor is deleted."""
     if problem.code == "UNREADABLE":
         # It may be complete.
@@ -533,7 +562,7 @@ def _leaves_plan_valid(event: Event) -> bool:
     return outcome in ("ok", "pruned")
 
 
-def _refuse_if_a_staying_backup_failed(first: Plan, current: Plan) -> None:
+def _refuse_if_a_staying_backup_failed(first: RetentionPlan, current: RetentionPlan) -> None:
     """Raise :class:`Refused` (STAYING_FAILED) if a backup that the first plan keeps has failed since then."""
     staying = {item.id for item in first.items if item.verdict != "failed" and item.id not in first.going}
     for item in current.items:
@@ -542,7 +571,7 @@ def _refuse_if_a_staying_backup_failed(first: Plan, current: Plan) -> None:
             raise Refused(message, "STAYING_FAILED", _AGAIN)
 
 
-def _shown_verdict(item: Item) -> str:
+def _format_verdict(item: RetentionItem) -> str:
     """Return the verdict of a backup for people. It is only ``ok`` if the backup is complete and not suspect."""
     if item.suspect and item.verdict != "failed":
         return "suspect"
@@ -551,12 +580,12 @@ def _shown_verdict(item: Item) -> str:
     return item.verdict
 
 
-def _described(plan: Plan) -> dict[str, t.Any]:
+def _build_plan_result(plan: RetentionPlan) -> dict[str, t.Any]:
     """Return a plan as results of the module."""
     described = []
     rows = []
     for item in plan.items:
-        verdict = _shown_verdict(item)
+        verdict = _format_verdict(item)
         goes = item.id in plan.going
         reasons = plan.reasons[item.id]
         described.append(
@@ -570,14 +599,14 @@ def _described(plan: Plan) -> dict[str, t.Any]:
             }
         )
         why = "; ".join(f"{code}: {message}" for code, message in reasons)
-        rows.append(tables.Row(item.id, item.size.bytes, (verdict, "delete" if goes else "keep", why)))
+        rows.append(tables.BackupTableRow(item.id, item.size.bytes, (verdict, "delete" if goes else "keep", why)))
     return {
         "plan": described,
-        "table": tables.lines(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.condensed(rows)),
+        "table": tables.format_table(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.merge_similar_rows(rows)),
         "verified": sum(item.counts for item in plan.items),
         "verified_after": sum(item.counts for item in plan.items if item.id not in plan.going),
         "frozen": plan.frozen,
         "missing": plan.missing.bytes,
         "missing_inodes": plan.missing.files,
-        "next_expiry": utc_text(plan.next_expiry) if plan.next_expiry else None,
+        "next_expiry": format_utc_time(plan.next_expiry) if plan.next_expiry else None,
     }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Thinned history: which backup stands for a day, a week and a month. Pure.
+"""Chooses the backup that retention keeps for each day, week and month. Pure.
 
 It is the first good one of its period that arrived. So the choice is made once, no later delivery changes it, and the
 backup of a week or a month is also that of its day. Only periods with a backup count, so neither an outage nor a clock
@@ -17,21 +17,25 @@ from datetime import datetime, timezone
 from ..._base.parsers.durations import DAY, WEEK
 
 
-class Kind(t.NamedTuple):
+class PeriodKind(t.NamedTuple):
     """A kind of periods."""
 
     name_format: str  # of one period in UTC, for strftime. The names sort by time.
     longest: int  # in seconds
 
 
-KINDS = {"daily": Kind("%Y-%m-%d", DAY), "weekly": Kind("%G-W%V", WEEK), "monthly": Kind("%Y-%m", 31 * DAY)}
+KINDS = {
+    "daily": PeriodKind("%Y-%m-%d", DAY),
+    "weekly": PeriodKind("%G-W%V", WEEK),
+    "monthly": PeriodKind("%Y-%m", 31 * DAY),
+}
 #: The number of periods to keep of each kind. A survey or an INI inventory gives numbers as text.
 Counts = t.Mapping[str, t.Any]
 #: The end of the year 9999, after which a time has no such name
 _LAST_TIME = 253402300799
 
 
-class Candidate(t.NamedTuple):
+class HistoryCandidate(t.NamedTuple):
     """A backup that may stand for its periods."""
 
     id: str
@@ -47,7 +51,7 @@ class Period(t.NamedTuple):
     cluster: str
 
 
-def problems(name: str, counts: t.Any) -> list[str]:
+def check_history_counts(name: str, counts: t.Any) -> list[str]:
     """Return what is wrong with the counts in the variable or option of this name."""
     if not isinstance(counts, t.Mapping):
         return [f"{name} must be a dictionary"]
@@ -60,7 +64,9 @@ def problems(name: str, counts: t.Any) -> list[str]:
     return found
 
 
-def choose(best_first: t.Iterable[Candidate], counts: Counts, now: float) -> dict[Period, list[str]]:
+def choose_history_backups(
+    best_first: t.Iterable[HistoryCandidate], counts: Counts, now: float
+) -> dict[Period, list[str]]:
     """Return the periods that are kept, each with the ids of its backups. The first one stands for it.
 
     Days come first, then weeks, then months, each oldest first.
@@ -73,16 +79,18 @@ def choose(best_first: t.Iterable[Candidate], counts: Counts, now: float) -> dic
             continue
         members: dict[Period, list[str]] = {}
         for backup in candidates:
-            members.setdefault(Period(kind, _name(kind, backup.taken), backup.cluster), []).append(backup.id)
+            members.setdefault(Period(kind, _format_period_name(kind, backup.taken), backup.cluster), []).append(
+                backup.id
+            )
         # Periods in the future are kept besides those that count. Which clock is wrong is not known.
-        current = _name(kind, now)
+        current = _format_period_name(kind, now)
         begun = sorted({period.name for period in members if period.name <= current})
         oldest = min(begun[-count:], default=current)
         chosen.update({period: ids for period, ids in sorted(members.items()) if period.name >= oldest})
     return chosen
 
 
-def count_beyond(counts: Counts, recent: float, interval: float) -> int:
+def count_history_backups(counts: Counts, recent: float, interval: float) -> int:
     """Return how many backups the history keeps at most, besides all those of the last ``recent`` seconds.
 
     :param interval: seconds between two backups
@@ -98,5 +106,5 @@ def count_beyond(counts: Counts, recent: float, interval: float) -> int:
     return beyond
 
 
-def _name(kind: str, moment: float) -> str:
+def _format_period_name(kind: str, moment: float) -> str:
     return datetime.fromtimestamp(min(max(0, moment), _LAST_TIME), timezone.utc).strftime(KINDS[kind].name_format)

@@ -16,23 +16,23 @@ from __future__ import annotations
 import math
 from typing import Collection, Container, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
-from ..._base.parsers.json_documents import Problem, utc_text
+from ..._base.parsers.json_documents import DocumentProblem, format_utc_time
 from . import retention_history
-from .free_space import Room, total
+from .free_space import DiskSpace, sum_disk_space
 
 
-class Item(NamedTuple):
+class RetentionItem(NamedTuple):
     """One backup, as retention sees it."""
 
     id: str
     verdict: str  # of its data
-    size: Room
+    size: DiskSpace
     times: tuple[float, float]  # the latest at which it can have been taken (s), by the clocks of store and source
-    holds: Sequence[Problem] = ()  # why it does not expire, such as a pin
+    holds: Sequence[DocumentProblem] = ()  # why it does not expire, such as a pin
     content: str = ""  # the same for equal backups that did not fail
     copy_of: str = ""  # the equal backup that counts instead
     complete: bool = True  # it has all required parts
-    needed: Sequence[Problem] = ()  # why it stays although it has expired
+    needed: Sequence[DocumentProblem] = ()  # why it stays although it has expired
     suspect: bool = False
     part_of: str = ""  # a backup that has all its files, and more
     cluster: str = ""  # that made it
@@ -42,7 +42,7 @@ class Item(NamedTuple):
         return self.verdict == "ok" and self.complete and not (self.copy_of or self.part_of or self.suspect)
 
 
-class Policy(NamedTuple):
+class RetentionPolicy(NamedTuple):
     """The options of the module ``backup_prune``. ``need_files``: inodes for the next backup."""
 
     keep: int
@@ -59,36 +59,38 @@ class Policy(NamedTuple):
     rotated_at: str = ""
     keep_history: retention_history.Counts = {}
 
-    def problems(self) -> Iterator[Problem]:
+    def problems(self) -> Iterator[DocumentProblem]:
         """Yield all reasons why it is dangerous or contradictory."""
         if self.keep < 1:
-            yield Problem("KEEP_NOTHING", f"keep is {self.keep}: at least 1 verified copy must be kept")
+            yield DocumentProblem("KEEP_NOTHING", f"keep is {self.keep}: at least 1 verified copy must be kept")
         if self.max_copies is not None and self.max_copies < self.keep:
-            yield Problem("BAD_POLICY", f"max_copies ({self.max_copies}) is less than keep ({self.keep})")
+            yield DocumentProblem("BAD_POLICY", f"max_copies ({self.max_copies}) is less than keep ({self.keep})")
         if self.max_age is not None and not 0 < self.max_age < math.inf:
-            yield Problem("BAD_POLICY", f"max_age is {self.max_age:g} s: use a positive time, or omit it")
+            yield DocumentProblem("BAD_POLICY", f"max_age is {self.max_age:g} s: use a positive time, or omit it")
         for name in ("keep_within", "failed_grace", "fresh_within", "need", "need_files", "headroom", "incoming_grace"):
             if not 0 <= (getattr(self, name) or 0) < math.inf:
-                yield Problem("BAD_POLICY", f"{name} is {getattr(self, name):g}: it cannot be negative")
-        for problem in retention_history.problems("keep_history", self.keep_history):
-            yield Problem("BAD_POLICY", problem)
+                yield DocumentProblem("BAD_POLICY", f"{name} is {getattr(self, name):g}: it cannot be negative")
+        for problem in retention_history.check_history_counts("keep_history", self.keep_history):
+            yield DocumentProblem("BAD_POLICY", problem)
 
 
-class Plan(NamedTuple):
+class RetentionPlan(NamedTuple):
     """What happens to the backups of a store."""
 
-    items: Sequence[Item]  # oldest first
-    going: dict[str, Item]  # in the order of deletion: failed ones, then the oldest
-    reasons: dict[str, list[Problem]]  # why each one goes or stays
+    items: Sequence[RetentionItem]  # oldest first
+    going: dict[str, RetentionItem]  # in the order of deletion: failed ones, then the oldest
+    reasons: dict[str, list[DocumentProblem]]  # why each one goes or stays
     ages: dict[str, float]  # empty if nothing is verified
     frozen: str  # why deletion by age is suspended, "" if it is not
-    missing: Room  # for the next backup, afterwards
+    missing: DiskSpace  # for the next backup, afterwards
     next_expiry: float | None  # when the next backup expires by age if new ones keep arriving
     standing_in: Collection[str] = ()  # those that stand for a period of which another backup goes
     lost_history: Collection[str] = ()  # those that stand for a period, but go to make room
 
 
-def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
+def plan_retention(
+    items: Sequence[RetentionItem], policy: RetentionPolicy, now: float, free: DiskSpace
+) -> RetentionPlan:
     """Return which items are deleted and which stay, with the reasons.
 
     Expired items go first. If the next backup would still not fit, spare ones go as well: those that have not expired,
@@ -97,82 +99,88 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
     :param items: oldest first; of equal backups, the one that counts comes last
     """
     newest_first = items[::-1]
-    floor = _floor(newest_first, policy.keep)
-    ages, frozen = _ages(newest_first, policy, now)
+    floor = _select_minimum_to_keep(newest_first, policy.keep)
+    ages, frozen = _compute_ages(newest_first, policy, now)
 
-    reasons: dict[str, list[Problem]] = {}
-    going: dict[str, Item] = {}
-    spare: list[Item] = []
+    reasons: dict[str, list[DocumentProblem]] = {}
+    going: dict[str, RetentionItem] = {}
+    spare: list[RetentionItem] = []
     newer_verified = 0
     for item in newest_first:
         age = ages.get(item.id, -math.inf)
-        if protections := _protections(item, floor.get(item.id, ())):
+        if protections := _list_protections(item, floor.get(item.id, ())):
             reasons[item.id] = protections
-        elif expired := list(_expired(item, policy, newer_verified, age, frozen)):
+        elif expired := list(_list_expiry_reasons(item, policy, newer_verified, age, frozen)):
             reasons[item.id] = expired
             going[item.id] = item
         else:
-            reasons[item.id] = _staying(item, policy, newer_verified, frozen)
+            reasons[item.id] = _list_reasons_to_stay(item, policy, newer_verified, frozen)
             spare.append(item)
         if item.counts:
             newer_verified += 1
 
-    lacking_now = Room((policy.need or 0) - free.bytes, policy.need_files - free.files)
-    lacking_after_expiry = _still_needed(lacking_now, going.values())
+    lacking_now = DiskSpace((policy.need or 0) - free.bytes, policy.need_files - free.files)
+    lacking_after_expiry = _compute_missing_space(lacking_now, going.values())
     suspects_arrive = bool(items) and max(items, key=lambda item: item.id).suspect
-    expendable = _expendable(spare, suspects_arrive)
-    missing = _still_needed(lacking_after_expiry, expendable)
+    expendable = _select_expendable(spare, suspects_arrive)
+    missing = _compute_missing_space(lacking_after_expiry, expendable)
     # If deleting all of them would not be enough, none is deleted in vain.
     if not any(missing):
-        for item in _for_room(expendable[::-1], lacking_after_expiry):
+        for item in _choose_to_free_space(expendable[::-1], lacking_after_expiry):
             going[item.id] = item
             message = f"the next backup needs {lacking_after_expiry} more than retention frees"
-            reasons[item.id] = [Problem("SPACE", message)]
+            reasons[item.id] = [DocumentProblem("SPACE", message)]
 
-    periods = retention_history.choose(_candidates(items), policy.keep_history, now)
-    history = _reasons_of_history(periods)
+    periods = retention_history.choose_history_backups(_list_history_candidates(items), policy.keep_history, now)
+    history = _build_history_reasons(periods)
     rescued = [going.pop(name) for name in history if name in going]
     reasons.update({item.id: history[item.id] for item in rescued})
     # The next backup matters more than an old one. Taking the room from other backups would keep fewer of those.
-    lacking_with_history = _still_needed(lacking_now, going.values())
+    lacking_with_history = _compute_missing_space(lacking_now, going.values())
     if suspects_arrive and not any(missing):
         missing = lacking_with_history
     if not any(missing):
-        for item in _for_room(rescued, lacking_with_history):
+        for item in _choose_to_free_space(rescued, lacking_with_history):
             going[item.id] = item
-            reasons[item.id] = [Problem("SPACE", "it belongs to the history, but the next backup needs its space")]
+            reasons[item.id] = [
+                DocumentProblem("SPACE", "it belongs to the history, but the next backup needs its space")
+            ]
 
     # Newer backups will push these out of the floor, so they can expire as the spare ones can.
     in_floor_for_now = [item for item in items if item.id in floor and not item.holds]
     will_expire = [item for item in (*spare, *in_floor_for_now) if item.id not in going and item.id not in history]
-    next_expiry = None if frozen else _next_expiry(will_expire, ages, policy, now)
+    next_expiry = None if frozen else _find_next_expiry(will_expire, ages, policy, now)
     standing_in = {first for first, *others in periods.values() if not going.keys().isdisjoint(others)} - going.keys()
-    in_order = _in_order_of_deletion(items, going)
-    return Plan(items, in_order, reasons, ages, frozen, missing, next_expiry, standing_in, going.keys() & history)
+    in_order = _sort_for_deletion(items, going)
+    return RetentionPlan(
+        items, in_order, reasons, ages, frozen, missing, next_expiry, standing_in, going.keys() & history
+    )
 
 
-def _candidates(items: Iterable[Item]) -> Iterator[retention_history.Candidate]:
+def _list_history_candidates(items: Iterable[RetentionItem]) -> Iterator[retention_history.HistoryCandidate]:
     """Yield the items that may stand for a period, the best first: those that count, in the order of their arrival.
 
     One that lacks a part or a verification is better than none.
     """
     sound = [item for item in items if item.verdict != "failed" and not (item.suspect or item.copy_of or item.part_of)]
     for item in sorted(sound, key=lambda item: (not item.counts, item.verdict != "ok", item.id)):
-        yield retention_history.Candidate(item.id, item.times[0], item.cluster)
+        yield retention_history.HistoryCandidate(item.id, item.times[0], item.cluster)
 
 
-def _reasons_of_history(periods: Mapping[retention_history.Period, Sequence[str]]) -> dict[str, list[Problem]]:
+def _build_history_reasons(
+    periods: Mapping[retention_history.Period, Sequence[str]],
+) -> dict[str, list[DocumentProblem]]:
     """Return the reasons to keep the backups that stand for periods, by their ids.
 
     Those that are missed least come first: of days, then of weeks, then of months, each oldest first.
     """
-    found: dict[str, list[Problem]] = {}
+    found: dict[str, list[DocumentProblem]] = {}
     for period, (first, *_others) in periods.items():
-        found[first] = [*found.pop(first, ()), Problem("HISTORY", f"{period.kind} history")]
+        found[first] = [*found.pop(first, ()), DocumentProblem("HISTORY", f"{period.kind} history")]
     return found
 
 
-def _protections(item: Item, floor_reasons: Sequence[Problem]) -> list[Problem]:
+def _list_protections(item: RetentionItem, floor_reasons: Sequence[DocumentProblem]) -> list[DocumentProblem]:
     """Return why an item must stay, whatever its age. NEWEST of the planner is left out if retention has a reason."""
     own_reasons = [*item.holds, *floor_reasons]
     if not own_reasons:
@@ -180,7 +188,7 @@ def _protections(item: Item, floor_reasons: Sequence[Problem]) -> list[Problem]:
     return own_reasons + [reason for reason in item.needed if reason.code != "NEWEST"]
 
 
-def _expendable(spare: list[Item], suspects_arrive: bool) -> list[Item]:
+def _select_expendable(spare: list[RetentionItem], suspects_arrive: bool) -> list[RetentionItem]:
     """Return the spare items that may be deleted to make room for the next backup.
 
     While suspect backups arrive, the next one is probably suspect, too. No good backup is deleted for it.
@@ -190,7 +198,9 @@ def _expendable(spare: list[Item], suspects_arrive: bool) -> list[Item]:
     return spare
 
 
-def _next_expiry(items: Sequence[Item], ages: Mapping[str, float], policy: Policy, now: float) -> float | None:
+def _find_next_expiry(
+    items: Sequence[RetentionItem], ages: Mapping[str, float], policy: RetentionPolicy, now: float
+) -> float | None:
     """Return when the oldest of the items reaches ``max_age``; None if there is no such limit, or no item."""
     if not policy.max_age or not items:
         return None
@@ -198,14 +208,14 @@ def _next_expiry(items: Sequence[Item], ages: Mapping[str, float], policy: Polic
     return now + max(0.0, policy.max_age - highest_age)
 
 
-def _in_order_of_deletion(oldest_first: Sequence[Item], going: Container[str]) -> dict[str, Item]:
+def _sort_for_deletion(oldest_first: Sequence[RetentionItem], going: Container[str]) -> dict[str, RetentionItem]:
     """Return the items that go, by their ids: the failed ones, then the others, each oldest first."""
     deleted = [item for item in oldest_first if item.id in going]
     deleted.sort(key=lambda item: item.verdict != "failed")
     return {item.id: item for item in deleted}
 
 
-def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
+def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) -> dict[str, list[DocumentProblem]]:
     """Return the items that never expire, with the reason: the ``keep`` newest of each of five classes.
 
     Besides verified copies, these are incomplete ones (a missing part can be created again), unverified ones (they may
@@ -214,9 +224,9 @@ def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
     """
     distinct = [item for item in newest_first if not item.copy_of and not item.suspect]
     own = [item for item in distinct if not item.part_of]
-    found: dict[str, list[Problem]] = {}
+    found: dict[str, list[DocumentProblem]] = {}
     if newest_first and newest_first[0].suspect:
-        found[newest_first[0].id] = [Problem("SUSPECT", "the newest backup, although it is suspect")]
+        found[newest_first[0].id] = [DocumentProblem("SUSPECT", "the newest backup, although it is suspect")]
     for code, words, members in (
         ("FLOOR", "verified copies", [item for item in own if item.counts]),
         ("FLOOR", "with verified data, although a part is missing", [item for item in own if item.verdict == "ok"]),
@@ -229,11 +239,13 @@ def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
             contents.add(item.content or item.id)
             if len(contents) > keep:
                 break
-            found.setdefault(item.id, [Problem(code, f"one of the {keep} newest {words}")])
+            found.setdefault(item.id, [DocumentProblem(code, f"one of the {keep} newest {words}")])
     return found
 
 
-def _ages(newest_first: Sequence[Item], policy: Policy, now: float) -> tuple[dict[str, float], str]:
+def _compute_ages(
+    newest_first: Sequence[RetentionItem], policy: RetentionPolicy, now: float
+) -> tuple[dict[str, float], str]:
     """Return the age of each item relative to the newest verified one, and why deletion by age is suspended.
 
     The age counts from when a newer backup replaced the item: from the second smallest time of the item and all newer
@@ -254,37 +266,43 @@ def _ages(newest_first: Sequence[Item], policy: Policy, now: float) -> tuple[dic
             smallest = sorted([*smallest, max(item.times)])[:2]
         ages[item.id] = reference - max(smallest[-1], *item.times)
         before = item.content
-    stale = f"nothing new was verified since {utc_text(reference)} (by the slowest clock involved)"
+    stale = f"nothing new was verified since {format_utc_time(reference)} (by the slowest clock involved)"
     return ages, stale if now - reference > policy.fresh_within else ""
 
 
-def _expired(item: Item, policy: Policy, newer: int, age: float, frozen: str) -> Iterator[Problem]:
+def _list_expiry_reasons(
+    item: RetentionItem, policy: RetentionPolicy, newer: int, age: float, frozen: str
+) -> Iterator[DocumentProblem]:
     """Yield why an item has expired, if ``newer`` verified copies exist."""
     if policy.max_copies and newer >= policy.max_copies and (not policy.keep_within or age >= policy.keep_within):
-        yield Problem("COUNT", f"the {policy.max_copies} verified copies to keep are newer")
+        yield DocumentProblem("COUNT", f"the {policy.max_copies} verified copies to keep are newer")
     if frozen or newer < policy.keep:
         return
     if policy.max_age and age > policy.max_age:
-        yield Problem("AGE", f"more than {policy.max_age:.0f} s older than the newest verified copy")
+        yield DocumentProblem("AGE", f"more than {policy.max_age:.0f} s older than the newest verified copy")
     if item.verdict == "failed" and age > policy.failed_grace:
-        yield Problem("FAILED", f"it failed verification, {policy.keep} or more verified copies are newer")
+        yield DocumentProblem("FAILED", f"it failed verification, {policy.keep} or more verified copies are newer")
 
 
-def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Problem]:
+def _list_reasons_to_stay(
+    item: RetentionItem, policy: RetentionPolicy, newer: int, frozen: str
+) -> list[DocumentProblem]:
     """Return why an item has not expired."""
     if item.copy_of:
-        return [Problem("COPY", f"identical to {item.copy_of}: they count as one")]
+        return [DocumentProblem("COPY", f"identical to {item.copy_of}: they count as one")]
     if item.part_of and not item.suspect:
-        return [Problem("COPY", f"a fragment of {item.part_of}: it does not count")]
+        return [DocumentProblem("COPY", f"a fragment of {item.part_of}: it does not count")]
     if item.suspect:
-        return [Problem("SUSPECT", "it does not count until it is cleared")]
-    reasons = [Problem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
+        return [DocumentProblem("SUSPECT", "it does not count until it is cleared")]
+    reasons = [DocumentProblem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
     if newer < policy.keep:
-        reasons.append(Problem("FEW_VERIFIED", f"only {newer} verified copies are newer, {policy.keep} are required"))
-    return reasons or [Problem("WANTED", "no retention rule applies to it")]
+        reasons.append(
+            DocumentProblem("FEW_VERIFIED", f"only {newer} verified copies are newer, {policy.keep} are required")
+        )
+    return reasons or [DocumentProblem("WANTED", "no retention rule applies to it")]
 
 
-def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
+def _choose_to_free_space(spare: Sequence[RetentionItem], wanted: DiskSpace) -> list[RetentionItem]:
     """Choose items that free the wanted space: failed copies, duplicates, suspect ones, fragments, then the oldest."""
     chosen = []
     for item in sorted(
@@ -292,17 +310,17 @@ def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
     ):
         if (wanted.bytes > 0 and item.size.bytes) or (wanted.files > 0 and item.size.files):
             chosen.append(item)
-            wanted = Room(wanted.bytes - item.size.bytes, wanted.files - item.size.files)
+            wanted = DiskSpace(wanted.bytes - item.size.bytes, wanted.files - item.size.files)
     for item in chosen[::-1]:
         # A small backup stays if the larger ones that were chosen after it are enough.
-        without = Room(wanted.bytes + item.size.bytes, wanted.files + item.size.files)
+        without = DiskSpace(wanted.bytes + item.size.bytes, wanted.files + item.size.files)
         if item.verdict != "failed" and max(without) <= 0:
             chosen.remove(item)
             wanted = without
     return chosen
 
 
-def _still_needed(wanted: Room, items: Iterable[Item]) -> Room:
+def _compute_missing_space(wanted: DiskSpace, items: Iterable[RetentionItem]) -> DiskSpace:
     """Return the space that is still needed after ``items`` are deleted."""
-    freed = total(item.size for item in items)
-    return Room(max(0, wanted.bytes - freed.bytes), max(0, wanted.files - freed.files))
+    freed = sum_disk_space(item.size for item in items)
+    return DiskSpace(max(0, wanted.bytes - freed.bytes), max(0, wanted.files - freed.files))

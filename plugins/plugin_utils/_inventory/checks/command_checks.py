@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.output.tables import grouped
-from ....module_utils._base.process.site_commands import PLACEHOLDER, argv_reasons, shown_program
+from ....module_utils._base.output.tables import group_by_key
+from ....module_utils._base.process.site_commands import PLACEHOLDER, check_argv_characters, redact_program
 from ....module_utils._base.reasons import Reason
 from ....module_utils._base.settings import site_task_files, variables
 from ....module_utils._lifecycle import restore_rules
@@ -21,55 +21,57 @@ FOR_ONE_HOST = ("dsm_isolate_argv", "dsm_unisolate_argv", "dsm_open_service_step
 _COMMANDS = [variable for variable in variables.VARIABLES if variable.runs_on]
 
 
-def programs(given: Given, where: str) -> list[str]:
+def list_needed_programs(given: Given, where: str) -> list[str]:
     """Return the programs that commands start on ``production``, the ``dr`` node, or the ``controller``."""
     found = [
-        shown_program(argv[0])
+        redact_program(argv[0])
         for command in _COMMANDS
         if command.runs_on == where
-        for argv in _argvs(command, given.get(command.name))
+        for argv in _list_argvs(command, given.get(command.name))
     ]
     return list(dict.fromkeys(found))
 
 
-def unset(given: Given, names: t.Container[str], articles: str = variables.ARTICLES) -> list[Reason]:
+def check_required_variables(given: Given, names: t.Container[str], articles: str = variables.ARTICLES) -> list[Reason]:
     """Return which of these variables a later step would miss. Without the hard ones there is no recovery at all."""
     return [
         Reason(
             "REHEARSAL_NOT_ALLOWED" if name == "dsm_rehearsal_allowed" else "TEMPLATE_MISSING",
             f"{name} is not set, which {purpose} needs",
-            f"set it to {variables.wanted(name, articles)}",
+            f"set it to {variables.describe_variable(name, articles)}",
             hard=purpose == "a DR node" or name == "dsm_restore_steps",
         )
         for purpose, needed in variables.NEEDED.items()
-        for name in _as_chosen(needed, given)
+        for name in _list_needed_variables(needed, given)
         if name in names and not given.get(name)
     ]
 
 
-def _as_chosen(needed: t.Sequence[str], given: Given) -> t.Iterator[str]:
+def _list_needed_variables(needed: t.Sequence[str], given: Given) -> t.Iterator[str]:
     """Yield needed variables. People who have one of the commands that isolate a node need these instead."""
     commands = (site_task_files.ISOLATE_ARGV, site_task_files.UNISOLATE_ARGV)
     for name in needed:
         if name == site_task_files.ISOLATION and any(map(given.get, commands)):
-            yield from (command for command in commands if not site_task_files.is_unnecessary(command, given))
+            yield from (command for command in commands if not site_task_files.is_replaced_by_isolation(command, given))
         else:
             yield name
 
 
-def problems(
+def check_site_commands(
     given: Given, looked: t.Iterable[t.Mapping[str, t.Any]], articles: str = variables.ARTICLES
 ) -> list[Reason]:
     """Return missing commands, and commands that cannot run.
 
     :param looked: for each search of a program the ``program``, the ``host`` (empty: the controller) and the ``rc``
     """
-    reasons = unset(given, [site_task_files.ISOLATION, *(command.name for command in _COMMANDS)], articles)
+    reasons = check_required_variables(
+        given, [site_task_files.ISOLATION, *(command.name for command in _COMMANDS)], articles
+    )
     missing = [(search["program"], search["host"]) for search in looked if search.get("rc") not in (0, None)]
     for command in _COMMANDS:
-        argvs = _argvs(command, given.get(command.name))
-        started = {shown_program(argv[0]) for argv in argvs}
-        absent = grouped((program, host or "the controller") for program, host in missing if program in started)
+        argvs = _list_argvs(command, given.get(command.name))
+        started = {redact_program(argv[0]) for argv in argvs}
+        absent = group_by_key((program, host or "the controller") for program, host in missing if program in started)
         reasons += [
             Reason(
                 "BINARY_MISSING",
@@ -87,32 +89,32 @@ def problems(
             )
             for name in sorted(unknown - set(command.placeholders))
         ]
-        spoiled = dict.fromkeys(reason for argv in argvs for reason in argv_reasons(argv))
+        spoiled = dict.fromkeys(reason for argv in argvs for reason in check_argv_characters(argv))
         if argvs:
             reasons += [
                 Reason(found.code, f"{command.name}: {found.message}", found.remedy)
-                for found in [*spoiled, *_step_reasons(command, given.get(command.name))]
+                for found in [*spoiled, *_check_steps(command, given.get(command.name))]
             ]
     return reasons
 
 
-def _step_reasons(variable: variables.Variable, value: t.Any) -> list[Reason]:
+def _check_steps(variable: variables.Variable, value: t.Any) -> list[Reason]:
     """Find problems of the steps in a variable."""
     if variable.type != variables.STEPS:
         return []
-    steps = [{**step, "argv": argv} for step in _steps(value) for argv in _argvs(variable, [step])]
+    steps = [{**step, "argv": argv} for step in _list_steps(value) for argv in _list_argvs(variable, [step])]
     reasons = []
     if not all(step.get("name") for step in steps):
         reasons.append(Reason("STEPS_INVALID", "a step has no name", "write name: what the step does"))
-    return reasons + (restore_rules.step_reasons(steps) if variable.name == "dsm_restore_steps" else [])
+    return reasons + (restore_rules.check_restore_steps(steps) if variable.name == "dsm_restore_steps" else [])
 
 
-def _steps(value: t.Any) -> list[t.Mapping[str, t.Any]]:
+def _list_steps(value: t.Any) -> list[t.Mapping[str, t.Any]]:
     return [step for step in value if isinstance(step, t.Mapping)] if isinstance(value, list) else []
 
 
-def _argvs(variable: variables.Variable, value: t.Any) -> list[list[str]]:
+def _list_argvs(variable: variables.Variable, value: t.Any) -> list[list[str]]:
     """Return the commands in a variable. A string is a command without arguments."""
-    commands = [value] if variable.type == variables.COMMAND else [step.get("argv") for step in _steps(value)]
+    commands = [value] if variable.type == variables.COMMAND else [step.get("argv") for step in _list_steps(value)]
     found = [[command] if isinstance(command, str) else command for command in commands]
     return [[str(word) for word in argv] for argv in found if isinstance(argv, list) and argv and argv[0]]

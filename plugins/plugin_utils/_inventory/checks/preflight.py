@@ -2,22 +2,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a run needs before its first step, such as a confirmation, and warnings about the site. Pure."""
+"""Checks what a run needs before its first step, such as a confirmation, and warns about the site. Pure."""
 
 from __future__ import annotations
 
 import shlex
 import typing as t
 
-from ....module_utils._base.names import items
-from ....module_utils._base.output.rerun_offers import adding
+from ....module_utils._base.names import parse_item_list
+from ....module_utils._base.output.rerun_offers import build_offer
 from ....module_utils._base.reasons import Reason
 from ....module_utils._cluster.parsers.versions import is_older
 from ....module_utils._plan.facts.replica_count import ENOUGH
 from ....module_utils._plan.observe.host_reports import Result
 
 
-def checked(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
+def check_preconditions(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
     """Return all ``reasons`` to refuse, those of the calling role last, and the ``warnings``.
 
     :param options: those of role ``preflight``
@@ -25,13 +25,17 @@ def checked(options: Result, host: str, python: Result, config: Result) -> dict[
     :param config: result of module ``stat`` for ``config.yaml``
     """
     given = {name[len("preflight_") :]: value for name, value in options.items()}
-    found = (*_software(given, python), *_target(given, host), *_cluster(given, config.get("stat") or {}))
+    found = (
+        *_check_software(given, python),
+        *_check_target_host(given, host),
+        *_check_dsm_setup(given, config.get("stat") or {}),
+    )
     others = [*(check for check in given["checks"] if check["refuse"]), *given["reasons"]]
-    warnings = [f"Warning: {warning}." for warning in _warnings(given, host)]
+    warnings = [f"Warning: {warning}." for warning in _list_site_warnings(given, host)]
     return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
 
 
-def _software(given: Result, python: Result) -> t.Iterator[Reason]:
+def _check_software(given: Result, python: Result) -> t.Iterator[Reason]:
     ansible = given["ansible_version"]
     oldest = given["ansible_minimum"]
     needed = given["python_minimum"]
@@ -55,16 +59,16 @@ def _software(given: Result, python: Result) -> t.Iterator[Reason]:
         yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
 
 
-def _target(given: Result, host: str) -> t.Iterator[Reason]:
+def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:
     name = str(given["host_name"])
     confirm = str(given["confirm"] or "")
-    allowed = items(given["allowed_hosts"])
-    confirming = adding("add", dsm_confirm=name)
+    allowed = parse_item_list(given["allowed_hosts"])
+    confirming = build_offer("add", dsm_confirm=name)
     if given["confirm_required"] and not confirm:
         why = f"this changes {name} irreversibly and was not confirmed"
         yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
     elif given["confirm_required"] and confirm != name:
-        elsewhere = adding("also add", dsm_dr_host=confirm)
+        elsewhere = build_offer("also add", dsm_dr_host=confirm)
         why = f"the confirmation names {confirm}, but this host is {name}"
         remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
         yield Reason("CONFIRM_OTHER_HOST", why, remedy, offers=(confirming, elsewhere))
@@ -74,7 +78,7 @@ def _target(given: Result, host: str) -> t.Iterator[Reason]:
         yield Reason("HOST_NOT_DECLARED", why, remedy)
 
 
-def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
+def _check_dsm_setup(given: Result, config: Result) -> t.Iterator[Reason]:
     version = given["dsm_version"]
     oldest = given["dsm_minimum"]
     path = given["config_path"]
@@ -95,7 +99,7 @@ def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
         yield Reason("TEMPLATE_MISSING", f"not set: {', '.join(missing)}", f"read {articles}")
 
 
-def _warnings(given: Result, host: str) -> t.Iterator[str]:
+def _list_site_warnings(given: Result, host: str) -> t.Iterator[str]:
     nodes = given["production_nodes"]
     datacenters = {node["datacenter"] for node in nodes if node.get("datacenter")}
     for who, datacenter in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):

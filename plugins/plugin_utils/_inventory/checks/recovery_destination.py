@@ -15,11 +15,18 @@ from ....module_utils._base import names
 from ....module_utils._base.reasons import Reason, Reasons
 from ....module_utils._lifecycle import backup_config_rules
 from ....module_utils._ship.buckets import bucket_settings
-from ....module_utils._ship.recovery_places import AUDIT_BACKUP, BACKUP, SOURCES, Known, scp_of, sources
-from ....module_utils._ship.ship_plan import place_of
+from ....module_utils._ship.recovery_places import (
+    AUDIT_BACKUP,
+    BACKUP,
+    SOURCES,
+    Known,
+    list_recovery_sources,
+    read_scp_destination,
+)
+from ....module_utils._ship.ship_plan import read_source_location
 from ..._settings import value_checks
 
-#: The variables that :func:`refused_settings` and :func:`destination_problems` read
+#: The variables that :func:`check_recovery_backup_settings` and :func:`check_recovery_destination` read
 VARIABLES = (BACKUP, AUDIT_BACKUP, SOURCES, "dsm_backup", "dsm_backup_exclude")
 _COMPLETE = (
     f"complete {BACKUP} in the inventory, with schedule, destination and password: a restored cluster inherits none "
@@ -31,7 +38,7 @@ _OWN_PLACE = (
 )
 
 
-class Machine(t.NamedTuple):
+class DestinationHost(t.NamedTuple):
     """A host that backups can be delivered to."""
 
     #: its name in the inventory, and its other names and addresses
@@ -40,31 +47,31 @@ class Machine(t.NamedTuple):
     is_away: bool = False
 
     def is_called(self, server: str) -> bool:
-        return any(names.alike(server, name) for name in self.called)
+        return any(names.may_be_same_node(server, name) for name in self.called)
 
     def may_be(self, server: str) -> bool:
         """Whether a server may be this host. Nothing tells if one is only known by name, and the other by address."""
-        is_comparable = bool(names.address(server)) and any(map(names.address, self.called))
+        is_comparable = bool(names.parse_address(server)) and any(map(names.parse_address, self.called))
         return self.is_called(server) or not is_comparable
 
 
-class Places(t.NamedTuple):
+class DeliveryPlaces(t.NamedTuple):
     """Where production delivers, and the hosts that are known."""
 
     production: t.Sequence[Known] = ()  # its sources
-    store: Machine = Machine()
-    delivery_hosts: t.Sequence[Machine] = ()
+    store: DestinationHost = DestinationHost()
+    delivery_hosts: t.Sequence[DestinationHost] = ()
 
-    def machine(self, server: str) -> Machine:
+    def machine(self, server: str) -> DestinationHost:
         """Return the host with a name or an address."""
         known = (machine for machine in (self.store, *self.delivery_hosts) if machine.is_called(server))
-        return next(known, Machine((server,)))
+        return next(known, DestinationHost((server,)))
 
 
 # -- what a failover would refuse --------------------------------------------------------------------------------------
 
 
-def refused_settings(given: Known, production: t.Iterable[Known] = ()) -> list[Reason]:
+def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] = ()) -> list[Reason]:
     """Return why the backups of a restored cluster could not be enabled. Soft reasons only have to be accepted.
 
     :param given: the variables of the DR node
@@ -72,50 +79,61 @@ def refused_settings(given: Known, production: t.Iterable[Known] = ()) -> list[R
     """
     name = BACKUP if given.get(BACKUP) else "dsm_backup"
     reasons = [
-        *(reason for variable in (name, AUDIT_BACKUP) for reason in _misspelled(variable, given.get(variable))),
-        *value_checks.wrong(SOURCES, given.get(SOURCES)),
-        *_bucket_mistakes(sources(given)),
+        *(
+            reason
+            for variable in (name, AUDIT_BACKUP)
+            for reason in _check_keys_and_types(variable, given.get(variable))
+        ),
+        *value_checks.check_variable_value(SOURCES, given.get(SOURCES)),
+        *_check_buckets(list_recovery_sources(given)),
     ]
     if reasons:
         return reasons
-    blocks = {"backup": _block(given.get(name)), "auditBackup": _block(given.get(AUDIT_BACKUP))}
+    blocks = {
+        "backup": _build_config_section(given.get(name)),
+        "auditBackup": _build_config_section(given.get(AUDIT_BACKUP)),
+    }
     subject = BACKUP if name == BACKUP else f"{BACKUP} is not set, and its default dsm_backup"
     if not given.get(name):
         return Reasons.of("TEMPLATE_MISSING", f"{BACKUP} is missing", _COMPLETE)
     if not _has_destination(given[name]):
         return Reasons.of("BACKUP_NOT_CONFIGURED", f"{subject} names no destination", _COMPLETE)
-    reasons = backup_config_rules.lint(blocks)
-    if not backup_config_rules.told_apart(given.get("dsm_backup_exclude"), production):
-        reasons += backup_config_rules.mixed_reasons(blocks)
-    return [_about_the_variable(reason, subject) for reason in reasons]
+    reasons = backup_config_rules.check_backup_blocks(blocks)
+    if not backup_config_rules.list_codes_to_accept(given.get("dsm_backup_exclude"), production):
+        reasons += backup_config_rules.check_audit_directory(blocks)
+    return [_reword_for_inventory(reason, subject) for reason in reasons]
 
 
-def needed(given: Known) -> list[str]:
+def list_needed_backup_variables(given: Known) -> list[str]:
     """Return the backup sections that a restored cluster gets. ``given``: the variables that can be read."""
     return [BACKUP, AUDIT_BACKUP] if given.get(BACKUP) else [BACKUP, AUDIT_BACKUP, "dsm_backup"]
 
 
-def directories_on_the_store(given: Known) -> list[str]:
+def list_directories_on_store(given: Known) -> list[str]:
     """Return the directories in which the store would look for the backups of a restored cluster on its own disk."""
-    paths = [str(source["path"]) for source in sources(given) if not source.get("address") and not source.get("bucket")]
+    paths = [
+        str(source["path"])
+        for source in list_recovery_sources(given)
+        if not source.get("address") and not source.get("bucket")
+    ]
     directories = [posixpath.dirname(path) for path in paths]
     return [directory for directory in directories if directory.startswith("/") and not _has_wildcard(directory)]
 
 
-def _misspelled(name: str, value: t.Any) -> list[Reason]:
+def _check_keys_and_types(name: str, value: t.Any) -> list[Reason]:
     """Return the wrong keys and types of a backup section. Its schedule is checked with the rest."""
-    return [reason for reason in value_checks.wrong(name, value) if not reason.code.startswith("CRON_")]
+    return [reason for reason in value_checks.check_variable_value(name, value) if not reason.code.startswith("CRON_")]
 
 
-def _bucket_mistakes(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
+def _check_buckets(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
     for bucket in (source["bucket"] for source in recovery if isinstance(source.get("bucket"), t.Mapping)):
-        if wrong := "; ".join(bucket_settings.mistakes(bucket)):
+        if wrong := "; ".join(bucket_settings.check_bucket_settings(bucket)):
             yield Reason("BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "write it as in docs/buckets.md")
 
 
-def _block(option: t.Any) -> dict[str, t.Any] | None:
+def _build_config_section(option: t.Any) -> dict[str, t.Any] | None:
     """Return the section that an option makes in the ``config.yaml`` of a restored cluster, which has none."""
-    return backup_config_rules.desired(None, {"state": "present", **option}) if option else None
+    return backup_config_rules.build_desired_block(None, {"state": "present", **option}) if option else None
 
 
 def _has_destination(option: t.Any) -> bool:
@@ -125,7 +143,7 @@ def _has_destination(option: t.Any) -> bool:
     return any(option.get(key) for key in ("scp", "settings", "secret_settings"))
 
 
-def _about_the_variable(reason: Reason, subject: str) -> Reason:
+def _reword_for_inventory(reason: Reason, subject: str) -> Reason:
     """Return a reason against a section of ``config.yaml`` in the words of the inventory."""
     if reason.code == "SCP_INCOMPLETE":
         section, _lacks, keys = reason.message.partition(".scp lacks ")
@@ -139,12 +157,12 @@ def _about_the_variable(reason: Reason, subject: str) -> Reason:
 # -- what puts the backups at risk -------------------------------------------------------------------------------------
 
 
-def destination_problems(given: Known, places: Places) -> list[Reason]:
+def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Reason]:
     """Return why the backups of a restored cluster may be lost, or mixed up. None of this stops a failover."""
-    recovery = sources(given)
-    destination = scp_of(given.get(BACKUP) or given.get("dsm_backup"))
+    recovery = list_recovery_sources(given)
+    destination = read_scp_destination(given.get(BACKUP) or given.get("dsm_backup"))
     reasons = Reasons()
-    if why := _why_shared(given, recovery, places):
+    if why := _describe_shared_destination(given, recovery, places):
         reasons.add("DIRECTORY_REUSED", f"a restored cluster has no place of its own for backups: {why}", _OWN_PLACE)
     elif destination and _is_lost_with_production(destination, given, places):
         server = destination["server_ip"]
@@ -159,9 +177,9 @@ def destination_problems(given: Known, places: Places) -> list[Reason]:
     return [replace(reason, hard=False) for reason in reasons]
 
 
-def notes_on_second_store(given: Known, store: Machine) -> list[str]:
+def list_second_store_notes(given: Known, store: DestinationHost) -> list[str]:
     """Return what people should know who recover from the second store: backups may still go to the first one."""
-    server = scp_of(given.get(BACKUP) or given.get("dsm_backup")).get("server_ip")
+    server = read_scp_destination(given.get(BACKUP) or given.get("dsm_backup")).get("server_ip")
     if not server or store.is_called(server):
         return []
     note = (
@@ -171,22 +189,22 @@ def notes_on_second_store(given: Known, store: Machine) -> list[str]:
     return [note]
 
 
-def _why_shared(given: Known, recovery: t.Iterable[Known], places: Places) -> str:
+def _describe_shared_destination(given: Known, recovery: t.Iterable[Known], places: DeliveryPlaces) -> str:
     """Return how it shows that both clusters would deliver to one place, or an empty text."""
     own, production = given.get(BACKUP), given.get("dsm_backup")
     if not own:
         return f"{BACKUP} is not set, so it would deliver where production does"
-    scp = scp_of(own)
+    scp = read_scp_destination(own)
     is_read_as_production = bool(scp) and any(_covers(source, scp, places) for source in places.production)
-    if is_read_as_production or _same_destination(own, production, places):
+    if is_read_as_production or _is_same_destination(own, production, places):
         return f"{BACKUP} has the destination of production"
-    used = {place_of(source) for source in places.production}
-    shared = [str(source["path"]) for source in recovery if place_of(source) in used]
+    used = {read_source_location(source) for source in places.production}
+    shared = [str(source["path"]) for source in recovery if read_source_location(source) in used]
     return f"{SOURCES} has the source of production, {', '.join(shared)}" if shared else ""
 
 
-def _same_destination(first: t.Any, second: t.Any, places: Places) -> bool:
-    one, other = scp_of(first), scp_of(second)
+def _is_same_destination(first: t.Any, second: t.Any, places: DeliveryPlaces) -> bool:
+    one, other = read_scp_destination(first), read_scp_destination(second)
     if one and other:
         is_same_server = places.machine(one["server_ip"]).is_called(other["server_ip"])
         # A relative path begins in the home directory of the user.
@@ -197,32 +215,32 @@ def _same_destination(first: t.Any, second: t.Any, places: Places) -> bool:
     return bool(first.get("settings")) and first["settings"] == second.get("settings")
 
 
-def _is_lost_with_production(destination: Known, given: Known, places: Places) -> bool:
+def _is_lost_with_production(destination: Known, given: Known, places: DeliveryPlaces) -> bool:
     """Whether a destination is on the host that production delivers to, and nothing says that it is elsewhere."""
     machine = places.machine(destination["server_ip"])
     pulled_from = [str(source["address"]) for source in places.production if source.get("address")]
     if machine is places.store or machine.is_away or not pulled_from:
         return False
-    delivered_to = scp_of(given.get("dsm_backup")).get("server_ip", "")
+    delivered_to = read_scp_destination(given.get("dsm_backup")).get("server_ip", "")
     return any(machine.is_called(server) for server in (*pulled_from, delivered_to))
 
 
-def _is_covered(backup: t.Any, recovery: t.Sequence[Known], places: Places) -> bool:
+def _is_covered(backup: t.Any, recovery: t.Sequence[Known], places: DeliveryPlaces) -> bool:
     """Whether a source finds what is delivered to a destination. Which bucket one names is the vendor's secret."""
-    if scp := scp_of(backup):
+    if scp := read_scp_destination(backup):
         return any(_covers(source, scp, places) for source in recovery)
     goes_to_a_bucket = isinstance(backup, t.Mapping) and _has_destination(backup) and not backup.get("scp")
     return not goes_to_a_bucket or any(source.get("bucket") for source in recovery)
 
 
-def _covers(source: Known, scp: Known, places: Places) -> bool:
+def _covers(source: Known, scp: Known, places: DeliveryPlaces) -> bool:
     """Whether a source takes the entries of the directory that DSM delivers to as backups."""
-    if source.get("bucket") or not _is_on(source, scp["server_ip"], places):
+    if source.get("bucket") or not _may_be_on_server(source, scp["server_ip"], places):
         return False
-    return any(_names_backups(below) for below in _below(scp["path"], str(source.get("path"))))
+    return any(_names_backups(below) for below in _list_pattern_remainders(scp["path"], str(source.get("path"))))
 
 
-def _is_on(source: Known, server: str, places: Places) -> bool:
+def _may_be_on_server(source: Known, server: str, places: DeliveryPlaces) -> bool:
     """Whether a source may be on a server."""
     machine = places.machine(str(source["address"])) if source.get("address") else places.store
     other = places.machine(server)
@@ -230,7 +248,7 @@ def _is_on(source: Known, server: str, places: Places) -> bool:
     return machine.may_be(server) and not is_another_known_host
 
 
-def _below(directory: str, pattern: str) -> t.Iterator[list[str]]:
+def _list_pattern_remainders(directory: str, pattern: str) -> t.Iterator[list[str]]:
     """Yield the parts of a pattern that follow a directory.
 
     The pattern may begin further up, because the path of DSM may begin in a home directory or in a chroot.
@@ -253,16 +271,16 @@ def _has_wildcard(text: str) -> bool:
     return any(character in text for character in "*?[")
 
 
-def whole_directories(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Reason]:
+def check_source_patterns(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Reason]:
     """Find sources that match the very directory that DSM delivers to, so that all backups in it would count as one."""
-    scp = scp_of(backup)
+    scp = read_scp_destination(backup)
     reasons = Reasons()
     for source in its_sources:
         path = str(source.get("path") or "")
         if source.get("bucket"):
             is_whole = path.endswith("/") and not _has_wildcard(path)
         else:
-            is_whole = bool(scp) and [] in _below(scp["path"], path)
+            is_whole = bool(scp) and [] in _list_pattern_remainders(scp["path"], path)
         if is_whole:
             message = f"the source {path} names a directory, so everything in it would count as one backup"
             reasons.add("BAD_SOURCE", message, "end its path with /*, so that each backup is a match", hard=False)

@@ -11,22 +11,22 @@ from dataclasses import replace
 
 from ....module_utils._api import canary_app
 from ....module_utils._base import names
-from ....module_utils._base.output.playbook_commands import command, prepare
-from ....module_utils._base.output.tables import grouped
+from ....module_utils._base.output.playbook_commands import format_command, format_prepare_command
+from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.reasons import Reason, Reasons
 from ....module_utils._base.settings import site_task_files, unreadable_variables
 from ....module_utils._cluster import topology
 from ....module_utils._cluster.event_log import EventLog
 from ....module_utils._cluster.parsers import versions
-from ....module_utils._plan.facts.backup_choice import best, passed_over
+from ....module_utils._plan.facts.backup_choice import choose_best_backup, list_skipped_backups
 from ....module_utils._plan.observe import observed_appliance
-from ....module_utils._plan.observe.host_reports import Endpoint, NodeReport
-from ....module_utils._plan.observe.node_identities import Host, Identities
+from ....module_utils._plan.observe.host_reports import NodeReport, ReportedEndpoint
+from ....module_utils._plan.observe.node_identities import InventoryHost, NodeIdentities
 from ....module_utils._plan.site import Node, Site
-from ....module_utils._report.formatting import count
+from ....module_utils._report.formatting import format_count
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
-from ....module_utils._ship.ship_plan import place_of
+from ....module_utils._ship.ship_plan import read_source_location
 from ..._output import summary
 from ..._settings import derived_variables, value_checks
 from .. import connection_variables
@@ -37,53 +37,55 @@ Known = t.Mapping[str, t.Any]
 _FINDINGS = {"COPIES_UNKNOWN": "COPIES_NOT_SHOWN", "RING_UNKNOWN": "RING_NOT_SHOWN"}
 
 
-def variable_problems(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Reason]:
+def check_variables(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Reason]:
     """Return unknown names, values of the wrong type, and templates that fail.
 
     :param hosts: for each host its variables whose names begin like those of this collection
     :param broken: for each host the variables that could not be read, and the reason
     """
-    found = grouped((reason, host) for host in hosts for reason in _of_variables(hosts[host], broken.get(host, {})))
+    found = group_by_key(
+        (reason, host) for host in hosts for reason in _check_host_variables(hosts[host], broken.get(host, {}))
+    )
     return [
         reason if len(on) == len(hosts) else replace(reason, message=f"{reason.message} ({', '.join(on)})")
         for reason, on in found.items()
     ]
 
 
-def _of_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Yield the problems in the variables of one host."""
     for name, value in known.items():
-        yield from value_checks.unknown(name) or value_checks.wrong(name, value)
+        yield from value_checks.check_variable_name(name) or value_checks.check_variable_value(name, value)
     files = [name for name in known if name.endswith(("_metrics", "_output")) and isinstance(known[name], str)]
-    for path, several in grouped((known[name].strip(), name) for name in files).items():
+    for path, several in group_by_key((known[name].strip(), name) for name in files).items():
         if path and len(several) > 1:
             message = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
             yield Reason("FILE_SHARED", message, "give each of them a file of its own")
     for name, why in broken.items():
-        yield unreadable_variables.reason(name, why)
+        yield unreadable_variables.build_unreadable_reason(name, why)
 
 
-def standby_problems(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
+def check_spare_count(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
     """Check that there are enough nodes for a restored cluster, which needs three."""
     number = len({*dr_nodes, *spares})
     if number >= 3:
         return []
     return Reasons.of(
         "TOO_FEW_SPARES",
-        f"dsm_dr_nodes and dsm_spare_nodes have {count(number, 'node')} together, but a restored cluster "
+        f"dsm_dr_nodes and dsm_spare_nodes have {format_count(number, 'node')} together, but a restored cluster "
         "needs three to survive the loss of one",
-        f"add {count(3 - number, 'empty node')} with the same DSM release to dsm_spare_nodes",
+        f"add {format_count(3 - number, 'empty node')} with the same DSM release to dsm_spare_nodes",
         hard=False,
     )
 
 
-def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
+def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
     """Find hosts with the same address, serial number or node name. A command for one of them may reach the other.
 
     :param identities: the other names, addresses and serial numbers of each host
     """
-    spelled = {host: names.spellings(filter(None, (host, *others))) for host, others in identities.items()}
-    found = grouped((spelling, host) for host in spelled for spelling in spelled[host])
+    spelled = {host: names.normalise_names(filter(None, (host, *others))) for host, others in identities.items()}
+    found = group_by_key((spelling, host) for host in spelled for spelling in spelled[host])
     return [
         Reason(
             "HOSTS_ALIKE",
@@ -95,16 +97,16 @@ def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
     ]
 
 
-def unreachable(host: str, result: Known) -> Reason:
+def explain_unreachable_host(host: str, result: Known) -> Reason:
     """Return why no command runs on a host."""
     if connection_variables.needs_terminal(result):
         why = "sudo wants a terminal (requiretty), which pipelining does not give it"
         return Reason("HOST_UNREACHABLE", f"{host}: {why}", "set ansible_pipelining: false for each of these hosts")
-    why = summary.reason(_said(result))
-    return Reason("HOST_UNREACHABLE", f"{host}: {why}", summary.access(why, ["all"]))
+    why = summary.describe_ssh_failure(_read_error_line(result))
+    return Reason("HOST_UNREACHABLE", f"{host}: {why}", summary.describe_access_remedy(why, ["all"]))
 
 
-def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Reason]:
+def check_host_results(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Reason]:
     """Return the problems that the results of a host show.
 
     :param seen: results ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority`` (``stat``)
@@ -112,7 +114,7 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
     """
     user = seen.get("user") or {}
     if "rc" not in user or user["rc"] != 0:
-        return [unreachable(host, user)]
+        return [explain_unreachable_host(host, user)]
     if str(user.get("stdout")).strip() != "0":
         return [Reason("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
     reasons = Reasons()
@@ -120,13 +122,13 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
     config = seen.get("config") or {}
     authority = seen.get("authority") or {}
     if cluster.get("error_code"):
-        reasons.add(str(cluster["error_code"]), f"{host}: {_said(cluster)}", str(cluster.get("remedy")))
+        reasons.add(str(cluster["error_code"]), f"{host}: {_read_error_line(cluster)}", str(cluster.get("remedy")))
     has_its_own_config = bool((cluster.get("create_config") or {}).get("is_own"))
     if needs_config and not has_its_own_config and "stat" in config and not config["stat"]["exists"]:
         reasons.add(
             "CONFIG_MISSING",
             f"{host}: {config_path} is missing, which rehearse and fail_over need",
-            f"copy it from production with {prepare(host)}",
+            f"copy it from production with {format_prepare_command(host)}",
             hard=False,
         )
     if "stat" in authority and not authority["stat"]["exists"]:
@@ -135,10 +137,10 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
             f"{host}: the file that dsm_node_api_ca names is missing",
             "copy it there, or remove dsm_node_api_ca: then the nodes get the contents of dsm_api_ca",
         )
-    return reasons + _membership_problems(host, cluster)
+    return reasons + _check_membership(host, cluster)
 
 
-def _membership_problems(host: str, cluster: Known) -> list[Reason]:
+def _check_membership(host: str, cluster: Known) -> list[Reason]:
     """Return why the cluster of a host or its API cannot be read. ``cluster``: the result of ``cluster_info``."""
     reasons = Reasons()
     if cluster.get("membership") == "unknown":
@@ -164,8 +166,11 @@ def _membership_problems(host: str, cluster: Known) -> list[Reason]:
     return reasons
 
 
-def create_problems(
-    nodes: t.Sequence[Host], dr_nodes: t.Container[str], reports: t.Mapping[str, Known], service: t.Sequence[Endpoint]
+def check_create_configs(
+    nodes: t.Sequence[InventoryHost],
+    dr_nodes: t.Container[str],
+    reports: t.Mapping[str, Known],
+    service: t.Sequence[ReportedEndpoint],
 ) -> list[Reason]:
     """Return what a plan would refuse in the file from which a DR node creates its cluster.
 
@@ -173,9 +178,9 @@ def create_problems(
     :param service: where the service name leads
     """
     answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
-    known = Identities(nodes, answers, EventLog(None))
+    known = NodeIdentities(nodes, answers, EventLog(None))
     answering = [node for node in nodes if node.name in answers]
-    configs = {node.name: observed_appliance.configs(node, answers, service, known) for node in answering}
+    configs = {node.name: observed_appliance.read_node_configs(node, answers, service, known) for node in answering}
     members = [host for host in configs if host not in dr_nodes and answers[host]["membership"] == "member"]
     source = next((host for host in members if configs[host].of_node), "")
     found: list[Reason] = []
@@ -188,14 +193,14 @@ def create_problems(
             objection = own.objection(configs[source].of_node, f"the config.yaml of {source}")
             reasons = [objection] if objection else []
         else:
-            reasons = list(observed_appliance.config_problems(node, answers, service, known))
+            reasons = list(observed_appliance.check_creation_config(node, answers, service, known))
         found += [replace(reason, message=f"{node.name}: {reason.message}") for reason in reasons]
     return found
 
 
-def release_problems(host: str, version: str, production: str) -> list[Reason]:
+def check_dsm_release(host: str, version: str, production: str) -> list[Reason]:
     """Check that a DR or spare node runs the DSM release of production."""
-    if not versions.differ(version, production):
+    if not versions.releases_differ(version, production):
         return []
     return Reasons.of(
         "VERSION",
@@ -205,19 +210,19 @@ def release_problems(host: str, version: str, production: str) -> list[Reason]:
     )
 
 
-def backup_problems(node: Node, site: Site) -> list[Reason]:
+def check_backup_decryptable(node: Node, site: Site) -> list[Reason]:
     """Check that a prepared DR node can still open a backup with its current hardware and DSM release."""
-    newest = next(passed_over(site, node, 0), None)
-    if best(site, node) or not newest:
+    newest = next(list_skipped_backups(site, node, 0), None)
+    if choose_best_backup(site, node) or not newest:
         return []
     return Reasons.of(
         newest.code,
         f"{node.name}: it can no longer decrypt any backup; the newest is {newest.backup.name}, and {newest.why}",
-        prepare(node.name),
+        format_prepare_command(node.name),
     )
 
 
-def production_problems(shown: t.Iterable[Known]) -> list[Reason]:
+def check_production_cluster(shown: t.Iterable[Known]) -> list[Reason]:
     """Return weak spots of production, as reported by one member, preferably one that knows the database ring.
 
     :param shown: for each node of production what ``cluster_info`` returns as ``cluster``
@@ -232,14 +237,14 @@ def production_problems(shown: t.Iterable[Known]) -> list[Reason]:
         remedy = topology.REMEDIES.get(code, topology.LOOK)
         reasons.append(Reason(_FINDINGS.get(code, code), str(spot["message"]), remedy, hard=False))
     version = str(fullest.get("version") or "")
-    if versions.too_old(version):
+    if versions.is_unsupported_release(version):
         oldest = ".".join(map(str, versions.OLDEST))
         message = f"production runs DSM {version}, and disaster recovery on other nodes needs {oldest} or newer"
         reasons.append(Reason("DSM_TOO_OLD", message, "upgrade DSM first"))
     return reasons
 
 
-def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence[Known]) -> list[Reason]:
+def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.Sequence[Known]) -> list[Reason]:
     """Check that a site without SGX stores and restores its Kubernetes secrets. Without them, no backup opens.
 
     :param modes: ``server_mode`` of each node of production that reported it
@@ -251,7 +256,9 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
         remedy = "encrypt them and set dsm_secrets_bundle (docs/backups.md), then store them"
-        remedy += f": {command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
+        remedy += (
+            f": {format_command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
+        )
         reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
     if steps and "{secrets}" not in str(steps):
         remedy = "use {secrets} in dsm_restore_steps, where the vendor's procedure puts them back"
@@ -259,7 +266,7 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
     return reasons
 
 
-def recovery_directory_problems(store: str, looked: t.Iterable[Known]) -> list[Reason]:
+def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Reason]:
     """Find directories of ``dsm_recovery_sources`` that the store lacks. ``looked``: results of ``stat``."""
     return [
         Reason(
@@ -273,7 +280,7 @@ def recovery_directory_problems(store: str, looked: t.Iterable[Known]) -> list[R
     ]
 
 
-def audit_problems(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
+def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
     """Find sources that would take backups of the audit log for backups of the database.
 
     :param sources: of production and of a recovery
@@ -307,7 +314,7 @@ def audit_problems(sources: t.Sequence[Known], given: Known, configs: t.Iterable
     )
 
 
-def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Reason]:
+def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Reason]:
     """Find buckets with wrong settings or without credentials, and then those that the store cannot read.
 
     :param credentials: ``dsm_bucket_credentials``
@@ -318,34 +325,37 @@ def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.
         if not isinstance(bucket, t.Mapping):
             reasons.add("BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/buckets.md")
             continue
-        name, wrong = bucket_settings.place(bucket), "; ".join(bucket_settings.mistakes(bucket))
+        name, wrong = (
+            bucket_settings.format_bucket_address(bucket),
+            "; ".join(bucket_settings.check_bucket_settings(bucket)),
+        )
         its = credentials.get(bucket.get("name")) if isinstance(credentials, t.Mapping) and not wrong else None
-        lacking = [] if bucket.get("credentials_file") else bucket_settings.lacking(bucket, its)
+        lacking = [] if bucket.get("credentials_file") else bucket_settings.list_missing_credentials(bucket, its)
         if wrong:
             reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "write it as in docs/buckets.md")
         elif lacking:
             remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
             reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)
-    return reasons or [reason for listing in listings for reason in _listing_problems(listing)]
+    return reasons or [reason for listing in listings for reason in _check_bucket_listing(listing)]
 
 
-def _listing_problems(listing: Known) -> t.Iterator[Reason]:
+def _check_bucket_listing(listing: Known) -> t.Iterator[Reason]:
     """Yield why a bucket could not be listed, or why the first shipment would refuse what is in it."""
     if code := listing.get("error_code"):
         # The first shipment installs the packages.
-        yield Reason(code, _said(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
+        yield Reason(code, _read_error_line(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
     elif listing.get("rc"):
-        what = f"the Python of the store has not listed a bucket: {_said(listing)}"
-        yield Reason("NO_RCLONE", what, f"this installs it: {command('ship_backups')}", hard=False)
+        what = f"the Python of the store has not listed a bucket: {_read_error_line(listing)}"
+        yield Reason("NO_RCLONE", what, f"this installs it: {format_command('ship_backups')}", hard=False)
     for note in listing.get("notes") or ():
         code, _colon, text = str(note).partition(": ")
         usual = f"correct it in the bucket, exclude its name with dsm_backup_exclude, or let shipments accept {code}"
         yield Reason(code, text, merged_backups.REMEDY if code == "STRAY_FILE" else usual, hard=False)
 
 
-def empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Reason]:
+def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Reason]:
     """Find sources of production in a bucket whose path matches nothing. Those of a recovery are empty until then."""
-    places = {place_of(source) for source in production}
+    places = {read_source_location(source) for source in production}
     listed = [at_source for listing in listings for at_source in listing.get("at_sources") or ()]
     remedy = "check the path against the keys in the bucket, and whether the backup job of DSM has run"
     return [
@@ -355,7 +365,7 @@ def empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) ->
     ]
 
 
-def container_problems(given: Known) -> list[Reason]:
+def check_execution_environment(given: Known) -> list[Reason]:
     """Find commands and files that would be in an execution environment, which ends with the job.
 
     :param given: the variables of the site
@@ -386,16 +396,18 @@ def container_problems(given: Known) -> list[Reason]:
     )
 
 
-def place_problems(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Reason]:
+def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Reason]:
     """Find hosts in a data centre of production, and data centre names that cannot be used as labels.
 
     :param production: data centres of its nodes, by their labels and by the inventory
     :param standing_by: data centre of each DR node, spare node and store, as far as it is known
     """
     taken = {place.casefold() for place in production if place}
-    found = grouped((place, host) for host, place in standing_by.items() if place.casefold() in taken)
+    found = group_by_key((place, host) for host, place in standing_by.items() if place.casefold() in taken)
     used = {place for place in (*production, *standing_by.values()) if place}
-    return [replace(reason, hard=False) for reason in topology.unusable(used) + topology.spelling(used)] + [
+    return [
+        replace(reason, hard=False) for reason in topology.check_label_syntax(used) + topology.check_label_case(used)
+    ] + [
         Reason(
             "SAME_DATACENTER",
             f"{', '.join(hosts)} and nodes of production are in the same data centre, {place}: one disaster would hit "
@@ -428,7 +440,7 @@ def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.An
     return reasons
 
 
-def merged(reasons: t.Iterable[Reason]) -> list[Reason]:
+def merge_host_reasons(reasons: t.Iterable[Reason]) -> list[Reason]:
     """Merge equal reasons of several hosts into one. Messages begin with the host."""
     found: dict[tuple[str, str, str, bool], list[str]] = {}
     for reason in reasons:
@@ -439,7 +451,7 @@ def merged(reasons: t.Iterable[Reason]) -> list[Reason]:
     ]
 
 
-def canary_problems(api_key: bool, asked: Known) -> list[Reason]:
+def check_canary_app(api_key: bool, asked: Known) -> list[Reason]:
     """Check that the API key is set and has the permissions that the canary needs.
 
     :param asked: result of module ``canary`` in check mode
@@ -450,7 +462,9 @@ def canary_problems(api_key: bool, asked: Known) -> list[Reason]:
     if asked.get("failed") or asked.get("error_code"):
         code = str(asked.get("error_code") or "CANARY_NOT_WRITTEN")
         return Reasons.of(
-            code, f"the app of dsm_api_key: {_said(asked)}", f"{asked.get('remedy') or ''} Or {canary_app.HOW}".strip()
+            code,
+            f"the app of dsm_api_key: {_read_error_line(asked)}",
+            f"{asked.get('remedy') or ''} Or {canary_app.HOW}".strip(),
         )
     lacking = asked.get("lacking_permissions") or []
     if lacking:
@@ -460,6 +474,6 @@ def canary_problems(api_key: bool, asked: Known) -> list[Reason]:
     return []
 
 
-def _said(result: Known) -> str:
+def _read_error_line(result: Known) -> str:
     text = str(result.get("msg") or result.get("stderr") or "no response").strip()
     return text.split("\n", 1)[0].rstrip(".")

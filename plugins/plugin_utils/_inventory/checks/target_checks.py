@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ....module_utils._base.names import spelling, spellings
+from ....module_utils._base.names import normalise_name, normalise_names
 from ....module_utils._base.reasons import Reason, Reasons
 
 Groups = t.Mapping[str, t.Sequence[str]]
@@ -33,7 +33,7 @@ _HOSTS = {
 _PLAIN_HOST = re.compile(r"^[A-Za-z0-9_.-]+\Z")
 
 
-def problems(
+def check_inventory(
     groups: Groups,
     needed: t.Iterable[str],
     *,
@@ -61,15 +61,15 @@ def problems(
     """
     runs_on = list(runs_on)
     empty = [group for group in needed if not groups.get(group)]
-    found = Reasons(_empty_group_reasons(groups, empty))
+    found = Reasons(_check_empty_groups(groups, empty))
     is_plain_name = bool(_PLAIN_HOST.match(host))
     is_in_inventory = host in groups.get("all", ()) or host in groups
     if is_plain_name and not is_in_inventory:
         found.add("HOST_UNKNOWN", f"the inventory has no host {host}", "write dsm_dr_host as the inventory spells it")
-    found += _overlap_reasons(groups, production, list(set_aside), identities or {})
+    found += _check_group_overlap(groups, production, list(set_aside), identities or {})
 
-    wanted = _hosts_of(groups, runs_on)
-    unknown = _unknown_hosts(groups, wanted, host)
+    wanted = _expand_groups(groups, runs_on)
+    unknown = _list_unknown_hosts(groups, wanted, host)
     limit_excludes_all = bool(limit and wanted) and wanted.isdisjoint(in_play)
     # An empty group is the better explanation of a host that is missing.
     if unknown and not empty:
@@ -92,10 +92,10 @@ def problems(
             f"no host matches {', '.join(runs_on)}, so nothing would be done",
             "write the name as the inventory has it, or add the host",
         )
-    return found + _missing_variable_reasons(groups, variables or {}, hostvars or {})
+    return found + _check_required_variables(groups, variables or {}, hostvars or {})
 
 
-def _hosts_of(groups: Groups, names: t.Iterable[str]) -> set[str]:
+def _expand_groups(groups: Groups, names: t.Iterable[str]) -> set[str]:
     """Return the hosts that names of groups and hosts stand for. The name of an empty group counts as a host."""
     hosts: set[str] = set()
     for name in names:
@@ -103,7 +103,7 @@ def _hosts_of(groups: Groups, names: t.Iterable[str]) -> set[str]:
     return hosts
 
 
-def _unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> list[str]:
+def _list_unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> list[str]:
     """Return the wanted hosts if the inventory has none of them.
 
     Patterns and localhost are left out, and so is the host that the operator named, which has a reason of its own.
@@ -114,7 +114,7 @@ def _unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> list[st
     return sorted(name for name in wanted - {"localhost", named_host} if _PLAIN_HOST.match(name))
 
 
-def _empty_group_reasons(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
+def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
     """Return one reason for all needed groups that hold no host."""
     if not empty:
         return []
@@ -130,13 +130,13 @@ def _empty_group_reasons(groups: Groups, empty: t.Sequence[str]) -> list[Reason]
     return Reasons.of("GROUP_EMPTY", message, remedy)
 
 
-def _missing_variable_reasons(
+def _check_required_variables(
     groups: Groups, variables: t.Mapping[str, t.Iterable[str]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> list[Reason]:
     """Return a reason for each variable that some of its hosts lack."""
     found = Reasons()
     for variable, names in variables.items():
-        hosts = sorted(_hosts_of(groups, names))
+        hosts = sorted(_expand_groups(groups, names))
         without = [host for host in hosts if host in hostvars and not hostvars[host].get(variable)]
         if without:
             found.add(
@@ -147,11 +147,11 @@ def _missing_variable_reasons(
     return found
 
 
-def _overlap_reasons(
+def _check_group_overlap(
     groups: Groups, production: str, set_aside: t.Sequence[str], identities: t.Mapping[str, t.Iterable[str]]
 ) -> list[Reason]:
     """Return a reason if a node of production is also in one of the groups that are set aside."""
-    both = _in_both(groups, production, set_aside, identities)
+    both = _list_overlapping_hosts(groups, production, set_aside, identities)
     if not both:
         return []
     verb = "is" if len(both) == 1 else "are"
@@ -163,13 +163,13 @@ def _overlap_reasons(
     )
 
 
-def _in_both(
+def _list_overlapping_hosts(
     groups: Groups, production: str, set_aside: t.Iterable[str], identities: t.Mapping[str, t.Iterable[str]]
 ) -> list[str]:
     """Return the production hosts that are also in a ``set_aside`` group, by name, address or serial number."""
 
     def known_as(host: str) -> frozenset[str]:
-        return spellings(filter(None, (host, *identities.get(host, ()))))
+        return normalise_names(filter(None, (host, *identities.get(host, ()))))
 
     members = {host: known_as(host) for host in groups.get(production) or ()}
     found = []
@@ -180,7 +180,7 @@ def _in_both(
     return found
 
 
-def command_reasons(
+def check_hosts_in_commands(
     commands: t.Mapping[str, t.Any], host: str, hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> list[Reason]:
     """Return the reasons against commands that name another host than the one that they are run for.
@@ -192,8 +192,10 @@ def command_reasons(
     """
     found = Reasons()
     for variable, command in commands.items():
-        words = " ".join(_words(command)).lower()
-        named = [name for name in dict.fromkeys([host, *hosts]) if _named(words, host_names(name, hostvars))]
+        words = " ".join(_list_command_words(command)).lower()
+        named = [
+            name for name in dict.fromkeys([host, *hosts]) if _mentions_name(words, list_host_names(name, hostvars))
+        ]
         if named and host not in named:
             found.add(
                 "COMMAND_NAMES_OTHER_HOST",
@@ -205,21 +207,21 @@ def command_reasons(
     return found
 
 
-def host_names(host: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[str]:
+def list_host_names(host: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[str]:
     """Return the names and the address of an inventory host."""
     known = hostvars[host]
     return [str(name) for name in (host, known.get("dsm_node_name"), known.get("dsm_address")) if name]
 
 
-def _words(command: t.Any) -> list[str]:
+def _list_command_words(command: t.Any) -> list[str]:
     """Return every word of a command, or of a list of steps."""
     if isinstance(command, t.Mapping):
-        return _words(command.get("argv"))
+        return _list_command_words(command.get("argv"))
     if isinstance(command, (list, tuple)):
-        return [word for part in command for word in _words(part)]
+        return [word for part in command for word in _list_command_words(part)]
     return [str(command)] if command else []
 
 
-def _named(words: str, names: t.Iterable[str]) -> bool:
+def _mentions_name(words: str, names: t.Iterable[str]) -> bool:
     """Whether the text has one of the names as a whole word: ``dr1`` is neither in ``dr10`` nor in ``old-dr1``."""
-    return any(re.search(rf"(?<![\w.-]){re.escape(spelling(name))}(?![\w-]|\.\d)", words) for name in names)
+    return any(re.search(rf"(?<![\w.-]){re.escape(normalise_name(name))}(?![\w-]|\.\d)", words) for name in names)

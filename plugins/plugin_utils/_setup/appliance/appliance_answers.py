@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The file with the answers of ``appliance_info``, and what the parsers of the collection make of them. Pure."""
+"""Builds and reads the file with what ``appliance_info`` has found on each host. Pure."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import typing as t
 from ....module_utils._base import names
 from ....module_utils._base.errors import Unreadable
 from ....module_utils._base.settings import appliance, appliance_redaction
-from ....module_utils._base.settings.variables import default_of
+from ....module_utils._base.settings.variables import find_variable_default
 from ....module_utils._cluster.cluster_model import Member, RingNode
 from ....module_utils._cluster.parsers import kubectl, nodetool
 from ....module_utils._lifecycle.survey.workloads import Workloads
@@ -28,14 +28,14 @@ _PATH_OF_DSM = re.compile(r"(?i)dsm|sdkms|fortanix|^/(root|home/[^/]+)/config\.y
 _PARSERS: dict[str, t.Callable[[str], t.Any]] = {
     "kubectl get nodes": kubectl.parse_nodes,
     "kubectl get pods": kubectl.parse_pods,
-    "kubectl get cronjobs": kubectl.parse_running,
-    "nodetool status": nodetool.parse_whole_status,
+    "kubectl get cronjobs": kubectl.parse_running_jobs,
+    "nodetool status": nodetool.parse_complete_ring_status,
     "nodetool describecluster": lambda text: (nodetool.parse_schema_versions(text), nodetool.parse_replication(text)),
-    "nodetool tablestats": nodetool.parse_filled,
+    "nodetool tablestats": nodetool.parse_keyspaces_with_data,
 }
 
 
-class Finding(t.NamedTuple):
+class ApplianceFinding(t.NamedTuple):
     """What was ``seen`` about a guess. ``value`` is what its setting should be, if that is known."""
 
     name: str
@@ -44,7 +44,7 @@ class Finding(t.NamedTuple):
     value: t.Any = None
 
 
-def document(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Data) -> dict[str, t.Any]:
+def build_answers_file(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Data) -> dict[str, t.Any]:
     """Return the content of the file.
 
     :param hosts: the answers of each host
@@ -53,21 +53,21 @@ def document(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Da
     """
     return {
         "schema": SCHEMA,
-        "appliance": appliance_redaction.of_variable(known.get("dsm_appliance")),
-        "config_path": str(known.get("dsm_config_path") or default_of("dsm_config_path")),
-        "store_path": str(known.get("dsm_store_path") or default_of("dsm_store_path")),
+        "appliance": appliance_redaction.redact_appliance_variable(known.get("dsm_appliance")),
+        "config_path": str(known.get("dsm_config_path") or find_variable_default("dsm_config_path")),
+        "store_path": str(known.get("dsm_store_path") or find_variable_default("dsm_store_path")),
         "service_address": str(known.get("dsm_service_address") or "").strip(),
-        "backup_exclude": names.items(known.get("dsm_backup_exclude") or []),
+        "backup_exclude": names.parse_item_list(known.get("dsm_backup_exclude") or []),
         "hosts": dict(hosts),
         "unread": dict(unread),
     }
 
 
-def replayed(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]]:
+def check_tool_outputs(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]]:
     """Return host, command and problem for each output of a tool. The problem is empty if the output is understood."""
     found = []
     for host, answers in hosts.items():
-        for command, text in outputs(answers).items():
+        for command, text in collect_tool_outputs(answers).items():
             try:
                 _PARSERS[command](text)
                 found.append((host, command, ""))
@@ -76,7 +76,7 @@ def replayed(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]]:
     return found
 
 
-def outputs(answers: Data) -> dict[str, str]:
+def collect_tool_outputs(answers: Data) -> dict[str, str]:
     """Return what the commands of a host printed that have succeeded, and that have a parser."""
     commands = {f"kubectl get {kind}": output for kind, output in answers.get("kubectl", {}).items()}
     if answers.get("attempts"):
@@ -85,23 +85,23 @@ def outputs(answers: Data) -> dict[str, str]:
     return {name: str(output["stdout"]) for name, output in commands.items() if output["rc"] == 0 and name in _PARSERS}
 
 
-class Answers:
+class ApplianceAnswers:
     """The answers of all hosts."""
 
     def __init__(self, content: Data) -> None:
         self.content = content
-        self.settings = appliance.read(content["appliance"])
+        self.settings = appliance.parse_appliance(content["appliance"])
         self.hosts: t.Mapping[str, Data] = content["hosts"]
         #: hosts with DSM, those of them whose cluster responds, and those without a cluster
         self.nodes = [host for host in self.hosts.values() if host["installed"]]
-        self.members = [node for node in self.nodes if "kubectl get pods" in outputs(node)]
+        self.members = [node for node in self.nodes if "kubectl get pods" in collect_tool_outputs(node)]
         self.empty = [node for node in self.nodes if "help" in node]
         #: the member that speaks for the cluster
         self.member: Data = max(self.members, key=lambda member: "nodetool" in member, default={})
 
     def _parsed(self, command: str, parse: t.Callable[[str], t.Any]) -> t.Any:
         try:
-            return parse(outputs(self.member).get(command, ""))
+            return parse(collect_tool_outputs(self.member).get(command, ""))
         except Unreadable:
             return None
 
@@ -123,7 +123,7 @@ class Answers:
     @functools.cached_property
     def ring(self) -> list[RingNode]:
         """The nodes of the database."""
-        return list(self._parsed("nodetool status", nodetool.parse_status) or ())
+        return list(self._parsed("nodetool status", nodetool.parse_ring_status) or ())
 
     @functools.cached_property
     def api_port(self) -> int | None:
@@ -159,8 +159,8 @@ class Answers:
     def service_addresses(self) -> frozenset[str]:
         """The addresses of the service that belong to no node."""
         resolved = [address for member in self.members for address in member.get("service", {}).get("addresses", ())]
-        of_nodes = names.spellings(address for node in self.listed for address in node.addresses)
-        return names.spellings(filter(None, [self.content["service_address"], *resolved])) - of_nodes
+        of_nodes = names.normalise_names(address for node in self.listed for address in node.addresses)
+        return names.normalise_names(filter(None, [self.content["service_address"], *resolved])) - of_nodes
 
     def help(self, command: str) -> str:
         """Return the help of a command of ``sdkms-cluster``, or an empty text."""

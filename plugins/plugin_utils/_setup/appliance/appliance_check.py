@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ....module_utils._base.settings.variables import default_of
+from ....module_utils._base.settings.variables import find_variable_default
 from ..._output import summary
 from ..._settings import host_variables
 from . import appliance_answers, appliance_report, site_findings
@@ -23,53 +23,57 @@ _FIRST, _SECOND = "__dsm_appliance_read", "__dsm_deliveries_read"
 _KNOWN = ("dsm_appliance", "dsm_config_path", "dsm_store_path", "dsm_service_address", "dsm_backup_exclude")
 
 
-def read(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
+def build_appliance_report(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
     """Return the report about hosts that were only read."""
     answers: dict[str, t.Any] = {}
     unread: dict[str, t.Any] = {}
     known: dict[str, t.Any] = {}
     for host in hosts:
-        variables = host_variables.evaluated(hostvars[host], (_FIRST, _SECOND, *_KNOWN))
+        variables = host_variables.evaluate_variables(hostvars[host], (_FIRST, _SECOND, *_KNOWN))
         first, second = variables.pop(_FIRST, {}), variables.pop(_SECOND, {})
         known = {**variables, **known}
         if "answers" in first:
             answers[host] = second.get("answers") or first["answers"]
         else:
-            unread[host] = summary.reason(str(first.get("msg") or "no response"))[:200]
+            unread[host] = summary.describe_ssh_failure(str(first.get("msg") or "no response"))[:200]
     dr_nodes = [host for host in answers if _is_dr_node(hostvars[host])]
-    return _report({**appliance_answers.document(answers, unread, known), "dr_nodes": dr_nodes}, known)
+    return _build_report({**appliance_answers.build_answers_file(answers, unread, known), "dr_nodes": dr_nodes}, known)
 
 
 def _is_dr_node(variables: Data) -> bool:
-    known = host_variables.evaluated(variables, ("group_names", "dsm_dr_nodes_group"))
-    return (known.get("dsm_dr_nodes_group") or default_of("dsm_dr_nodes_group")) in (known.get("group_names") or ())
+    known = host_variables.evaluate_variables(variables, ("group_names", "dsm_dr_nodes_group"))
+    return (known.get("dsm_dr_nodes_group") or find_variable_default("dsm_dr_nodes_group")) in (
+        known.get("group_names") or ()
+    )
 
 
-def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: float) -> t.Any:
+def build_test_report(inspected: t.Sequence[Data], host: str, variables: Data, created_in: float) -> t.Any:
     """Return the report about a test. ``inspected``: the host with its cluster, and after the reset."""
-    during, after = host_variables.evaluated({"inspected": inspected}, ["inspected"])["inspected"]
-    content = appliance_answers.document({host: during["answers"]}, {}, host_variables.evaluated(variables, _KNOWN))
+    during, after = host_variables.evaluate_variables({"inspected": inspected}, ["inspected"])["inspected"]
+    content = appliance_answers.build_answers_file(
+        {host: during["answers"]}, {}, host_variables.evaluate_variables(variables, _KNOWN)
+    )
     content["test"] = {"after": after["answers"], "created_in": float(created_in), "started_in": during["waited"]}
     content["test"]["copy"] = after.get("tried_copy")
-    return _report(content, {})
+    return _build_report(content, {})
 
 
-def _report(content: Data, known: Data) -> t.Any:
+def _build_report(content: Data, known: Data) -> t.Any:
     """Texts from hosts are marked, so that Ansible never evaluates them."""
-    found, answers = appliance_report.findings(content), appliance_answers.Answers(content)
+    found, answers = appliance_report.list_findings(content), appliance_answers.ApplianceAnswers(content)
     differs = any(finding.verdict == appliance_answers.DIFFERS for finding in found)
-    return host_variables.never_templated(
+    return host_variables.protect_from_templating(
         {
             "has_nodes": bool(answers.nodes),
             "holds": not differs and not appliance_report.has_timed_out(content),
             "gaps": appliance_report.describe_gaps(content),
-            "delivery_paths": site_findings.delivery_paths(answers),
-            "settings": appliance_report.for_reading(content, found, known.get("dsm_appliance")),
-            "config_path": appliance_report.config_path(found),
-            "block": appliance_report.block(content, found),
-            "to_paste": appliance_report.to_paste(content, found),
-            "details": appliance_report.details(found),
-            "summary": appliance_report.summary(content, found),
+            "delivery_paths": site_findings.list_delivery_paths(answers),
+            "settings": appliance_report.select_read_only_settings(content, found, known.get("dsm_appliance")),
+            "config_path": appliance_report.find_config_path(found),
+            "block": appliance_report.format_settings_yaml(content, found),
+            "to_paste": appliance_report.format_settings_to_paste(content, found),
+            "details": appliance_report.format_finding_details(found),
+            "summary": appliance_report.format_findings_summary(content, found),
             "unread": [f"{host}: {why}" for host, why in content["unread"].items()],
             "file": json.dumps(content, indent=1) + "\n",
         }

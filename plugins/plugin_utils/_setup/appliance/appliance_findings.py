@@ -15,38 +15,38 @@ from ....module_utils._base.settings.appliance_guesses import VENDOR_DIRECTORY
 from ....module_utils._cluster.cluster_model import BACKEND, DATABASE
 from ....module_utils._cluster.parsers import pod_roles
 from ....module_utils._lifecycle.survey import vendor_help
-from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Finding
+from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, ApplianceAnswers, ApplianceFinding
 
 NO_MEMBER, NO_EMPTY_NODE = "no member of a cluster has answered", "no node without a cluster has answered"
 _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 
-def of_cluster(answers: Answers) -> t.Iterator[Finding]:
+def check_cluster_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     """Yield the findings that any running cluster shows, also an empty one."""
-    yield _state_paths(answers)
-    yield _database_path(answers)
-    yield from _pods(answers)
-    yield from _nodetool(answers)
-    yield _api_port(answers)
+    yield _check_state_paths(answers)
+    yield _check_database_path(answers)
+    yield from _check_pods(answers)
+    yield from _check_nodetool(answers)
+    yield _check_api_port(answers)
 
 
-def of_site(answers: Answers) -> t.Iterator[Finding]:
+def check_site_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     """Yield the findings about the other keys."""
-    yield _service_port(answers)
-    yield from (_arguments(answers, command) for command in vendor_help.ALWAYS)
-    yield _dead_node(answers)
-    yield _environment(answers)
-    yield _umask(answers)
-    yield _directory(answers)
-    yield from _virtual_address(answers)
+    yield _check_service_port(answers)
+    yield from (_check_command_arguments(answers, command) for command in vendor_help.ALWAYS)
+    yield _check_remove_dead_args(answers)
+    yield _check_environment(answers)
+    yield _check_umask(answers)
+    yield _check_working_directory(answers)
+    yield from _check_virtual_address(answers)
 
 
-def _compared(answers: Answers, key: str, value: t.Any, seen: str) -> Finding:
+def _compare_setting(answers: ApplianceAnswers, key: str, value: t.Any, seen: str) -> ApplianceFinding:
     """Return whether a key has the value that was seen."""
     value = tuple(value) if isinstance(value, list) else value
     if getattr(answers.settings, key) == value:
-        return Finding(key, EXPECTED, seen)
-    return Finding(key, DIFFERS, seen, list(value) if isinstance(value, tuple) else value)
+        return ApplianceFinding(key, EXPECTED, seen)
+    return ApplianceFinding(key, DIFFERS, seen, list(value) if isinstance(value, tuple) else value)
 
 
 def is_inside(path: str, directories: t.Iterable[str]) -> bool:
@@ -57,56 +57,64 @@ def is_inside(path: str, directories: t.Iterable[str]) -> bool:
 # -- the disk ---------------------------------------------------------------------------------------------------------
 
 
-def _state_paths(answers: Answers) -> Finding:
+def _check_state_paths(answers: ApplianceAnswers) -> ApplianceFinding:
     paths = answers.settings.state_paths
     found = sorted({path for member in answers.members for path in member["data"]["etcd"]})
     if not found:
-        return Finding("state_paths", UNKNOWN, "the files of etcd were not found" if answers.members else NO_MEMBER)
+        return ApplianceFinding(
+            "state_paths", UNKNOWN, "the files of etcd were not found" if answers.members else NO_MEMBER
+        )
     if any(is_inside(path, paths) for path in found):
-        return Finding("state_paths", EXPECTED, f"etcd is in {', '.join(found)}")
-    return Finding("state_paths", DIFFERS, f"etcd is in {found[0]}", [*paths, found[0]])
+        return ApplianceFinding("state_paths", EXPECTED, f"etcd is in {', '.join(found)}")
+    return ApplianceFinding("state_paths", DIFFERS, f"etcd is in {found[0]}", [*paths, found[0]])
 
 
-def _database_path(answers: Answers) -> Finding:
+def _check_database_path(answers: ApplianceAnswers) -> ApplianceFinding:
     found = sorted({path for member in answers.members for path in member["data"]["database"]})
     workloads = answers.workloads
-    pods = workloads.of(DATABASE, answers.recognised) if workloads else []
+    pods = workloads.select_pods(DATABASE, answers.recognised) if workloads else []
     mounted = sorted({path for pod in pods for path in workloads.host_paths(pod)}) if workloads else []
     if not found:
         seen = f"its commit log was not found; its pod uses {', '.join(mounted) or 'no directory of the node'}"
-        return Finding("database_path", UNKNOWN, seen if answers.members else NO_MEMBER)
+        return ApplianceFinding("database_path", UNKNOWN, seen if answers.members else NO_MEMBER)
     # What no pod uses may be a copy that somebody has made.
     used = [path for path in found if is_inside(path, mounted)] or found
     if any(is_inside(path, [answers.settings.database_path]) for path in used):
-        return Finding("database_path", EXPECTED, f"the database is in {', '.join(used)}")
-    return Finding("database_path", DIFFERS, f"the database is in {used[0]}", used[0])
+        return ApplianceFinding("database_path", EXPECTED, f"the database is in {', '.join(used)}")
+    return ApplianceFinding("database_path", DIFFERS, f"the database is in {used[0]}", used[0])
 
 
 # -- the cluster ------------------------------------------------------------------------------------------------------
 
 
-def _pods(answers: Answers) -> t.Iterator[Finding]:
+def _check_pods(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     workloads = answers.workloads
     found = answers.recognised
     if not workloads:
-        yield from (Finding(key, UNKNOWN, NO_MEMBER) for key in ("namespace", "database_pods", "backend_label"))
+        yield from (
+            ApplianceFinding(key, UNKNOWN, NO_MEMBER) for key in ("namespace", "database_pods", "backend_label")
+        )
         return
-    namespaces = sorted({pod.namespace for pod in workloads.of(DATABASE, found._replace(namespace=""))})
+    namespaces = sorted({pod.namespace for pod in workloads.select_pods(DATABASE, found._replace(namespace=""))})
     seen = f"pods like those of the database are in {' and '.join(namespaces) or 'no namespace'}"
-    yield _compared(answers, "namespace", found.namespace, seen)
+    yield _compare_setting(answers, "namespace", found.namespace, seen)
     for key, role, what in (("database_pods", DATABASE, "the database"), ("backend_label", BACKEND, "the back end")):
-        pods = workloads.of(role, found)
+        pods = workloads.select_pods(role, found)
         if pods:
-            yield _compared(answers, key, getattr(found, key), f"{what} seems to be pods named like {pods[0].name}")
+            yield _compare_setting(
+                answers, key, getattr(found, key), f"{what} seems to be pods named like {pods[0].name}"
+            )
         else:
-            yield Finding(key, DIFFERS, f"no pod looks like {what}; choose one from kubectl get pods --all-namespaces")
+            yield ApplianceFinding(
+                key, DIFFERS, f"no pod looks like {what}; choose one from kubectl get pods --all-namespaces"
+            )
 
 
-def _nodetool(answers: Answers) -> t.Iterator[Finding]:
+def _check_nodetool(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     attempts = answers.member.get("attempts") or []
     if not attempts:
         seen = "no database pod is ready" if answers.members else NO_MEMBER
-        yield from (Finding(key, UNKNOWN, seen) for key in _NODETOOL_KEYS)
+        yield from (ApplianceFinding(key, UNKNOWN, seen) for key in _NODETOOL_KEYS)
     elif attempts[-1]["rc"] == 0:
         working = attempts[-1]
         container = f"container {working['database_container']}" if working["database_container"] else "its default one"
@@ -115,163 +123,190 @@ def _nodetool(answers: Answers) -> t.Iterator[Finding]:
             "nodetool": f"nodetool works as {' '.join(working['nodetool'])}",
             "nodetool_login": f"nodetool works {'with' if working['nodetool_login'] else 'without'} a login",
         }
-        yield from (_compared(answers, key, working[key], works[key]) for key in _NODETOOL_KEYS)
+        yield from (_compare_setting(answers, key, working[key], works[key]) for key in _NODETOOL_KEYS)
     elif "kubectl exec" in answers.member.get("timed_out", ()):
-        yield from (Finding(key, UNKNOWN, "a command in the database pod has timed out") for key in _NODETOOL_KEYS)
+        yield from (
+            ApplianceFinding(key, UNKNOWN, "a command in the database pod has timed out") for key in _NODETOOL_KEYS
+        )
     else:
-        yield from _failing_nodetool(answers, attempts)
+        yield from _diagnose_nodetool(answers, attempts)
 
 
-def _failing_nodetool(answers: Answers, attempts: t.Sequence[t.Mapping[str, t.Any]]) -> t.Iterator[Finding]:
+def _diagnose_nodetool(
+    answers: ApplianceAnswers, attempts: t.Sequence[t.Mapping[str, t.Any]]
+) -> t.Iterator[ApplianceFinding]:
     """An attempt that was asked for a login has found the right container and the right program."""
     errors = [" ".join(f"{attempt['stderr']} {attempt['stdout']}".split())[:200] for attempt in attempts]
     asked = next(
-        (attempt for attempt, error in zip(attempts, errors) if "nodetool_login" in pod_roles.causes(error)), None
+        (
+            attempt
+            for attempt, error in zip(attempts, errors)
+            if "nodetool_login" in pod_roles.find_keys_causing_error(error)
+        ),
+        None,
     )
     if asked is None:
-        yield Finding("nodetool", DIFFERS, f"it works in no container: {errors[0]}")
-        yield from (Finding(key, UNKNOWN, "nodetool does not work") for key in ("database_container", "nodetool_login"))
+        yield ApplianceFinding("nodetool", DIFFERS, f"it works in no container: {errors[0]}")
+        yield from (
+            ApplianceFinding(key, UNKNOWN, "nodetool does not work") for key in ("database_container", "nodetool_login")
+        )
         return
-    yield from (_compared(answers, key, asked[key], "nodetool starts there") for key in _NODETOOL_KEYS[:2])
-    yield Finding("nodetool_login", DIFFERS, "nodetool needs a login that was not found; ask the vendor for it")
+    yield from (_compare_setting(answers, key, asked[key], "nodetool starts there") for key in _NODETOOL_KEYS[:2])
+    yield ApplianceFinding(
+        "nodetool_login", DIFFERS, "nodetool needs a login that was not found; ask the vendor for it"
+    )
 
 
-def _api_port(answers: Answers) -> Finding:
+def _check_api_port(answers: ApplianceAnswers) -> ApplianceFinding:
     tried = [str(listener["port"]) for listener in answers.member.get("ports", ())]
     if not tried:
-        return Finding("api_port", UNKNOWN, NO_MEMBER)
+        return ApplianceFinding("api_port", UNKNOWN, NO_MEMBER)
     if any(f"port {port}" in answers.member.get("timed_out", ()) for port in tried):
-        return Finding("api_port", UNKNOWN, "the request to the API has timed out")
+        return ApplianceFinding("api_port", UNKNOWN, "the request to the API has timed out")
     if answers.api_port is None:
-        return Finding("api_port", DIFFERS, f"no API answers on the ports {', '.join(tried)}")
-    return _compared(answers, "api_port", answers.api_port, f"the API answers on port {answers.api_port}")
+        return ApplianceFinding("api_port", DIFFERS, f"no API answers on the ports {', '.join(tried)}")
+    return _compare_setting(answers, "api_port", answers.api_port, f"the API answers on port {answers.api_port}")
 
 
-def _service_port(answers: Answers) -> Finding:
+def _check_service_port(answers: ApplianceAnswers) -> ApplianceFinding:
     service = answers.member.get("service") or {}
     if not service.get("port"):
-        return Finding("service_port", UNKNOWN, "the members do not reach the service name")
+        return ApplianceFinding("service_port", UNKNOWN, "the members do not reach the service name")
     seen = f"{service['name']} answers on port {service['port']}"
     if service["port"] == (answers.settings.service_port or answers.api_port):
-        return Finding("service_port", EXPECTED, seen)
-    return Finding("service_port", DIFFERS, seen, service["port"])
+        return ApplianceFinding("service_port", EXPECTED, seen)
+    return ApplianceFinding("service_port", DIFFERS, seen, service["port"])
 
 
 # -- the vendor's commands --------------------------------------------------------------------------------------------
 
 
-def _arguments(answers: Answers, command: str) -> Finding:
+def _check_command_arguments(answers: ApplianceAnswers, command: str) -> ApplianceFinding:
     key = f"{command}_args"
     text = answers.help(command)
-    if not vendor_help.usage(command, text):
-        return Finding(key, UNKNOWN, "its help shows no usage" if answers.empty else NO_EMPTY_NODE)
+    if not vendor_help.parse_usage(command, text):
+        return ApplianceFinding(key, UNKNOWN, "its help shows no usage" if answers.empty else NO_EMPTY_NODE)
     given = getattr(answers.settings, key)
-    lacking = vendor_help.lacking(command, text, given)
+    lacking = vendor_help.list_missing_options(command, text, given)
     if not lacking:
-        return Finding(key, EXPECTED, "its help requires nothing else")
+        return ApplianceFinding(key, EXPECTED, "its help requires nothing else")
     words = [option.word for option in lacking]
     seen = f"by its help, {command} needs {', '.join(map(str, lacking))}"
-    return Finding(key, DIFFERS, seen, [*given, *words] if all(words) else None)
+    return ApplianceFinding(key, DIFFERS, seen, [*given, *words] if all(words) else None)
 
 
-def _dead_node(answers: Answers) -> Finding:
+def _check_remove_dead_args(answers: ApplianceAnswers) -> ApplianceFinding:
     key = "remove_dead_args"
     text = answers.help("remove")
     given = [*answers.settings.remove_args, *answers.settings.remove_dead_args]
-    if not vendor_help.offers(text, "--force"):
-        return Finding(key, UNKNOWN, "no help mentions --force")
+    if not vendor_help.mentions_option(text, "--force"):
+        return ApplianceFinding(key, UNKNOWN, "no help mentions --force")
     seen = "the help of remove mentions --force"
     if "--force" in given or answers.settings.remove_dead_args:
-        return Finding(key, EXPECTED, seen)
-    return Finding(key, DIFFERS, seen, ["--force"])
+        return ApplianceFinding(key, EXPECTED, seen)
+    return ApplianceFinding(key, DIFFERS, seen, ["--force"])
 
 
-def _environment(answers: Answers) -> Finding:
+def _check_environment(answers: ApplianceAnswers) -> ApplianceFinding:
     variables = {name: value for node in answers.nodes for name, value in node["login_variables"].items()}
     if not variables:
-        return Finding("environment", UNKNOWN, "no login script sets KUBECONFIG")
-    return _compared(
+        return ApplianceFinding("environment", UNKNOWN, "no login script sets KUBECONFIG")
+    return _compare_setting(
         answers, "environment", {**variables, **answers.settings.environment}, "login shells set KUBECONFIG"
     )
 
 
-def _umask(answers: Answers) -> Finding:
+def _check_umask(answers: ApplianceAnswers) -> ApplianceFinding:
     found = [int(node["umask"], 8) for node in answers.nodes if re.fullmatch(r"[0-7]{3,4}", node["umask"])]
     if not found:
-        return Finding("umask", UNKNOWN, "no node has told it")
+        return ApplianceFinding("umask", UNKNOWN, "no node has told it")
     seen = f"under sudo it is {found[0]:04o}"
     closed = int(answers.settings.umask, 8)
     closes_more = bool(closed & ~found[0])
-    return Finding("umask", DIFFERS, seen, f"{found[0]:04o}") if closes_more else Finding("umask", EXPECTED, seen)
+    return (
+        ApplianceFinding("umask", DIFFERS, seen, f"{found[0]:04o}")
+        if closes_more
+        else ApplianceFinding("umask", EXPECTED, seen)
+    )
 
 
-def _directory(answers: Answers) -> Finding:
+def _check_working_directory(answers: ApplianceAnswers) -> ApplianceFinding:
     """Nothing shows that a command needs its directory, but it does no harm to start where the vendor does."""
     is_there = bool(answers.nodes) and all(node["vendor_programs"] for node in answers.nodes)
     if is_there and answers.settings.directory == ASSUMED.directory:
-        return Finding("directory", UNKNOWN, f"the vendor's articles work in {VENDOR_DIRECTORY}", VENDOR_DIRECTORY)
-    return Finding("directory", UNKNOWN, "only running the commands shows it")
+        return ApplianceFinding(
+            "directory", UNKNOWN, f"the vendor's articles work in {VENDOR_DIRECTORY}", VENDOR_DIRECTORY
+        )
+    return ApplianceFinding("directory", UNKNOWN, "only running the commands shows it")
 
 
 # -- the virtual address ----------------------------------------------------------------------------------------------
 
 
-def _virtual_address(answers: Answers) -> t.Iterator[Finding]:
+def _check_virtual_address(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     if not answers.config or not answers.members:
         seen = "production's config.yaml was not read"
         keys = ("virtual_address", "recovery_address", "recovery_config_path")
-        yield from (Finding(key, UNKNOWN, seen) for key in keys)
+        yield from (ApplianceFinding(key, UNKNOWN, seen) for key in keys)
         return
-    in_config = names.spellings(answers.config["addresses"])
-    of_nodes = names.spellings(address for node in answers.listed for address in node.addresses)
-    on_members = names.spellings(address for member in answers.members for address in member["addresses"])
-    on_others = names.spellings(address for node in answers.empty for address in node["addresses"])
+    in_config = names.normalise_names(answers.config["addresses"])
+    of_nodes = names.normalise_names(address for node in answers.listed for address in node.addresses)
+    on_members = names.normalise_names(address for member in answers.members for address in member["addresses"])
+    on_others = names.normalise_names(address for node in answers.empty for address in node["addresses"])
     # A bridge has its address on all hosts, and a virtual address is only on members.
     held = (in_config & on_members) - of_nodes - on_others
     virtual = held | (in_config & answers.service_addresses)
     all_were_read = len({member["host"] for member in answers.members}) >= len(answers.listed)
     if held:
-        yield _compared(answers, "virtual_address", True, f"a member holds {', '.join(sorted(held))} from config.yaml")
+        yield _compare_setting(
+            answers, "virtual_address", True, f"a member holds {', '.join(sorted(held))} from config.yaml"
+        )
     elif virtual and all_were_read:
-        yield _compared(
+        yield _compare_setting(
             answers, "virtual_address", False, "config.yaml has the service address, and no member holds it"
         )
         virtual = frozenset()
     elif virtual:
-        yield Finding("virtual_address", UNKNOWN, "name all members, to see whether one holds the service address")
+        yield ApplianceFinding(
+            "virtual_address", UNKNOWN, "name all members, to see whether one holds the service address"
+        )
         virtual = virtual if answers.settings.virtual_address else frozenset()
     else:
-        yield Finding("virtual_address", EXPECTED, "config.yaml has no virtual address that could be seen")
-    yield _recovery_address(answers, virtual)
-    yield _recovery_config(answers, virtual)
+        yield ApplianceFinding("virtual_address", EXPECTED, "config.yaml has no virtual address that could be seen")
+    yield _check_recovery_address(answers, virtual)
+    yield _check_recovery_config(answers, virtual)
 
 
-def _recovery_address(answers: Answers, virtual: frozenset[str]) -> Finding:
+def _check_recovery_address(answers: ApplianceAnswers, virtual: frozenset[str]) -> ApplianceFinding:
     """Return whether the DR site has an address that can take the place of production's, if it needs one."""
     key = "recovery_address"
     settings = answers.settings
     path = answers.config["path"]
     addresses = " and ".join(sorted(virtual))
     if settings.recovery_config_path and settings.recovery_address:
-        return Finding(key, DIFFERS, "it has no effect beside recovery_config_path: remove one of them")
+        return ApplianceFinding(key, DIFFERS, "it has no effect beside recovery_config_path: remove one of them")
     if settings.recovery_config_path:
-        return Finding(key, EXPECTED, f"{settings.recovery_config_path} is used instead")
+        return ApplianceFinding(key, EXPECTED, f"{settings.recovery_config_path} is used instead")
     if len(virtual) > 1:
-        return Finding(key, DIFFERS, f"{path} has {addresses}, which takes a file of your own (docs/appliance.md)")
+        return ApplianceFinding(
+            key, DIFFERS, f"{path} has {addresses}, which takes a file of your own (docs/appliance.md)"
+        )
     if virtual and not settings.recovery_address:
         seen = f"{path} would bring {addresses} to the DR node: set this to a free address at the DR site"
-        return Finding(key, DIFFERS, f"{seen} (docs/appliance.md)")
+        return ApplianceFinding(key, DIFFERS, f"{seen} (docs/appliance.md)")
     if not settings.recovery_address:
-        return Finding(key, EXPECTED, f"{path} has no virtual address to replace")
+        return ApplianceFinding(key, EXPECTED, f"{path} has no virtual address to replace")
     if not virtual:
-        return Finding(key, UNKNOWN, f"no virtual address was seen in {path}: name all members, or remove this key")
-    new = names.spelling(settings.recovery_address)
-    if any(new in names.spellings(node["addresses"]) for node in answers.nodes) or new in virtual:
-        return Finding(key, DIFFERS, f"{new} is in use: set this to a free address at the DR site")
-    return Finding(key, EXPECTED, f"{new} takes the place of {addresses}")
+        return ApplianceFinding(
+            key, UNKNOWN, f"no virtual address was seen in {path}: name all members, or remove this key"
+        )
+    new = names.normalise_name(settings.recovery_address)
+    if any(new in names.normalise_names(node["addresses"]) for node in answers.nodes) or new in virtual:
+        return ApplianceFinding(key, DIFFERS, f"{new} is in use: set this to a free address at the DR site")
+    return ApplianceFinding(key, EXPECTED, f"{new} takes the place of {addresses}")
 
 
-def _files_on_empty_nodes(answers: Answers, path: str) -> dict[str, t.Any]:
+def _find_configs_on_empty_nodes(answers: ApplianceAnswers, path: str) -> dict[str, t.Any]:
     """Return the ``config.yaml`` at a path by the hosts that have it and no cluster."""
     files = {}
     for node in answers.empty:
@@ -281,26 +316,26 @@ def _files_on_empty_nodes(answers: Answers, path: str) -> dict[str, t.Any]:
     return files
 
 
-def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
+def _check_recovery_config(answers: ApplianceAnswers, virtual: frozenset[str]) -> ApplianceFinding:
     """Return whether each DR node has the file that people make, without a virtual address of production."""
     key = "recovery_config_path"
     path = answers.settings.recovery_config_path
     if not path:
-        return Finding(key, EXPECTED, "no file is made by hand")
-    files = _files_on_empty_nodes(answers, path)
+        return ApplianceFinding(key, EXPECTED, "no file is made by hand")
+    files = _find_configs_on_empty_nodes(answers, path)
     if not files:
         verdict = DIFFERS if answers.empty else UNKNOWN
-        return Finding(key, verdict, f"no node without a cluster has {path}: put it on the DR node")
+        return ApplianceFinding(key, verdict, f"no node without a cluster has {path}: put it on the DR node")
 
-    taken = {host: virtual & names.spellings(config["addresses"]) for host, config in files.items()}
+    taken = {host: virtual & names.normalise_names(config["addresses"]) for host, config in files.items()}
     would_take_an_address = [host for host, addresses in taken.items() if addresses]
     if would_take_an_address:
         hosts = ", ".join(would_take_an_address)
         addresses = ", ".join(sorted(frozenset().union(*taken.values())))
         seen = f"{path} would bring {addresses} to {hosts}: write a file without it there (docs/appliance.md)"
-        return Finding(key, DIFFERS, seen, path)
+        return ApplianceFinding(key, DIFFERS, seen, path)
 
     empty_dr_nodes = [node["host"] for node in answers.empty if node["host"] in answers.content.get("dr_nodes", ())]
     if lacking := [host for host in empty_dr_nodes if host not in files]:
-        return Finding(key, DIFFERS, f"{path} is missing on {', '.join(lacking)}: put it on each DR node")
-    return Finding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(files)}")
+        return ApplianceFinding(key, DIFFERS, f"{path} is missing on {', '.join(lacking)}: put it on each DR node")
+    return ApplianceFinding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(files)}")

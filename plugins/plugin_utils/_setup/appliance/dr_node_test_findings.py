@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Says what a cluster that was created on the DR node, and wiped again, has shown about the guesses. Pure."""
+"""Checks the assumptions about the appliance against the cluster that ``test_dr_node`` creates and wipes. Pure."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ....module_utils._base import names
 from ....module_utils._base.settings.appliance import ASSUMED
 from ....module_utils._cluster.cluster_model import BACKEND
 from . import appliance_findings, site_findings
-from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Data, Finding
+from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, ApplianceAnswers, ApplianceFinding, Data
 
 #: Keys that are right if ``create`` and ``reset`` have worked
 _TRIED = ("create_args", "reset_args", "environment", "umask", "directory")
@@ -20,88 +20,94 @@ _TRIED = ("create_args", "reset_args", "environment", "umask", "directory")
 _UNTRIED = ("join_args", "remove_args", "remove_dead_args", "other_subnet", "labels", "restored_certificate")
 
 
-def findings(answers: Answers) -> t.Iterator[Finding]:
+def list_test_findings(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     """Yield the findings. The ``test`` of the answers has the host ``after`` its reset, and times in seconds."""
     test = answers.content["test"]
-    for finding in (*appliance_findings.of_cluster(answers), *site_findings.of_cluster(answers)):
+    for finding in (*appliance_findings.check_cluster_guesses(answers), *site_findings.check_cluster_guesses(answers)):
         needs_data = finding.name == "api_port" and not answers.settings.backend_starts_empty
         yield finding._replace(verdict=UNKNOWN) if needs_data and answers.api_port is None else finding
-    yield from (Finding(key, EXPECTED, "create and reset have worked") for key in _TRIED)
-    addresses = _addresses(answers, test["after"])
+    yield from (ApplianceFinding(key, EXPECTED, "create and reset have worked") for key in _TRIED)
+    addresses = _check_taken_addresses(answers, test["after"])
     yield addresses
     if addresses.verdict == DIFFERS and not answers.settings.virtual_address:
-        yield Finding("virtual_address", DIFFERS, "a node does take an address from config.yaml", True)
-    yield _backend(answers)
-    yield _new_cluster(answers, test)
-    yield _empty_again(test["after"])
-    yield from _kept_copy(test.get("copy"))
-    yield from (Finding(name, UNKNOWN, "it takes production to show that") for name in _UNTRIED)
+        yield ApplianceFinding("virtual_address", DIFFERS, "a node does take an address from config.yaml", True)
+    yield _check_backend_start(answers)
+    yield _check_new_cluster(answers, test)
+    yield _check_empty_after_reset(test["after"])
+    yield from _check_kept_copy(test.get("copy"))
+    yield from (ApplianceFinding(name, UNKNOWN, "it takes production to show that") for name in _UNTRIED)
 
 
-def _addresses(answers: Answers, after: Data) -> Finding:
-    held = names.spellings(address for node in answers.nodes for address in node["addresses"])
-    of_nodes = names.spellings(address for node in answers.listed for address in node.addresses)
-    added = held - names.spellings(after["addresses"])
+def _check_taken_addresses(answers: ApplianceAnswers, after: Data) -> ApplianceFinding:
+    held = names.normalise_names(address for node in answers.nodes for address in node["addresses"])
+    of_nodes = names.normalise_names(address for node in answers.listed for address in node.addresses)
+    added = held - names.normalise_names(after["addresses"])
     # Without a file of its own, the cluster was created from that of production.
     is_of_production = bool(answers.config) and not answers.settings.config_of_recovery
     key = "recovery_config_path" if answers.settings.recovery_config_path else "recovery_address"
-    of_production = added & names.spellings(answers.config["addresses"]) if is_of_production else frozenset()
+    of_production = added & names.normalise_names(answers.config["addresses"]) if is_of_production else frozenset()
     taken = sorted(((held & answers.service_addresses) | of_production) - of_nodes)
     if taken:
         seen = f"the new cluster has taken {', '.join(taken)}: give it an address of the DR site (docs/appliance.md)"
-        return Finding(key, DIFFERS, seen)
+        return ApplianceFinding(key, DIFFERS, seen)
     seen = f"the cluster has added {', '.join(sorted(added)) or 'no address'}"
-    return Finding(key, EXPECTED, seen)
+    return ApplianceFinding(key, EXPECTED, seen)
 
 
-def _backend(answers: Answers) -> Finding:
-    pods = answers.workloads.of(BACKEND, answers.recognised) if answers.workloads else []
+def _check_backend_start(answers: ApplianceAnswers) -> ApplianceFinding:
+    pods = answers.workloads.select_pods(BACKEND, answers.recognised) if answers.workloads else []
     if any(pod.ready for pod in pods):
-        return Finding("backend_starts_empty", EXPECTED, "the back end became ready")
+        return ApplianceFinding("backend_starts_empty", EXPECTED, "the back end became ready")
     seen = "the back end was not ready"
     is_known = answers.settings.backend_starts_empty != ASSUMED.backend_starts_empty
     return (
-        Finding("backend_starts_empty", EXPECTED, seen)
+        ApplianceFinding("backend_starts_empty", EXPECTED, seen)
         if is_known
-        else Finding("backend_starts_empty", DIFFERS, seen, False)
+        else ApplianceFinding("backend_starts_empty", DIFFERS, seen, False)
     )
 
 
-def _new_cluster(answers: Answers, test: Data) -> Finding:
+def _check_new_cluster(answers: ApplianceAnswers, test: Data) -> ApplianceFinding:
     health: Data = next((listener for listener in answers.member.get("ports", ()) if listener["is_api"]), {})
     shown = site_findings.read_certificate(answers.member.get("certificates", {}).get("", ()))
     seen = f"the cluster was complete after {test['created_in']:.0f} s"
     if not health:
-        return Finding("new_cluster", UNKNOWN, f"{seen}, and its API did not answer")
+        return ApplianceFinding("new_cluster", UNKNOWN, f"{seen}, and its API did not answer")
     if test["started_in"] is not None:
         seen += f", and DSM answered {test['started_in']:.0f} s later"
     seen += f". Its certificate is from {shown.issuer}" if shown else ". Its certificate"
     if health["failure"]:
-        return Finding("new_cluster", EXPECTED, f"{seen} and is not trusted, which is enough until a restore")
-    return Finding("new_cluster", EXPECTED, f"{seen} and is trusted, and its health is {health['status']}")
+        return ApplianceFinding("new_cluster", EXPECTED, f"{seen} and is not trusted, which is enough until a restore")
+    return ApplianceFinding("new_cluster", EXPECTED, f"{seen} and is trusted, and its health is {health['status']}")
 
 
-def _empty_again(after: Data) -> Finding:
+def _check_empty_after_reset(after: Data) -> ApplianceFinding:
     left = [*after["state"], *after["data"]["database"], *after["data"]["etcd"]]
     if left:
-        return Finding("empty_node", DIFFERS, f"the reset has left {', '.join(left)}: check dsm_appliance.reset_args")
-    return Finding("empty_node", EXPECTED, "the reset has left no data")
+        return ApplianceFinding(
+            "empty_node", DIFFERS, f"the reset has left {', '.join(left)}: check dsm_appliance.reset_args"
+        )
+    return ApplianceFinding("empty_node", EXPECTED, "the reset has left no data")
 
 
-def _kept_copy(tried: Data | None) -> t.Iterator[Finding]:
+def _check_kept_copy(tried: Data | None) -> t.Iterator[ApplianceFinding]:
     """Yield what the reset has done to a copy of the database. ``tried``: as ``cluster_reset`` returns it."""
     if not tried:
-        yield Finding("kept_path", UNKNOWN, "no copy of the database was made")
+        yield ApplianceFinding("kept_path", UNKNOWN, "no copy of the database was made")
     elif tried["problem"]:
-        yield Finding("kept_path", DIFFERS, tried["problem"].rstrip("."))
+        yield ApplianceFinding("kept_path", DIFFERS, tried["problem"].rstrip("."))
     elif tried["wrong"] == "kept_path":
-        yield Finding("kept_path", DIFFERS, "the reset has not spared a copy of the database: choose another directory")
+        yield ApplianceFinding(
+            "kept_path", DIFFERS, "the reset has not spared a copy of the database: choose another directory"
+        )
     else:
-        yield Finding("kept_path", EXPECTED, "the reset has spared that directory")
+        yield ApplianceFinding("kept_path", EXPECTED, "the reset has spared that directory")
 
     if tried and tried["wrong"] == "reset_unlinks":
-        yield Finding("reset_unlinks", DIFFERS, "the reset has changed files of the copy that were hard links", False)
+        yield ApplianceFinding(
+            "reset_unlinks", DIFFERS, "the reset has changed files of the copy that were hard links", False
+        )
     elif tried and tried["linked"] and not tried["wrong"]:
-        yield Finding("reset_unlinks", EXPECTED, "hard links have kept their content")
+        yield ApplianceFinding("reset_unlinks", EXPECTED, "hard links have kept their content")
     else:
-        yield Finding("reset_unlinks", UNKNOWN, "no hard link was tried")
+        yield ApplianceFinding("reset_unlinks", UNKNOWN, "no hard link was tried")

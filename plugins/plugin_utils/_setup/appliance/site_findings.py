@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Compares the guesses that are no keys of ``dsm_appliance`` with the answers of the hosts. Pure."""
+"""Checks the assumptions about a site that ``dsm_appliance`` has no key for against what hosts report. Pure."""
 
 from __future__ import annotations
 
@@ -15,7 +15,15 @@ from ....module_utils._base.parsers import certificate
 from ....module_utils._cluster import cluster_model
 from ....module_utils._cluster.parsers import ca_fingerprint
 from ....module_utils._lifecycle import backup_config_rules
-from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Finding, outputs, replayed
+from .appliance_answers import (
+    DIFFERS,
+    EXPECTED,
+    UNKNOWN,
+    ApplianceAnswers,
+    ApplianceFinding,
+    check_tool_outputs,
+    collect_tool_outputs,
+)
 from .appliance_findings import NO_EMPTY_NODE, NO_MEMBER, is_inside
 
 #: Entries that arrive within this many seconds of each other look like parts of one backup.
@@ -23,19 +31,29 @@ _TOGETHER = 120
 _NO_CONFIG = "production's config.yaml was not read"
 
 
-def of_cluster(answers: Answers) -> t.Iterator[Finding]:
+def check_cluster_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     """Yield the findings that any running cluster shows, also an empty one."""
-    yield _tool_output(answers)
-    yield _ring_addresses(answers)
+    yield _check_tool_output(answers)
+    yield _check_ring_addresses(answers)
 
 
-def of_site(answers: Answers) -> t.Iterator[Finding]:
+def check_site_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
     """Yield the findings about hosts, files and backups."""
-    checks = (_python, _config_path, _empty_node, _certificate, _backup_command, _delivery, _layout, _audit, _store)
+    checks = (
+        _check_python,
+        _check_config_path,
+        _check_empty_node,
+        _check_certificate,
+        _suggest_backup_command,
+        _check_delivery,
+        _check_delivery_layout,
+        _check_audit_backups,
+        _check_store_file_system,
+    )
     return (check(answers) for check in checks)
 
 
-def delivery_paths(answers: Answers) -> list[str]:
+def list_delivery_paths(answers: ApplianceAnswers) -> list[str]:
     """Return the directories to which production delivers."""
     paths = (str(section["scp"].get("path", "")) for section in answers.config.get("backups", {}).values())
     return sorted({path for path in paths if path.startswith("/")})
@@ -44,136 +62,148 @@ def delivery_paths(answers: Answers) -> list[str]:
 def read_certificate(pems: t.Sequence[str]) -> certificate.Certificate | None:
     """Return the first of these certificates, if there is one that can be read."""
     try:
-        return certificate.read(ca_fingerprint.der_of(pems[0]))
+        return certificate.parse_certificate(ca_fingerprint.convert_pem_to_der(pems[0]))
     except (IndexError, ValueError):
         return None
 
 
-def _tool_output(answers: Answers) -> Finding:
-    results = replayed(answers.hosts)
+def _check_tool_output(answers: ApplianceAnswers) -> ApplianceFinding:
+    results = check_tool_outputs(answers.hosts)
     problems = list(dict.fromkeys(problem for _host, _command, problem in results if problem))
     if problems:
-        return Finding("tool_output", DIFFERS, f"{' '.join(problems)} Please send the file with the answers back")
+        return ApplianceFinding(
+            "tool_output", DIFFERS, f"{' '.join(problems)} Please send the file with the answers back"
+        )
     failures = [node["kubectl"]["nodes"]["stderr"].strip()[-200:] for node in answers.nodes if "kubectl" in node]
     if not results:
-        return Finding("tool_output", UNKNOWN, f"kubectl fails: {failures[0]}" if failures else NO_MEMBER)
-    return Finding("tool_output", EXPECTED, f"{len(results)} outputs were understood")
+        return ApplianceFinding("tool_output", UNKNOWN, f"kubectl fails: {failures[0]}" if failures else NO_MEMBER)
+    return ApplianceFinding("tool_output", EXPECTED, f"{len(results)} outputs were understood")
 
 
-def _ring_addresses(answers: Answers) -> Finding:
+def _check_ring_addresses(answers: ApplianceAnswers) -> ApplianceFinding:
     if not answers.ring or not answers.workloads:
-        return Finding("ring_addresses", UNKNOWN, "the database ring was not read")
-    pods = answers.workloads.of(cluster_model.DATABASE, answers.recognised)
+        return ApplianceFinding("ring_addresses", UNKNOWN, "the database ring was not read")
+    pods = answers.workloads.select_pods(cluster_model.DATABASE, answers.recognised)
     strangers = [
-        member.name for member in cluster_model.compose(answers.listed, pods, answers.ring) if not member.in_kubernetes
+        member.name
+        for member in cluster_model.build_members(answers.listed, pods, answers.ring)
+        if not member.in_kubernetes
     ]
     if strangers:
         seen = f"the ring has {', '.join(strangers)}, which no node or pod has; check again when all pods are up"
-        return Finding("ring_addresses", DIFFERS, seen)
-    return Finding("ring_addresses", EXPECTED, "each node of the ring is a node of Kubernetes")
+        return ApplianceFinding("ring_addresses", DIFFERS, seen)
+    return ApplianceFinding("ring_addresses", EXPECTED, "each node of the ring is a node of Kubernetes")
 
 
-def _python(answers: Answers) -> Finding:
+def _check_python(answers: ApplianceAnswers) -> ApplianceFinding:
     unread = answers.content["unread"].items()
     failed = [
         f"{host}: {why}" for host, why in unread if any(word in why.lower() for word in ("python", "sudo", "permi"))
     ]
     failed += [f"{node['host']}: not root, so add --become" for node in answers.nodes if not node["root"]]
     if failed:
-        return Finding("python", DIFFERS, "; ".join(failed))
+        return ApplianceFinding("python", DIFFERS, "; ".join(failed))
     versions = sorted({str(node["python"]) for node in answers.nodes})
-    return Finding("python", EXPECTED if versions else UNKNOWN, f"Python {', '.join(versions) or 'was not run'}")
+    return ApplianceFinding(
+        "python", EXPECTED if versions else UNKNOWN, f"Python {', '.join(versions) or 'was not run'}"
+    )
 
 
-def _config_path(answers: Answers) -> Finding:
+def _check_config_path(answers: ApplianceAnswers) -> ApplianceFinding:
     paths = answers.config_paths
     if not answers.nodes:
-        return Finding("config_path", UNKNOWN, "no node has answered")
+        return ApplianceFinding("config_path", UNKNOWN, "no node has answered")
     if paths == [answers.content["config_path"]]:
-        return Finding("config_path", EXPECTED, f"it is {paths[0]}")
+        return ApplianceFinding("config_path", EXPECTED, f"it is {paths[0]}")
     if len(paths) == 1:
-        return Finding("config_path", DIFFERS, f"{paths[0]} looks like it", paths[0])
+        return ApplianceFinding("config_path", DIFFERS, f"{paths[0]} looks like it", paths[0])
     seen = f"it may be {' or '.join(paths)}" if paths else "these nodes do not have it, and other members may"
     if not paths and answers.configs_of_users:
         seen = f"it may be {' or '.join(answers.configs_of_users)}, which was not read, because a user can change it"
-    return Finding("config_path", DIFFERS, f"{seen}: set dsm_config_path")
+    return ApplianceFinding("config_path", DIFFERS, f"{seen}: set dsm_config_path")
 
 
-def _empty_node(answers: Answers) -> Finding:
+def _check_empty_node(answers: ApplianceAnswers) -> ApplianceFinding:
     others = [node for node in answers.nodes if node not in answers.members and node not in answers.empty]
     if others:
         files = [*others[0]["state"], *others[0]["data"]["database"], *others[0]["data"]["etcd"]]
-        return Finding("empty_node", DIFFERS, f"{others[0]['host']} shows no cluster, and has {', '.join(files)}")
+        return ApplianceFinding(
+            "empty_node", DIFFERS, f"{others[0]['host']} shows no cluster, and has {', '.join(files)}"
+        )
     if not answers.empty:
-        return Finding("empty_node", UNKNOWN, NO_EMPTY_NODE)
-    return Finding("empty_node", EXPECTED, f"{', '.join(node['host'] for node in answers.empty)}: empty")
+        return ApplianceFinding("empty_node", UNKNOWN, NO_EMPTY_NODE)
+    return ApplianceFinding("empty_node", EXPECTED, f"{', '.join(node['host'] for node in answers.empty)}: empty")
 
 
-def _certificate(answers: Answers) -> Finding:
+def _check_certificate(answers: ApplianceAnswers) -> ApplianceFinding:
     service = (answers.member.get("service") or {}).get("name", "")
     shown = answers.member.get("certificates", {})
     unnamed, named = read_certificate(shown.get("", ())), read_certificate(shown.get(service, ()))
     if named is None:
-        return Finding("certificate", UNKNOWN, "no certificate was read")
+        return ApplianceFinding("certificate", UNKNOWN, "no certificate was read")
     if not service or unnamed != named:
         seen = f"without a server name, a node shows one for {', '.join(unnamed.names) if unnamed else 'nothing'}"
-        return Finding("certificate", DIFFERS, f"{seen}: set dsm_service_name and dsm_api_ca yourself")
-    return Finding("certificate", EXPECTED, f"it is for {', '.join(named.names)}, from {named.issuer}")
+        return ApplianceFinding("certificate", DIFFERS, f"{seen}: set dsm_service_name and dsm_api_ca yourself")
+    return ApplianceFinding("certificate", EXPECTED, f"it is for {', '.join(named.names)}, from {named.issuer}")
 
 
-def _backup_command(answers: Answers) -> Finding:
-    listed = json.loads(outputs(answers.member).get("kubectl get cronjobs") or '{"items": []}')["items"]
+def _suggest_backup_command(answers: ApplianceAnswers) -> ApplianceFinding:
+    listed = json.loads(collect_tool_outputs(answers.member).get("kubectl get cronjobs") or '{"items": []}')["items"]
     jobs = [
         cron_job["metadata"] for cron_job in listed if "backup" in str(cron_job.get("metadata", {}).get("name")).lower()
     ]
     job = min(jobs, key=lambda cron_job: "audit" in cron_job["name"].lower(), default=None)
     if job is None:
-        return Finding("backup_command", UNKNOWN, "no CronJob looks like a backup; ask the vendor")
+        return ApplianceFinding("backup_command", UNKNOWN, "no CronJob looks like a backup; ask the vendor")
     namespace = job.get("namespace", "default")
     command = shlex.join(["kubectl", "-n", namespace, "create", "job", "NAME", f"--from=cronjob/{job['name']}"])
-    return Finding("backup_command", UNKNOWN, f"a script for dsm_backup_now_argv could run {command}")
+    return ApplianceFinding("backup_command", UNKNOWN, f"a script for dsm_backup_now_argv could run {command}")
 
 
-def _delivery(answers: Answers) -> Finding:
+def _check_delivery(answers: ApplianceAnswers) -> ApplianceFinding:
     backup = answers.config.get("backups", {}).get("backup")
     if not backup:
-        return Finding("delivery", UNKNOWN, "no backup is configured" if answers.config else _NO_CONFIG)
+        return ApplianceFinding("delivery", UNKNOWN, "no backup is configured" if answers.config else _NO_CONFIG)
     if backup["scp"]:
-        return Finding("delivery", EXPECTED, f"by SCP to {backup['scp'].get('server_ip')}:{backup['scp'].get('path')}")
+        return ApplianceFinding(
+            "delivery", EXPECTED, f"by SCP to {backup['scp'].get('server_ip')}:{backup['scp'].get('path')}"
+        )
     keys = [key for key in answers.config["keys"] if key.startswith("backup.") and key.count(".") == 1]
-    return Finding(
+    return ApplianceFinding(
         "delivery", DIFFERS, f"there is no scp among {', '.join(keys)}: set dsm_backup_source (docs/backups.md)"
     )
 
 
-def _layout(answers: Answers) -> Finding:
+def _check_delivery_layout(answers: ApplianceAnswers) -> ApplianceFinding:
     path = answers.config.get("backups", {}).get("backup", {}).get("scp", {}).get("path")
     listings = (host["deliveries"].get(path) for host in answers.hosts.values())
     entries: t.Sequence[t.Mapping[str, t.Any]] = next(filter(None, listings), ())
     if not entries:
-        return Finding("delivery_layout", UNKNOWN, "no host has shown a delivery")
+        return ApplianceFinding("delivery_layout", UNKNOWN, "no host has shown a delivery")
     seen = f"{len(entries)} entries such as {entries[-1]['name']}"
     close = sum(later["time"] - earlier["time"] < _TOGETHER for earlier, later in zip(entries, entries[1:]))
     if close and 2 * close >= len(entries):
         seen += " arrive in groups, and each would count as a backup: see layout in module backup_ship"
-        return Finding("delivery_layout", DIFFERS, seen)
-    return Finding("delivery_layout", EXPECTED, f"{seen}, each of which counts as one backup")
+        return ApplianceFinding("delivery_layout", DIFFERS, seen)
+    return ApplianceFinding("delivery_layout", EXPECTED, f"{seen}, each of which counts as one backup")
 
 
-def _audit(answers: Answers) -> Finding:
+def _check_audit_backups(answers: ApplianceAnswers) -> ApplianceFinding:
     if not answers.config:
-        return Finding("audit_backups", UNKNOWN, _NO_CONFIG)
-    directory = backup_config_rules.shared_directory(answers.config["backups"])
+        return ApplianceFinding("audit_backups", UNKNOWN, _NO_CONFIG)
+    directory = backup_config_rules.find_shared_directory(answers.config["backups"])
     if not directory:
-        return Finding("audit_backups", EXPECTED, "none are delivered among the backups of the database")
+        return ApplianceFinding("audit_backups", EXPECTED, "none are delivered among the backups of the database")
     if answers.content["backup_exclude"]:
-        return Finding("audit_backups", EXPECTED, f"they are in {directory}, too, and dsm_backup_exclude is set")
-    return Finding(
+        return ApplianceFinding(
+            "audit_backups", EXPECTED, f"they are in {directory}, too, and dsm_backup_exclude is set"
+        )
+    return ApplianceFinding(
         "audit_backups", DIFFERS, f"they are in {directory}, too. {backup_config_rules.SEPARATE.rstrip('.')}"
     )
 
 
-def _store(answers: Answers) -> Finding:
+def _check_store_file_system(answers: ApplianceAnswers) -> ApplianceFinding:
     path = answers.content["store_path"]
     stores = [host for host in answers.hosts.values() if host["is_store"]]
     candidates = stores or [host for host in answers.hosts.values() if not host["installed"]]
@@ -185,8 +215,8 @@ def _store(answers: Answers) -> Finding:
         kinds[host["host"]] = str(host["file_systems"].get(mount, "unknown"))
     seen = f"{path} is on {', '.join(f'{kind} ({host})' for host, kind in kinds.items())}"
     if not kinds:
-        return Finding("store_file_system", UNKNOWN, "no host for the store has answered")
-    if not names.spellings(kinds.values()).isdisjoint(("cifs", "smb3", "nfs")):
-        return Finding("store_file_system", DIFFERS, f"{seen}: choose another dsm_store_path")
+        return ApplianceFinding("store_file_system", UNKNOWN, "no host for the store has answered")
+    if not names.normalise_names(kinds.values()).isdisjoint(("cifs", "smb3", "nfs")):
+        return ApplianceFinding("store_file_system", DIFFERS, f"{seen}: choose another dsm_store_path")
     is_plain = all(kind != "unknown" and not kind.startswith(("fuse", "nfs")) for kind in kinds.values())
-    return Finding("store_file_system", EXPECTED if is_plain else UNKNOWN, seen)
+    return ApplianceFinding("store_file_system", EXPECTED if is_plain else UNKNOWN, seen)

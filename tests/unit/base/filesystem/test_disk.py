@@ -25,7 +25,7 @@ def test_every_byte_comes_once_and_in_order(tmp_path: Path, monkeypatch: pytest.
     path = tmp_path / "file"
     path.write_bytes(random.Random(size).randbytes(size))
     found, longest = hashlib.sha256(), 0
-    for piece in disk.pieces(str(path)):
+    for piece in disk.read_in_chunks(str(path)):
         # A piece stays unchanged while the next one is read into another buffer.
         before = bytes(piece)
         threading.Event().wait(0.0005)
@@ -37,12 +37,12 @@ def test_every_byte_comes_once_and_in_order(tmp_path: Path, monkeypatch: pytest.
 
 def test_a_file_that_cannot_be_read_is_told(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(FileNotFoundError):
-        list(disk.pieces(str(tmp_path / "absent")))
+        list(disk.read_in_chunks(str(tmp_path / "absent")))
     monkeypatch.setattr(disk, "PIECE", 10)
     # Nothing is mapped at address 0, so the kernel refuses to read there.
     with pytest.raises(OSError):
         monkeypatch.setattr(disk.os, "fstat", lambda _descriptor: Path(__file__).stat())
-        list(disk.pieces("/proc/self/mem"))
+        list(disk.read_in_chunks("/proc/self/mem"))
 
 
 def test_whoever_stops_early_leaves_no_thread(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -50,7 +50,7 @@ def test_whoever_stops_early_leaves_no_thread(tmp_path: Path, monkeypatch: pytes
     path = tmp_path / "file"
     path.write_bytes(bytes(100_000))
     before = threading.active_count()
-    pieces = disk.pieces(str(path))
+    pieces = disk.read_in_chunks(str(path))
     next(pieces)
     assert threading.active_count() == before + 1
     pieces.close()  # type: ignore[attr-defined]
@@ -70,7 +70,7 @@ def test_the_disk_is_told_in_time_what_comes_next_and_no_more(tmp_path: Path, mo
     path = tmp_path / "file"
     path.write_bytes(bytes(100_000))
     read = 0
-    for piece in disk.pieces(str(path)):
+    for piece in disk.read_in_chunks(str(path)):
         read += len(piece)
         # Up to two more pieces may have been read already.
         assert min(100_000, read + 16384 - 4096) <= sum(told[-1]) <= read + 2 * 4096 + 16384 + 4096

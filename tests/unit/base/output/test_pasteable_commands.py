@@ -19,14 +19,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     ACCEPTED,
     ATTESTED,
-    command,
+    format_command,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.rerun_offers import (
     Offer,
-    adding,
-    offers_in,
+    build_offer,
+    read_offers,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
@@ -48,9 +48,9 @@ DECIDED = {
 
 
 AGAIN = Offer("run this again")
-ATTEST = adding("to wipe it, add", dsm_attested_by="YOUR-NAME")
-ACCEPT = adding("pass", dsm_accepted_by="YOUR-NAME")
-START_OVER = adding("to start over, add", dsm_start_over="true", dsm_attested_by="YOUR-NAME")
+ATTEST = build_offer("to wipe it, add", dsm_attested_by="YOUR-NAME")
+ACCEPT = build_offer("pass", dsm_accepted_by="YOUR-NAME")
+START_OVER = build_offer("to start over, add", dsm_start_over="true", dsm_attested_by="YOUR-NAME")
 
 
 def reason(code: str, *remedy: str | Offer, hard: bool = True) -> Reason:
@@ -58,14 +58,14 @@ def reason(code: str, *remedy: str | Offer, hard: bool = True) -> Reason:
     return Reason(code, "why", words, hard, offers=tuple(part for part in remedy if isinstance(part, Offer)))
 
 
-def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: Any) -> Run:
+def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: Any) -> RunNotes:
     """Return a run of ``fail_over`` that ended with these lines and reasons."""
     reasons = [part.as_dict() for part in refusal if isinstance(part, Reason)]
-    result = reason_wording.refusal(reasons, notes=[part for part in refusal if isinstance(part, str)])
-    run = Run(
+    result = reason_wording.build_refusal_result(reasons, notes=[part for part in refusal if isinstance(part, str)])
+    run = RunNotes(
         "fail_over",
         failures={"dr1": result["msg"]},
-        offers={summary.plain(result["msg"]): offers_in(result)},
+        offers={summary.strip_ansible_prefixes(result["msg"]): read_offers(result)},
         dr_node="dr1",
     )
     if file:
@@ -74,21 +74,23 @@ def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: 
     return run
 
 
-def commands(run: Run) -> list[str]:
+def commands(run: RunNotes) -> list[str]:
     """Return the commands of a summary, without their usual beginning."""
-    return [line.strip().removeprefix(BEGIN) for line in summary.lines(run, ["dr1"]) if line.startswith("    ")]
+    return [
+        line.strip().removeprefix(BEGIN) for line in summary.format_run_summary(run, ["dr1"]) if line.startswith("    ")
+    ]
 
 
 def test_other_commands_get_what_describes_the_site_and_no_decision() -> None:
     site = {"dsm_store_group": "second", "dsm_start_timeout": 900, "dsm_source_hashes": False}
-    run = failed(command("expand_cluster"), dsm_backup_id="00000007", dsm_keep=1, **DECIDED, **site)
+    run = failed(format_command("expand_cluster"), dsm_backup_id="00000007", dsm_keep=1, **DECIDED, **site)
     assert commands(run) == [
         "expand_cluster -e dsm_store_group=second -e dsm_start_timeout=900 -e dsm_source_hashes=false"
     ]
 
 
 def test_the_chosen_backup_goes_to_fail_over_unless_the_command_names_one() -> None:
-    offered = [command("fail_over", dsm_confirm="HOST"), command("fail_over", dsm_backup_id="latest")]
+    offered = [format_command("fail_over", dsm_confirm="HOST"), format_command("fail_over", dsm_backup_id="latest")]
     assert commands(failed(*offered, dsm_backup_id="before:2026-11-22 12:00:00Z")) == [
         "fail_over -e dsm_confirm=dr1 -e dsm_backup_id=before:2026-11-22T12:00:00Z",
         "fail_over -e dsm_backup_id=latest",
@@ -96,7 +98,11 @@ def test_the_chosen_backup_goes_to_fail_over_unless_the_command_names_one() -> N
 
 
 def test_the_chosen_dr_node_does_not_go_to_a_command_for_another_one() -> None:
-    run = failed(playbook_commands.prepare("dr1"), playbook_commands.prepare("dr2"), dsm_dr_host="dr1")
+    run = failed(
+        playbook_commands.format_prepare_command("dr1"),
+        playbook_commands.format_prepare_command("dr2"),
+        dsm_dr_host="dr1",
+    )
     assert commands(run) == [
         "prepare_dr_node -e dsm_confirm=dr1 -e dsm_dr_host=dr1",
         "prepare_dr_node -e dsm_confirm=dr2",
@@ -105,16 +111,16 @@ def test_the_chosen_dr_node_does_not_go_to_a_command_for_another_one() -> None:
 
 def test_a_file_is_repeated_and_its_decisions_are_taken_back() -> None:
     file = {"dsm_api_key": CANARY, "dsm_keep": 50, "dsm_confirm": "dr2", "dsm_start_over": True, "dsm_backup_id": "07"}
-    run = failed(command("fail_over", dsm_confirm="dr1"), command("ship_backups"), file=file)
+    run = failed(format_command("fail_over", dsm_confirm="dr1"), format_command("ship_backups"), file=file)
     assert commands(run) == [
         "fail_over -e '@my site.yml' -e dsm_confirm=dr1 -e dsm_start_over= -e dsm_backup_id=07",
         "ship_backups -e '@my site.yml' -e dsm_confirm= -e dsm_start_over= -e dsm_backup_id=",
     ]
-    assert "omit" not in " ".join(summary.lines(run, ["dr1"]))
+    assert "omit" not in " ".join(summary.format_run_summary(run, ["dr1"]))
 
 
 def test_a_file_wins_over_an_earlier_option() -> None:
-    run = failed(command("ship_backups"), dsm_store_group="first")
+    run = failed(format_command("ship_backups"), dsm_store_group="first")
     run.note_variables({"dsm_store_group": "second"}, "site.yml")
     assert commands(run) == ["ship_backups -e @site.yml"]
 
@@ -138,9 +144,9 @@ def test_a_file_wins_over_an_earlier_option() -> None:
     ],
 )
 def test_no_secret_is_repeated(secret: dict[str, Any], template: str) -> None:
-    run = failed(reason("A", command("ship_backups"), hard=False), **secret)
+    run = failed(reason("A", format_command("ship_backups"), hard=False), **secret)
     run.template = template
-    told = summary.lines(run, ["dr1"])
+    told = summary.format_run_summary(run, ["dr1"])
     assert len(commands(run)) == 2 and CANARY not in "".join(told)
     assert sum("may be secret" in line for line in told) == (0 if template else 1)
 
@@ -151,7 +157,7 @@ def test_each_variable_that_belongs_in_a_vault_counts_as_secret() -> None:
 
 
 def test_without_a_command_nothing_is_said_of_omitted_options() -> None:
-    assert summary.lines(failed("A: a.", dsm_api_key=CANARY), ["dr1"])[1:] == ["A: a."]
+    assert summary.format_run_summary(failed("A: a.", dsm_api_key=CANARY), ["dr1"])[1:] == ["A: a."]
 
 
 def test_the_run_is_repeated_with_all_its_options_and_the_additions() -> None:
@@ -178,9 +184,9 @@ def test_a_run_that_has_started_over_is_not_told_to_do_so_again() -> None:
 
 def test_ctrl_c_after_starting_over_does_not_ask_for_the_same_command() -> None:
     run = failed(dsm_confirm="dr1", dsm_start_over="true", dsm_attested_by="Ada")
-    assert summary.interruption(run, "Wipe")[1:] == ["Run the same command again: it continues."]
+    assert summary.format_interruption(run, "Wipe")[1:] == ["Run the same command again: it continues."]
     run.created = True
-    assert summary.interruption(run, "Restore")[-1] == f"    {BEGIN}fail_over -e dsm_confirm=dr1"
+    assert summary.format_interruption(run, "Restore")[-1] == f"    {BEGIN}fail_over -e dsm_confirm=dr1"
 
 
 def test_a_name_that_was_given_is_not_asked_for_again() -> None:
@@ -197,17 +203,17 @@ def test_a_name_that_was_given_is_not_asked_for_again() -> None:
             id="a name and acceptances are needed together",
         ),
         pytest.param(
-            [reason("A", adding("add", dsm_also_dead="n1")), reason("A", adding("add", dsm_also_dead="n2"))],
+            [reason("A", build_offer("add", dsm_also_dead="n1")), reason("A", build_offer("add", dsm_also_dead="n2"))],
             ["-e dsm_also_dead=n1,n2"],
             id="lost nodes add up",
         ),
         pytest.param(
-            [reason("A", adding("to keep it, add", dsm_backup_id="07"), START_OVER)],
+            [reason("A", build_offer("to keep it, add", dsm_backup_id="07"), START_OVER)],
             ["-e dsm_backup_id=07", f"-e dsm_start_over=true {ATTESTED}"],
             id="two alternatives",
         ),
         pytest.param(
-            [reason("A", adding("to keep it, add", dsm_accept="A"), ATTEST)],
+            [reason("A", build_offer("to keep it, add", dsm_accept="A"), ATTEST)],
             ["-e dsm_accept=A", ATTESTED],
             id="two confirmations as alternatives",
         ),
@@ -222,7 +228,7 @@ def test_a_name_that_was_given_is_not_asked_for_again() -> None:
             id="starting over stands alone",
         ),
         pytest.param(
-            [reason("A", adding("add", dsm_confirm="dr1")), reason("A", adding("add", dsm_confirm="dr2"))],
+            [reason("A", build_offer("add", dsm_confirm="dr1")), reason("A", build_offer("add", dsm_confirm="dr2"))],
             ["-e dsm_confirm=dr1", "-e dsm_confirm=dr2"],
             id="contradictions",
         ),
@@ -236,17 +242,19 @@ def test_the_commands_of_a_refusal(refusal: list[str | Reason], options: list[st
 
 
 def test_the_error_of_a_module_has_its_offers_and_its_acceptance() -> None:
-    error = Refused("No.", reasons=[reason("A", adding("add", dsm_also_dead="n1")), reason("B", hard=False)])
+    error = Refused("No.", reasons=[reason("A", build_offer("add", dsm_also_dead="n1")), reason("B", hard=False)])
     result = error.as_result()
     text = f"{result['msg']} What to do: {result['remedy']}"
-    run = Run("fail_over", failures={"dr1": text}, offers={summary.plain(result["msg"]): offers_in(result)})
+    run = RunNotes(
+        "fail_over", failures={"dr1": text}, offers={summary.strip_ansible_prefixes(result["msg"]): read_offers(result)}
+    )
     assert commands(run) == ["fail_over -e dsm_also_dead=n1 -e dsm_accept=B"]
 
 
 def test_each_command_follows_its_alternative() -> None:
-    keep = adding("to keep it, add", dsm_backup_id="07")
-    run = failed(reason("A", keep, adding("to start over, pass", dsm_start_over="true"), "or wait"))
-    assert summary.lines(run, ["dr1"])[1:] == [
+    keep = build_offer("to keep it, add", dsm_backup_id="07")
+    run = failed(reason("A", keep, build_offer("to start over, pass", dsm_start_over="true"), "or wait"))
+    assert summary.format_run_summary(run, ["dr1"])[1:] == [
         "A: why. What to do: to keep it, add -e dsm_backup_id=07;",
         f"    {BEGIN}fail_over -e dsm_backup_id=07",
         "  to start over, pass -e dsm_start_over=true;",
@@ -256,14 +264,14 @@ def test_each_command_follows_its_alternative() -> None:
 
 
 def test_the_run_is_repeated_after_the_command_that_it_waits_for() -> None:
-    run = failed(reason("A", command("ship_backups"), AGAIN, hard=False))
+    run = failed(reason("A", format_command("ship_backups"), AGAIN, hard=False))
     assert commands(run) == ["ship_backups", "fail_over", "fail_over -e dsm_accept=A"]
 
 
 def test_no_command_is_printed_twice() -> None:
-    run = failed(*(f"{code}: a. What to do: {command('ship_backups')}. Then wait." for code in "AB"))
+    run = failed(*(f"{code}: a. What to do: {format_command('ship_backups')}. Then wait." for code in "AB"))
     assert commands(run) == ["ship_backups"]
-    assert summary.lines(run, ["dr1"])[-1] == "B: a. What to do: (see ship_backups above). Then wait."
+    assert summary.format_run_summary(run, ["dr1"])[-1] == "B: a. What to do: (see ship_backups above). Then wait."
 
 
 @pytest.mark.parametrize(
@@ -292,7 +300,7 @@ def test_a_run_is_repeated_as_it_was_started(start: dict[str, Any], whole: str) 
 )
 def test_a_name_survives_the_summary_the_shell_and_ansible(name: str) -> None:
     (repeated,) = commands(failed(reason("A", AGAIN), dsm_accepted_by=name))
-    (named,) = commands(failed(f"What to do: {command('fail_over', dsm_accepted_by=name)}. Or wait."))
+    (named,) = commands(failed(f"What to do: {format_command('fail_over', dsm_accepted_by=name)}. Or wait."))
     assert repeated == named
     words = subprocess.run(["sh", "-c", f"printf '%s\\n' {repeated}"], capture_output=True, text=True, check=True)
     _playbook, _flag, given = words.stdout.splitlines()

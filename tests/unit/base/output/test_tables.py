@@ -7,20 +7,30 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.tables import FEW, Row, condensed, lines
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.tables import (
+    FEW,
+    BackupTableRow,
+    format_table,
+    merge_similar_rows,
+)
 
 ROWS = st.lists(
-    st.builds(Row, st.from_regex(r"[0-9]{3}", fullmatch=True), st.integers(0, 99), st.sampled_from([("a",), ("b",)]),
-              st.booleans()),
+    st.builds(
+        BackupTableRow,
+        st.from_regex(r"[0-9]{3}", fullmatch=True),
+        st.integers(0, 99),
+        st.sampled_from([("a",), ("b",)]),
+        st.booleans(),
+    ),
     max_size=30,
-)  # fmt: skip
+)
 
 
 def test_neighbours_of_which_the_same_is_said_share_a_line() -> None:
-    stay = [Row(f"{number}", 10, ("stays",)) for number in range(1, 2001)]
-    goes = [Row(f"{number}", 1, ("goes",), alone=True) for number in range(5)]
-    pinned = Row("1000", 10, ("stays", "pinned"))
-    found = condensed([*goes, *stay[:999], pinned, *stay[1000:]])
+    stay = [BackupTableRow(f"{number}", 10, ("stays",)) for number in range(1, 2001)]
+    goes = [BackupTableRow(f"{number}", 1, ("goes",), alone=True) for number in range(5)]
+    pinned = BackupTableRow("1000", 10, ("stays", "pinned"))
+    found = merge_similar_rows([*goes, *stay[:999], pinned, *stay[1000:]])
     assert found[:5] == [(f"{number}", "1", "goes") for number in range(5)]
     assert found[5:] == [
         ("1 to 999 (999)", "9990", "stays"),
@@ -31,13 +41,13 @@ def test_neighbours_of_which_the_same_is_said_share_a_line() -> None:
 
 def test_a_few_stand_by_themselves() -> None:
     for count in range(FEW + 1):
-        assert len(condensed([Row(str(number), 1, ("stays",)) for number in range(count)])) == count
-    assert len(condensed([Row(str(number), 1, ("stays",)) for number in range(FEW + 1)])) == 1
+        assert len(merge_similar_rows([BackupTableRow(str(number), 1, ("stays",)) for number in range(count)])) == count
+    assert len(merge_similar_rows([BackupTableRow(str(number), 1, ("stays",)) for number in range(FEW + 1)])) == 1
 
 
 @given(ROWS)
-def test_nothing_is_lost(rows: list[Row]) -> None:
-    found = condensed(rows)
+def test_nothing_is_lost(rows: list[BackupTableRow]) -> None:
+    found = merge_similar_rows(rows)
     assert sum(int(cells[1]) for cells in found) == sum(row.bytes for row in rows)
     counts = [int(cells[0].partition("(")[2].rstrip(")") or 1) for cells in found]
     assert sum(counts) == len(rows)
@@ -49,9 +59,9 @@ def test_nothing_is_lost(rows: list[Row]) -> None:
 
 
 def test_columns_stand_under_their_headings() -> None:
-    assert lines(("A", "LONG", "WHY"), [("1", "2", "because it is long"), ("333", "4", "")]) == [
+    assert format_table(("A", "LONG", "WHY"), [("1", "2", "because it is long"), ("333", "4", "")]) == [
         "A    LONG  WHY",
         "1    2     because it is long",
         "333  4",
     ]
-    assert lines(("A", "B"), []) == ["A  B"]
+    assert format_table(("A", "B"), []) == ["A  B"]

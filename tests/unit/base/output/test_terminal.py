@@ -11,15 +11,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.sign_o
 
 
 def test_lines_are_printed_as_they_are() -> None:
-    assert terminal.as_text(['1. isolate "dr1"', "Zürich\tdr2"]) == '1. isolate "dr1"\nZürich\tdr2'
+    assert terminal.format_terminal_text(['1. isolate "dr1"', "Zürich\tdr2"]) == '1. isolate "dr1"\nZürich\tdr2'
 
 
 def test_the_answer_of_a_host_cannot_erase_what_was_printed() -> None:
-    assert terminal.as_text("ok\x1b[2J\r\x9b") == "ok\\x1b[2J\\x0d\\x9b"
+    assert terminal.format_terminal_text("ok\x1b[2J\r\x9b") == "ok\\x1b[2J\\x0d\\x9b"
 
 
 def test_a_time_limit_is_no_part_of_a_name() -> None:
-    assert terminal.without_time_limit("Wipe (old) hosts (at most 15 min)") == "Wipe (old) hosts"
+    assert terminal.strip_time_limit("Wipe (old) hosts (at most 15 min)") == "Wipe (old) hosts"
 
 
 def test_a_long_task_gives_a_sign_of_life_every_minute_and_the_next_one_counts_anew() -> None:

@@ -23,11 +23,11 @@ UNCLEAR = [100, "100", 1.5, "100M", "100m", "100Mb/s", "100Mbps", "100MBps", "1,
 
 @pytest.mark.parametrize(("value", "rate"), [*CLEAR.items(), *((none, 0) for none in (None, "", 0, "0", "0Mbit/s"))])
 def test_a_rate_with_a_clear_unit_is_read(value: object, rate: int) -> None:
-    assert (bandwidth.bytes_per_second(value), bandwidth.problems(value)) == (rate, [])
+    assert (bandwidth.parse_bandwidth_limit(value), bandwidth.check_bandwidth_limit(value)) == (rate, [])
 
 
 @pytest.mark.parametrize("value", [*UNCLEAR, ["1MB/s"], "1bit/s", "999B/s"])
 def test_any_other_value_is_refused_by_name_and_never_lifts_the_limit(value: object) -> None:
-    (reason,) = bandwidth.problems(value)
+    (reason,) = bandwidth.check_bandwidth_limit(value)
     assert reason.message.startswith("dsm_bandwidth_limit is ") and "100Mbit/s" in reason.remedy
-    assert bandwidth.bytes_per_second(value) < 0
+    assert bandwidth.parse_bandwidth_limit(value) < 0

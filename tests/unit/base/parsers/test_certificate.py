@@ -43,31 +43,35 @@ def made(
 def test_names_issuer_and_dates() -> None:
     far = datetime.datetime(2051, 1, 1, tzinfo=datetime.timezone.utc)  # from 2050 on, years have four digits
     names = ("dsm.example.com", "*.dsm.example.com", "192.0.2.11", "2001:db8::11")
-    assert certificate.read(made(names=names, end=far)) == certificate.Certificate("ACME Root", names, START, far)
+    assert certificate.parse_certificate(made(names=names, end=far)) == certificate.Certificate(
+        "ACME Root", names, START, far
+    )
 
 
 def test_without_other_names_the_common_name_is_the_name() -> None:
-    assert certificate.read(made("old.example.com")).names == ("old.example.com",)
+    assert certificate.parse_certificate(made("old.example.com")).names == ("old.example.com",)
 
 
 def test_what_a_server_wrote_cannot_steer_a_terminal() -> None:
-    assert certificate.read(made("a\x1b[2Jb\nc")).names == ("a?[2Jb?c",)
+    assert certificate.parse_certificate(made("a\x1b[2Jb\nc")).names == ("a?[2Jb?c",)
 
 
 def test_a_certificate_cut_anywhere_is_an_error() -> None:
     der = made(names=("dsm.example.com",))
     for length in range(len(der)):
         with pytest.raises(ValueError):
-            certificate.read(der[:length])
+            certificate.parse_certificate(der[:length])
 
 
 def test_of_many_names_the_first_ones_are_told() -> None:
     found = certificate.Certificate("ACME Root", tuple(f"n{number}.test" for number in range(8)), START, START)
-    (reason,) = certificate.distrust(found, "dsm", "dsm.test", 62, "", START)
+    (reason,) = certificate.check_untrusted_certificate(found, "dsm", "dsm.test", 62, "", START)
     assert "n4.test, 3 more" in reason.message and "n5.test" not in reason.message
 
 
 @pytest.mark.parametrize("found", [None, certificate.Certificate("ACME Root", ("dsm",), START, START)])
 def test_a_problem_that_is_not_known_is_told_in_the_words_of_openssl(found: certificate.Certificate | None) -> None:
-    (reason,) = certificate.distrust(found, "dsm", "dsm", 26, "unsuitable certificate purpose", START)
+    (reason,) = certificate.check_untrusted_certificate(
+        found, "dsm", "dsm", 26, "unsuitable certificate purpose", START
+    )
     assert "unsuitable certificate purpose" in reason.message and reason.remedy

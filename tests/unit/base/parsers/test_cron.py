@@ -8,7 +8,10 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import CronError, parse
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import (
+    CronError,
+    parse_cron_schedule,
+)
 
 
 def at(text: str) -> datetime:
@@ -49,7 +52,7 @@ def at(text: str) -> datetime:
     ],
 )
 def test_next_firing(schedule: str, moment: str, following: str) -> None:
-    assert parse(schedule).next_after(at(moment)) == at(following)
+    assert parse_cron_schedule(schedule).find_next_firing(at(moment)) == at(following)
 
 
 @pytest.mark.parametrize(
@@ -85,18 +88,18 @@ def test_next_firing(schedule: str, moment: str, following: str) -> None:
 )
 def test_wrong_schedules_name_their_field(schedule: str, word: str) -> None:
     with pytest.raises(CronError, match=word):
-        parse(schedule)
+        parse_cron_schedule(schedule)
 
 
 @pytest.mark.parametrize(("text", "hours"), [("@every 6h", 6), ("@every 90m", 1.5), ("@every 1h30m0s", 1.5)])
 def test_of_a_distance_only_the_cluster_knows_the_next_firing(text: str, hours: float) -> None:
-    schedule, now = parse(text), at("2026-11-22 12:00")
-    assert schedule.last_until(now) == now - timedelta(hours=hours)
+    schedule, now = parse_cron_schedule(text), at("2026-11-22 12:00")
+    assert schedule.find_last_firing(now) == now - timedelta(hours=hours)
     with pytest.raises(CronError, match="only the cluster knows"):
-        schedule.next_after(now)
+        schedule.find_next_firing(now)
 
 
 def test_the_hour_that_comes_twice_fires_twice() -> None:
-    schedule = parse("CRON_TZ=Europe/Berlin 10 * * * *")
+    schedule = parse_cron_schedule("CRON_TZ=Europe/Berlin 10 * * * *")
     start, end = (datetime(2026, 10, 25, hour, 0, tzinfo=timezone.utc) for hour in (0, 3))
-    assert schedule.firings_between(start, end, enough=10) == 3
+    assert schedule.count_firings(start, end, enough=10) == 3

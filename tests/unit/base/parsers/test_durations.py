@@ -31,26 +31,26 @@ OF_TIME = re.compile(r"(?i)(?<!per )second(s\b|$)|^\W*time\b|(timeout|_age|grace
     ],
 )
 def test_clear_forms(value: Any, seconds: float) -> None:
-    assert durations.seconds(value) == seconds and type(durations.seconds(value)) is type(seconds)
+    assert durations.parse_duration(value) == seconds and type(durations.parse_duration(value)) is type(seconds)
 
 
 @pytest.mark.parametrize(
     "text", ["1M", "1mo", "1 month", "1y", "30D", "500ms", "1h30", "30m1h", "1h1h", "-1h", "1:30", "1,5h", "30dd"]
 )
 def test_unclear_forms_are_quoted(text: str) -> None:
-    assert durations.is_unclear(text)
-    assert durations.refusal("dsm_max_age", text).message.startswith(f"dsm_max_age is {text}, ")
+    assert durations.is_invalid_duration(text)
+    assert durations.build_duration_refusal("dsm_max_age", text).message.startswith(f"dsm_max_age is {text}, ")
 
 
 @pytest.mark.parametrize("value", [True, [30], {"days": 30}, "inf", "nan", "d", "hunter2", "9" * 400 + "d"])
 def test_other_values_are_refused_and_not_quoted(value: Any) -> None:
-    assert durations.is_unclear(value)
-    assert durations.refusal("dsm_max_age", value).message == "dsm_max_age is not a duration"
+    assert durations.is_invalid_duration(value)
+    assert durations.build_duration_refusal("dsm_max_age", value).message == "dsm_max_age is not a duration"
 
 
 @given(strategies.integers(-(10**12), 10**12))
 def test_numbers_keep_their_meaning(number: int) -> None:
-    assert durations.seconds(number) == durations.seconds(str(number)) == number
+    assert durations.parse_duration(number) == durations.parse_duration(str(number)) == number
 
 
 def test_every_variable_that_takes_seconds_is_a_duration() -> None:
@@ -60,8 +60,8 @@ def test_every_variable_that_takes_seconds_is_a_duration() -> None:
 
 @pytest.mark.parametrize("name", variables.DURATIONS)
 def test_check_setup_takes_units_and_names_what_is_unclear(name: str) -> None:
-    assert value_checks.wrong(name, "90m") == value_checks.wrong(name, 5400) == []
-    assert [one.message for one in value_checks.wrong(name, "1M")] == [
+    assert value_checks.check_variable_value(name, "90m") == value_checks.check_variable_value(name, 5400) == []
+    assert [one.message for one in value_checks.check_variable_value(name, "1M")] == [
         f"{name} is 1M, which may mean minutes or months"
     ]
 
@@ -134,6 +134,6 @@ def test_every_option_of_a_module_that_takes_seconds_is_converted_and_no_other()
 def test_arguments_are_converted_and_refused_by_the_variable_that_has_the_text() -> None:
     arguments = {"max_age": "30d", "grace": "1M", "ttl": "1y", "timeout": 3, "id": "2h", "isolation": {"timeout": "1m"}}
     task_vars = {"__copy": "1M", "backup_verify_grace": "{{ dsm_backup_grace }}", "dsm_backup_grace": "1M"}
-    converted, reasons = duration_settings.convert_options(arguments, task_vars)
+    converted, reasons = duration_settings.convert_duration_options(arguments, task_vars)
     assert converted == {"max_age": 2592000, "timeout": 3, "id": "2h", "isolation": {"timeout": 60}}
     assert [reason.message.partition(",")[0] for reason in reasons] == ["dsm_backup_grace is 1M", "ttl is 1y"]

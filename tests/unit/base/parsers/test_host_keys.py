@@ -13,11 +13,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import team_host_keys
 
 OLD, NEW, OTHER = "ssh-ed25519 T0xE", "ssh-ed25519 TkVX", "ssh-rsa UlNB"
-BY_FINGERPRINT = f"HOST_KEY_CHANGED:{host_keys.fingerprint(NEW)}"
+BY_FINGERPRINT = f"HOST_KEY_CHANGED:{host_keys.format_key_fingerprint(NEW)}"
 
 
 def followed(lines: list[str], keys: list[str], *accepted: str) -> tuple[list[str], bool]:
-    after, changes = host_keys.followed(lines, [host_keys.Shown("n1", "Host.example", keys)], accepted)
+    after, changes = host_keys.merge_host_keys(
+        lines, [host_keys.ReportedHostKeys("n1", "Host.example", keys)], accepted
+    )
     return after, bool(changes)
 
 
@@ -61,16 +63,16 @@ def test_fingerprints_and_hashed_names_are_those_of_ssh_keygen(tmp_path: Path) -
         ).stdout
 
     keygen("-q", "-t", "ed25519", "-N", "", "-f", "key")
-    (key,) = host_keys.public_keys((tmp_path / "key.pub").read_text())
-    assert host_keys.fingerprint(key) == keygen("-lf", "key.pub").split()[1]
+    (key,) = host_keys.parse_public_keys((tmp_path / "key.pub").read_text())
+    assert host_keys.format_key_fingerprint(key) == keygen("-lf", "key.pub").split()[1]
     (tmp_path / "known").write_text(f"host.example {key}\n")
     keygen("-Hf", "known")
     hashed = (tmp_path / "known").read_text().splitlines()
     assert followed(hashed, [NEW]) == (hashed, True)
-    assert not host_keys.knows(hashed, "other.example")
+    assert not host_keys.is_known_host(hashed, "other.example")
 
 
 def test_nothing_but_keys_and_addresses_gets_into_the_file() -> None:
     text = f"Welcome {{{{ 6 * 7 }}}}\nssh-rsa {{{{x}}}}\n@cert-authority * {OLD}\n{NEW} {{{{ comment }}}}\n{NEW}\n"
-    assert host_keys.public_keys(text) == [NEW]
-    assert team_host_keys.renewed("", [host_keys.Shown("n1", "*", [NEW])], [], "file").text == ""
+    assert host_keys.parse_public_keys(text) == [NEW]
+    assert team_host_keys.update_known_hosts("", [host_keys.ReportedHostKeys("n1", "*", [NEW])], [], "file").text == ""

@@ -11,17 +11,17 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    Invalid,
-    canonical,
-    load,
-    utc_seconds,
-    utc_text,
+    InvalidDocumentError,
+    encode_canonical_json,
+    format_utc_time,
+    parse_json_object,
+    parse_utc_time,
 )
 
 
 @given(st.integers(min_value=0, max_value=4_000_000_000))
 def test_utc_text_and_seconds_are_inverse(seconds: int) -> None:
-    assert utc_seconds(utc_text(seconds)) == seconds
+    assert parse_utc_time(format_utc_time(seconds)) == seconds
 
 
 @pytest.mark.parametrize(
@@ -38,8 +38,8 @@ def test_utc_text_and_seconds_are_inverse(seconds: int) -> None:
     ],
 )
 def test_a_time_that_no_calendar_holds_has_a_text(seconds: float, text: str) -> None:
-    assert utc_text(seconds) == text
-    assert utc_seconds(text) < float("inf")
+    assert format_utc_time(seconds) == text
+    assert parse_utc_time(text) < float("inf")
 
 
 @pytest.mark.parametrize(
@@ -58,12 +58,12 @@ def test_a_time_that_no_calendar_holds_has_a_text(seconds: float, text: str) -> 
 )
 def test_anything_but_utc_is_refused(text: str) -> None:
     with pytest.raises(ValueError):
-        utc_seconds(text)
+        parse_utc_time(text)
 
 
 def test_fractions_of_seconds_are_kept() -> None:
-    assert utc_seconds("1970-01-01T00:00:01.25Z") == 1.25
-    assert utc_seconds("1970-01-01T00:00:01+00:00") == 1
+    assert parse_utc_time("1970-01-01T00:00:01.25Z") == 1.25
+    assert parse_utc_time("1970-01-01T00:00:01+00:00") == 1
 
 
 @pytest.mark.parametrize(
@@ -86,13 +86,13 @@ def test_fractions_of_seconds_are_kept() -> None:
     ],
 )
 def test_a_document_that_is_no_plain_object_is_refused(data: bytes, code: str) -> None:
-    with pytest.raises(Invalid) as caught:
-        load(data, "it")
+    with pytest.raises(InvalidDocumentError) as caught:
+        parse_json_object(data, "it")
     assert [problem.code for problem in caught.value.problems] == [code]
 
 
 @given(st.dictionaries(st.text(), st.integers() | st.text() | st.none() | st.booleans()))
 def test_canonical_form_does_not_depend_on_order(value: dict[str, object]) -> None:
     backwards = dict(reversed(list(value.items())))
-    assert canonical(value) == canonical(backwards)
-    assert json.loads(canonical(value)) == value
+    assert encode_canonical_json(value) == encode_canonical_json(backwards)
+    assert json.loads(encode_canonical_json(value)) == value

@@ -34,14 +34,14 @@ def test_only_secrets_of_one_line_are_trimmed_and_they_are_masked() -> None:
 
 
 def test_an_argument_with_a_line_end_is_refused_without_showing_it() -> None:
-    (reason,) = runner.argv_reasons(["restore", "sesame\n"])
+    (reason,) = runner.check_argv_characters(["restore", "sesame\n"])
     assert reason.code == "ARGV_NOT_ASCII" and "sesame" not in repr(reason)
 
 
 def test_a_secret_with_a_line_break_stays_out_of_the_system_log() -> None:
     def main() -> None:
         module.run_module(
-            {"scp": {"type": "dict", "options": {"password": SECRET}}}, lambda _shell: module.Outcome(False)
+            {"scp": {"type": "dict", "options": {"password": SECRET}}}, lambda _shell: module.ModuleOutcome(False)
         )
 
     with mock.patch("syslog.syslog") as logged:

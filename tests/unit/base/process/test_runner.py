@@ -22,10 +22,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import (
     HIDDEN,
-    Operations,
+    DetachedOperations,
     Runner,
-    fill_template,
-    redact,
+    fill_argv_template,
+    redact_secrets,
 )
 
 SECRET = "abcdef.0123456789abcdef"
@@ -94,7 +94,7 @@ def test_secrets_are_in_neither_result_nor_record_nor_error():
 
 
 def test_a_secret_that_contains_another_one_is_hidden_whole():
-    assert redact("password1 password", ["password", "password1"]) == f"{HIDDEN} {HIDDEN}"
+    assert redact_secrets("password1 password", ["password", "password1"]) == f"{HIDDEN} {HIDDEN}"
 
 
 def test_reading_leaves_no_action():
@@ -140,18 +140,18 @@ def test_a_process_that_left_the_group_does_not_hold_the_runner_up(tmp_path):
 
 
 def test_a_template_is_filled_word_by_word():
-    filled = fill_template(["restore", "--from={archive}", "{archive}", "{.items}"], {"archive": "/a b/c"})
+    filled = fill_argv_template(["restore", "--from={archive}", "{archive}", "{.items}"], {"archive": "/a b/c"})
     assert filled == ["restore", "--from=/a b/c", "/a b/c", "{.items}"]
 
 
 def test_values_are_not_templates_themselves():
-    assert fill_template(["x", "{one}"], {"one": "{two}", "two": "no"}) == ["x", "{two}"]
+    assert fill_argv_template(["x", "{one}"], {"one": "{two}", "two": "no"}) == ["x", "{two}"]
 
 
 @pytest.mark.parametrize("template", [None, []])
 def test_a_missing_template_names_the_article(template):
     with pytest.raises(TemplateMissing) as caught:
-        fill_template(template, {}, name="restore_steps", article="Restoration Guide")
+        fill_argv_template(template, {}, name="restore_steps", article="Restoration Guide")
     assert caught.value.code == "TEMPLATE_MISSING"
     assert caught.value.details["article"] == "Restoration Guide"
     assert "Restoration Guide" in caught.value.remedy
@@ -159,7 +159,7 @@ def test_a_missing_template_names_the_article(template):
 
 def test_unknown_and_unused_placeholders_are_told_at_once():
     with pytest.raises(Refused) as caught:
-        fill_template(["x", "{archiv}"], {"archive": "/a"}, required=["archive"])
+        fill_argv_template(["x", "{archiv}"], {"archive": "/a"}, required=["archive"])
     assert caught.value.code == "TEMPLATE_PLACEHOLDER"
     assert "archiv" in caught.value.message and "not used: archive" in caught.value.message
 
@@ -169,7 +169,7 @@ def test_unknown_and_unused_placeholders_are_told_at_once():
 
 @pytest.fixture
 def operations(tmp_path):
-    return Operations(str(tmp_path / "operations"), "run-1", poll=0.02)
+    return DetachedOperations(str(tmp_path / "operations"), "run-1", poll=0.02)
 
 
 def counting(tmp_path, tail="exit 0"):
@@ -289,7 +289,7 @@ def test_an_operation_survives_the_death_of_its_caller_and_finishes_once(tmp_pat
         tmp_path, f"while [ ! -e {tmp_path}/go ]; do sleep 0.05; done; echo done >> {tmp_path}/done; exit 5"
     )
     killed_caller(tmp_path / "operations", argv, when=lambda: starts(tmp_path) == 1)
-    operations = Operations(str(tmp_path / "operations"), "run-2", poll=0.02)
+    operations = DetachedOperations(str(tmp_path / "operations"), "run-2", poll=0.02)
     assert operations.status("create").running
     (tmp_path / "go").touch()
     result = operations.start_or_attach("create", argv, timeout=120)
@@ -301,7 +301,7 @@ def test_an_operation_survives_the_death_of_its_caller_and_finishes_once(tmp_pat
 def test_an_operation_that_ended_while_nobody_looked_is_reported_once(tmp_path):
     argv = counting(tmp_path, f"while [ ! -e {tmp_path}/go ]; do sleep 0.05; done; exit 6")
     killed_caller(tmp_path / "operations", argv, when=lambda: starts(tmp_path) == 1)
-    operations = Operations(str(tmp_path / "operations"), "run-2", poll=0.02)
+    operations = DetachedOperations(str(tmp_path / "operations"), "run-2", poll=0.02)
     (tmp_path / "go").touch()
     until(lambda: not operations.status("create").running)
     result = operations.start_or_attach("create", argv, timeout=120)
@@ -314,7 +314,7 @@ def test_killing_the_caller_at_any_moment_leaves_none_or_one(tmp_path, delay):
     argv = counting(tmp_path, f"while [ ! -e {tmp_path}/go ]; do sleep 0.05; done")
     begun = time.monotonic()
     killed_caller(tmp_path / "operations", argv, when=lambda: time.monotonic() - begun > delay)
-    operations = Operations(str(tmp_path / "operations"), "run-2", poll=0.02)
+    operations = DetachedOperations(str(tmp_path / "operations"), "run-2", poll=0.02)
     # End the operation only now: if the caller had reported its end, the next call would start it again.
     (tmp_path / "go").touch()
     assert operations.start_or_attach("create", argv, timeout=120).rc == 0

@@ -9,7 +9,10 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import SiteCommand, redact
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import (
+    SiteCommand,
+    redact_secrets,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import command_checks
 
 SECRET = "s3cret-71c4"
@@ -33,7 +36,7 @@ PLACES = [
 def test_a_secret_is_neither_shown_nor_repeated_from_the_output(arguments):
     command = SiteCommand(["tool", *arguments], {"archive": "/staged"})
     assert SECRET not in " ".join(command.shown)
-    assert SECRET not in redact(f"tool: {SECRET} was refused in {' '.join(command)}", command.possible_secrets)
+    assert SECRET not in redact_secrets(f"tool: {SECRET} was refused in {' '.join(command)}", command.possible_secrets)
 
 
 @pytest.mark.parametrize(
@@ -52,23 +55,25 @@ def test_a_secret_is_neither_shown_nor_repeated_from_the_output(arguments):
 )
 def test_a_secret_in_a_script_is_not_repeated(script, secret):
     hidden = SiteCommand(["sh", "-c", script]).possible_secrets
-    assert redact(f"{secret} was refused", hidden) == "******** was refused"
+    assert redact_secrets(f"{secret} was refused", hidden) == "******** was refused"
 
 
 def test_variables_of_a_shell_are_no_placeholders():
     script = 'archive={archive}; curl -w "%{http_code}" "${archive}" "${f}"'
-    assert runner.fill_template([script], {"archive": "/a"}) == [script.replace("={archive}", "=/a")]
+    assert runner.fill_argv_template([script], {"archive": "/a"}) == [script.replace("={archive}", "=/a")]
 
 
 def test_a_sign_in_the_output_is_seen_although_it_is_hidden(tmp_path):
     command = SiteCommand(["sh", "-c", 'echo "no $2 key"', "sh", "--key", "master"])
-    ended = runner.Operations(str(tmp_path)).start_or_attach("restore", command, timeout=60, sign="no master key")
+    ended = runner.DetachedOperations(str(tmp_path)).start_or_attach(
+        "restore", command, timeout=60, sign="no master key"
+    )
     assert (ended.output_tail, ended.has_sign) == ("no ******** key\n", True)
 
 
 def test_an_ordinary_word_is_a_secret_after_an_option_that_says_so():
     command = SiteCommand(["sh", "-c", "cqlsh -p correcthorse -e DESCRIBE"])
-    assert redact("correcthorse: DESCRIBE failed", command.possible_secrets) == "********: DESCRIBE failed"
+    assert redact_secrets("correcthorse: DESCRIBE failed", command.possible_secrets) == "********: DESCRIBE failed"
 
 
 def test_the_program_the_options_and_our_own_values_are_shown():
@@ -81,15 +86,17 @@ def test_a_command_line_in_the_place_of_the_program_is_no_program():
     assert SiteCommand([f"/opt/tool {SECRET}"]).shown == ["/opt/tool ********"]
     assert SiteCommand(["/opt/our tools/isolate"]).shown == ["/opt/our tools/isolate"]
     given = {"dsm_restore_steps": [{"name": "restore", "argv": f"restore -p {SECRET} {{archive}}"}]}
-    looked = [{"program": program, "host": "dr1", "rc": 1} for program in command_checks.programs(given, "dr")]
-    said = str(command_checks.problems(given, looked))
+    looked = [
+        {"program": program, "host": "dr1", "rc": 1} for program in command_checks.list_needed_programs(given, "dr")
+    ]
+    said = str(command_checks.check_site_commands(given, looked))
     assert "restore ******** is not a program on dr1" in said and SECRET not in said
 
 
 def test_words_paths_and_addresses_stay_readable_in_the_output():
     said = "restore failed: no /etc/dsm/key5.pem for dsm.example.test at 192.0.2.11:443 (SEALED)"
     typed = ["vendor", "restore", "--key", "/etc/dsm/key5.pem", "dsm.example.test", "192.0.2.11:443", "--on=failed"]
-    assert redact(said, SiteCommand(typed).possible_secrets) == said
+    assert redact_secrets(said, SiteCommand(typed).possible_secrets) == said
 
 
 @pytest.mark.parametrize("ending", ["sys.exit(3)", "time.sleep(60)"])
@@ -97,14 +104,16 @@ def test_a_command_that_fails_or_is_late_does_not_tell_its_secret(ending):
     script = f"import sys, time; print('refused', sys.argv[1], file=sys.stderr, flush=True); {ending}"
     running = runner.Runner()
     with pytest.raises(DsmError) as failure:
-        running.run(runner.fill_template([sys.executable, "-c", script, SECRET], {}), timeout=2)
+        running.run(runner.fill_argv_template([sys.executable, "-c", script, SECRET], {}), timeout=2)
     assert SECRET not in json.dumps([failure.value.as_result(), running.actions])
 
 
 def test_a_detached_command_gets_its_secret_and_a_name_with_an_umlaut_and_keeps_no_secret(tmp_path):
-    operations = runner.Operations(str(tmp_path / "operations"))
+    operations = runner.DetachedOperations(str(tmp_path / "operations"))
     script = 'echo "refused $1"; echo "$1" >"$2"'
-    command = runner.fill_template(["sh", "-c", script, "sh", SECRET, "{archive}"], {"archive": f"{tmp_path}/März"})
+    command = runner.fill_argv_template(
+        ["sh", "-c", script, "sh", SECRET, "{archive}"], {"archive": f"{tmp_path}/März"}
+    )
     ended = operations.start_or_attach("restore", command, timeout=60)
     assert (ended.rc, ended.output_tail) == (0, "refused ********\n")
     assert (tmp_path / "März").read_text() == f"{SECRET}\n"
@@ -115,16 +124,16 @@ def test_a_detached_command_gets_its_secret_and_a_name_with_an_umlaut_and_keeps_
 def test_commands_that_are_shown_alike_are_still_told_apart():
     first, second = (SiteCommand(["cqlsh", "-e", statement]) for statement in ("ALTER one", "ALTER other"))
     assert first.shown == second.shown
-    assert runner.digest(first) != runner.digest(second)
+    assert runner.hash_command(first) != runner.hash_command(second)
 
 
 def test_an_argument_that_is_not_ascii_is_not_quoted():
     with pytest.raises(DsmError) as failure:
-        runner.fill_template(["tool", f"{SECRET}ä", "\u2013-delete"], {})
+        runner.fill_argv_template(["tool", f"{SECRET}ä", "\u2013-delete"], {})
     said = failure.value.as_result()["msg"]
     assert SECRET not in said and "argument 1" in said and "'\\u2013'" in said
 
 
 def test_a_secret_in_the_environment_is_not_repeated(tmp_path):
-    operations = runner.Operations(str(tmp_path), surroundings=runner.Surroundings({"JMX_PW": SECRET}))
+    operations = runner.DetachedOperations(str(tmp_path), surroundings=runner.ProcessSettings({"JMX_PW": SECRET}))
     assert operations.start_or_attach("join", ["printenv", "JMX_PW"], timeout=60).output_tail == "********\n"

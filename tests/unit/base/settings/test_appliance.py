@@ -11,8 +11,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Shell
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Operations, Surroundings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import (
+    DetachedOperations,
+    ProcessSettings,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import (
     appliance,
     appliance_guesses,
@@ -22,8 +25,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 
 def test_the_defaults_are_valid_and_no_change() -> None:
     defaults = {key: guess.default for key, guess in appliance_guesses.KEYS.items()}
-    assert appliance.problems(defaults) == []
-    assert appliance.read(defaults).changes() == {}
+    assert appliance.check_appliance_keys(defaults) == []
+    assert appliance.parse_appliance(defaults).changes() == {}
 
 
 @pytest.mark.parametrize(
@@ -58,31 +61,31 @@ def test_the_defaults_are_valid_and_no_change() -> None:
     ],
 )
 def test_a_wrong_value_is_named_by_its_key_and_never_used(key: str, value: Any) -> None:
-    (reason,) = appliance.problems({key: value})
+    (reason,) = appliance.check_appliance_keys({key: value})
     assert reason.message.startswith(f"dsm_appliance.{key} ")
     assert "hunter2" not in reason.message
-    assert appliance.read({key: value}) == appliance.ASSUMED
+    assert appliance.parse_appliance({key: value}) == appliance.ASSUMED
 
 
 def test_an_option_of_a_module_wins_unless_it_has_its_default() -> None:
     given = {"api_port": 8443, "database_path": "/data/db"}
-    usual = Shell({"appliance": given, "api_port": 443, "state_paths": appliance.ASSUMED.cluster_paths}).params
+    usual = ModuleContext({"appliance": given, "api_port": 443, "state_paths": appliance.ASSUMED.cluster_paths}).params
     assert (usual["api_port"], usual["state_paths"][-1]) == (8443, "/data/db")
-    own = Shell({"appliance": given, "api_port": 9443, "state_paths": ["/srv"]}).params
+    own = ModuleContext({"appliance": given, "api_port": 9443, "state_paths": ["/srv"]}).params
     assert (own["api_port"], own["state_paths"]) == (9443, ["/srv"])
 
 
 def test_a_command_gets_its_surroundings_and_its_record_stays_private(tmp_path: Path) -> None:
     (tmp_path / "script").write_text('#!/bin/sh\necho "$SITE $(umask) $(pwd)"\n')
     (tmp_path / "script").chmod(0o700)
-    surroundings = Surroundings({"SITE": "oor"}, 0o022, str(tmp_path))
-    operations = Operations(str(tmp_path / "operations"), surroundings=surroundings, poll=0.01)
+    surroundings = ProcessSettings({"SITE": "oor"}, 0o022, str(tmp_path))
+    operations = DetachedOperations(str(tmp_path / "operations"), surroundings=surroundings, poll=0.01)
     assert operations.start_or_attach("join", ["./script"], timeout=60).output_tail == f"oor 0022 {tmp_path}\n"
     assert {stat.S_IMODE(path.stat().st_mode) for path in (tmp_path / "operations/join").iterdir()} == {0o600}
 
 
 def test_a_missing_directory_names_its_key(tmp_path: Path) -> None:
-    operations = Operations(str(tmp_path), surroundings=Surroundings(directory=str(tmp_path / "missing")))
+    operations = DetachedOperations(str(tmp_path), surroundings=ProcessSettings(directory=str(tmp_path / "missing")))
     with pytest.raises(CommandFailed) as raised:
         operations.start_or_attach("join", ["true"], timeout=60)
     assert "dsm_appliance.directory" in raised.value.remedy
@@ -90,7 +93,7 @@ def test_a_missing_directory_names_its_key(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("key", ["config_path", "dsm_config_path"])
 def test_a_variable_that_was_pasted_into_the_block_is_not_taken_for_a_similar_key(key: str) -> None:
-    (reason,) = appliance.problems({key: "/home/administrator/config.yaml"})
+    (reason,) = appliance.check_appliance_keys({key: "/home/administrator/config.yaml"})
     assert reason.remedy.startswith("dsm_config_path is a variable of its own")
 
 
@@ -105,7 +108,7 @@ def test_a_variable_that_was_pasted_into_the_block_is_not_taken_for_a_similar_ke
     ],
 )
 def test_arguments_as_people_mistype_them_are_refused(given: dict, said: str) -> None:
-    (reason,) = appliance.problems(given)
+    (reason,) = appliance.check_appliance_keys(given)
     assert said in reason.message
     assert "S3CR" not in str(reason)
 
@@ -116,9 +119,9 @@ def test_a_password_from_a_variable_or_a_file_and_a_value_with_a_blank_are_fine(
         "nodetool_login": ["-pwf", "/etc/jmx.password"],
         "create_args": ["--no-password", "--password-file=/etc/p", "--name=my cluster"],
     }
-    assert appliance.problems(given) == []
+    assert appliance.check_appliance_keys(given) == []
 
 
 def test_variables_that_are_not_known_are_to_be_hidden_in_output() -> None:
     given = {"KUBECONFIG": "/etc/admin.conf", "https_proxy": "http://proxy:3128", "DEBUG": "1", "JMX_PW": "hunter2"}
-    assert appliance_redaction.hidden_values(given) == ["hunter2"]
+    assert appliance_redaction.list_environment_secrets(given) == ["hunter2"]

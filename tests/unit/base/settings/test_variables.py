@@ -57,8 +57,8 @@ def test_a_module_has_the_default_of_its_variable(module: str, option: str, vari
     """Modules for DSM nodes repeat it, so that the table of variables does not run there as root."""
     source = (ROOT / "plugins" / "modules" / f"{module}.py").read_text("utf-8")
     in_spec = re.findall(rf'\b{option}(?:=|": ){{"type": "path", "default": "([^"]+)"', source)
-    assert in_spec == [variables.default_of(variable)]
+    assert in_spec == [variables.find_variable_default(variable)]
 
 
 def test_modules_have_the_default_kubeconfig_of_its_variable() -> None:
-    assert variables.default_of("dsm_kubeconfig") == DEFAULT_KUBECONFIG
+    assert variables.find_variable_default("dsm_kubeconfig") == DEFAULT_KUBECONFIG

@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_addresses import (
-    addresses_in,
-    replaced,
+    list_distinct_addresses,
+    replace_address_in_text,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import config_outline
 
@@ -32,31 +32,37 @@ NEW = "203.0.113.60"
 )
 def test_only_the_address_changes(template: str) -> None:
     text = template.replace("@", OLD)
-    assert OLD in addresses_in(text)
-    assert replaced(text, OLD, NEW) == template.replace("@", NEW)
+    assert OLD in list_distinct_addresses(text)
+    assert replace_address_in_text(text, OLD, NEW) == template.replace("@", NEW)
 
 
 def test_a_new_prefix_length_only_replaces_an_old_one() -> None:
     text = f"a: {OLD}/24\nb: {OLD}\nc: https://{OLD}/24\n"
-    assert replaced(text, OLD, f"{NEW}/26") == f"a: {NEW}/26\nb: {NEW}\nc: https://{NEW}/24\n"
+    assert replace_address_in_text(text, OLD, f"{NEW}/26") == f"a: {NEW}/26\nb: {NEW}\nc: https://{NEW}/24\n"
 
 
 def test_ipv6_is_found_however_it_is_spelled() -> None:
     text = 'a: 2001:DB8:0:0::6/64\nb: "[2001:db8::0006]:443"\nc: 2001:db8::60\nd: 2001:db8::6:1\ntime: 12:30:00\n'
     wanted = text.replace("2001:DB8:0:0::6", "2001:db8:1::6").replace("2001:db8::0006", "2001:db8:1::6")
-    assert replaced(text, "2001:db8::6", "2001:db8:1::6") == wanted
+    assert replace_address_in_text(text, "2001:db8::6", "2001:db8:1::6") == wanted
 
 
 def test_without_an_old_address_the_text_stays() -> None:
-    assert replaced(f"vip: {OLD}\n", "", NEW) == f"vip: {OLD}\n"
+    assert replace_address_in_text(f"vip: {OLD}\n", "", NEW) == f"vip: {OLD}\n"
 
 
 @pytest.mark.parametrize("new", [NEW, f"{NEW}/26"])
 def test_a_plan_foresees_the_outline_of_the_derived_file(new: str) -> None:
     text = f"\ufeffglobal:\r\n  vip: {OLD}/24\r\n  url: https://{OLD}/1\r\n  ntp: 192.0.2.60\r\n"
-    foreseen = config_outline.with_address(config_outline.outline(text), OLD, new)
-    assert foreseen == config_outline.outline(replaced(text, OLD, new)) != config_outline.outline(text)
+    foreseen = config_outline.replace_address(config_outline.build_outline(text), OLD, new)
+    assert (
+        foreseen
+        == config_outline.build_outline(replace_address_in_text(text, OLD, new))
+        != config_outline.build_outline(text)
+    )
 
 
 def test_an_outline_tells_nothing_about_a_password() -> None:
-    assert config_outline.outline("hsm:\n  pin: 1234\n") == config_outline.outline("hsm:\n  pin: 4321\n") != ()
+    assert (
+        config_outline.build_outline("hsm:\n  pin: 1234\n") == config_outline.build_outline("hsm:\n  pin: 4321\n") != ()
+    )

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_yaml import (
     ConfigTextError,
-    blocks,
+    parse_top_level_blocks,
     read_block,
     write_block,
 )
@@ -61,7 +61,7 @@ BACKUP = {
 def test_reads_what_a_yaml_library_reads() -> None:
     assert read_block(FILE, "backup") == BACKUP
     assert read_block(FILE, "auditBackup") is None
-    assert [block.key for block in blocks(FILE)] == ["cluster", "script", "backup", "sgx", "tail"]
+    assert [block.key for block in parse_top_level_blocks(FILE)] == ["cluster", "script", "backup", "sgx", "tail"]
 
 
 def test_the_same_content_is_the_same_bytes() -> None:

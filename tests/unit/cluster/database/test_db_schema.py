@@ -58,14 +58,14 @@ def test_agreement(versions, agreed):
     ],
 )
 def test_change(before, after, changed, kept):
-    assert db_schema.changed(before, after) is changed
-    assert db_schema.kept_version(before, after) == kept
+    assert db_schema.has_schema_changed(before, after) is changed
+    assert db_schema.find_stable_schema_version(before, after) == kept
 
 
 def test_reasons_are_soft_and_name_versions_and_addresses():
-    split = db_schema.split_reason(seen(["10.0.0.1", "10.0.0.2"], ["10.0.0.3"], ["10.0.0.4"]))
+    split = db_schema.build_schema_split_reason(seen(["10.0.0.1", "10.0.0.2"], ["10.0.0.3"], ["10.0.0.4"]))
     assert f"{OLD} on 10.0.0.1, 10.0.0.2; {NEW} on 10.0.0.3; no response from 10.0.0.4." in split.message
-    changed = db_schema.changed_reason(seen(["10.0.0.1"]), seen(new=["10.0.0.1"]), "2026-11-22T00:10:00Z")
+    changed = db_schema.build_schema_change_reason(seen(["10.0.0.1"]), seen(new=["10.0.0.1"]), "2026-11-22T00:10:00Z")
     assert f"Before: {OLD} on 10.0.0.1. After: {NEW} on 10.0.0.1." in changed.message
     assert "2026-11-22T00:10:00Z" in changed.message and "start another" in changed.remedy
     assert [(one.code, one.hard) for one in (split, changed)] == [("SCHEMA_SPLIT", False), ("SCHEMA_CHANGED", False)]
@@ -73,9 +73,9 @@ def test_reasons_are_soft_and_name_versions_and_addresses():
 
 @pytest.mark.parametrize("versions", [seen("abc"), seen("ab", "c"), seen("a", unreachable="bc")])
 def test_a_note_keeps_all(versions):
-    assert db_schema.of_note(json.loads(json.dumps(versions.as_note()))) == versions
+    assert db_schema.read_schema_note(json.loads(json.dumps(versions.as_note()))) == versions
 
 
 @pytest.mark.parametrize("note", [None, {}, {"versions": {}}, {"other": 1}])
 def test_a_note_that_holds_none_is_none(note):
-    assert db_schema.of_note(note) is None
+    assert db_schema.read_schema_note(note) is None

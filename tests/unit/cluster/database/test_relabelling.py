@@ -19,7 +19,9 @@ def plan(
     before: dict[str, str | None], after: dict[str, str | None], ring: dict[str, str | None], **more: Any
 ) -> dict[str, Any]:
     """The plan for nodes whose databases are in these data centres of the ring."""
-    return relabelling.plan(before, after, [{"name": name, "ring_datacenter": ring[name]} for name in ring], **more)
+    return relabelling.plan_relabelling(
+        before, after, [{"name": name, "ring_datacenter": ring[name]} for name in ring], **more
+    )
 
 
 def codes(found: dict[str, Any]) -> list[str]:
@@ -56,11 +58,11 @@ def test_a_label_that_differs_from_the_ring_is_a_move_also_the_first_one(
 def test_databases_that_their_label_stopped_move_first_and_without_waiting_for_them() -> None:
     """The cluster does not become healthy before they have moved."""
     nodes = [{"name": name, "ring": code, "ring_datacenter": "dc1"} for name, code in zip("abc", ("UN", "DN", "DN"))]
-    found = relabelling.plan({"a": None, "b": "madrid", "c": "madrid"}, WANTED, nodes, STEPS)
+    found = relabelling.plan_relabelling({"a": None, "b": "madrid", "c": "madrid"}, WANTED, nodes, STEPS)
     waits = [(one["node"], one["wait_before"], one["wait_after"]) for one in found["move"]]
     assert waits == [("b", False, False), ("c", False, True), ("a", True, True)]
     # If nodes are down for another reason, the moves wait for them.
-    found = relabelling.plan(BARE, WANTED, nodes, STEPS)
+    found = relabelling.plan_relabelling(BARE, WANTED, nodes, STEPS)
     assert all(one["wait_before"] and one["wait_after"] for one in found["move"])
 
 

@@ -8,17 +8,20 @@ import pytest
 import recordings
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import topology
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import Cluster, compose
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import (
+    ClusterReading,
+    build_members,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import replication
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import nodetool
 
 
-def cluster(text: str, **more: object) -> Cluster:
-    return Cluster(compose((), (), nodetool.parse_status(text)), True, **more)  # type: ignore[arg-type]
+def cluster(text: str, **more: object) -> ClusterReading:
+    return ClusterReading(build_members((), (), nodetool.parse_ring_status(text)), True, **more)  # type: ignore[arg-type]
 
 
-def told(found: Cluster) -> str:
-    return ": ".join(replication.finding(found) or ())
+def told(found: ClusterReading) -> str:
+    return ": ".join(replication.check_full_replication(found) or ())
 
 
 def recorded(what: str) -> str:
@@ -29,7 +32,7 @@ def test_nodes_that_hold_a_part_of_the_data_are_a_thin_spot() -> None:
     found = cluster(recorded("pod_addresses"))
     assert replication.ring_shows_shares(found)
     assert "172.17.0.5 holds 76.9 %, 172.17.0.4 holds 65.2 %, 172.17.0.6 holds 58 %" in told(found)
-    assert "NOT_ALL_DATA" in {spot["code"] for spot in topology.thin_spots(found)} & set(topology.REMEDIES)
+    assert "NOT_ALL_DATA" in {spot["code"] for spot in topology.list_weak_spots(found)} & set(topology.REMEDIES)
 
 
 @pytest.mark.parametrize("name", recordings.names("nodetool", "status"))

@@ -11,7 +11,9 @@ import pytest
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Unreadable
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers.kubeconfig import current
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers.kubeconfig import (
+    parse_current_context,
+)
 
 TWO: dict[str, Any] = {
     "apiVersion": "v1",
@@ -75,7 +77,7 @@ users:
     ids=["kubectl", "by hand", "flow", "quoted", "windows", "json", "indented json", "compact json", "mixed"],
 )
 def test_the_current_context_decides(text: str) -> None:
-    found = current(text)
+    found = parse_current_context(text)
     assert found.cluster["certificate-authority"] == "prod.pem" and "certificate-authority-data" not in found.cluster
     assert "".join(found.user["client-certificate-data"].split()) == "Uk9PVA=="
 
@@ -85,7 +87,7 @@ def test_of_several_clusters_none_is_guessed(context: str | None) -> None:
     other = {"name": "other", "cluster": {"certificate-authority-data": "T1RIRVI="}}
     text = yaml.safe_dump({**TWO, "clusters": [TWO["clusters"][0], other], "current-context": context})
     with pytest.raises(Unreadable, match="several clusters"):
-        current(text)
+        parse_current_context(text)
 
 
 @pytest.mark.parametrize(
@@ -98,17 +100,17 @@ def test_of_several_clusters_none_is_guessed(context: str | None) -> None:
     ],
 )
 def test_the_only_cluster_needs_no_context(text: str) -> None:
-    assert current(text).cluster["certificate-authority-data"] == "TEFC"
+    assert parse_current_context(text).cluster["certificate-authority-data"] == "TEFC"
 
 
 @pytest.mark.parametrize("text", ["", "\n", "null\n", "[]", "{", "- ", "clusters: null\n", "clusters: []\n", "\x00"])
 def test_where_there_is_no_cluster_there_is_none(text: str) -> None:
-    assert not current(text).cluster and not current(text).user
+    assert not parse_current_context(text).cluster and not parse_current_context(text).user
 
 
 def test_a_byte_order_mark_changes_nothing() -> None:
-    assert current("\ufeff" + yaml.safe_dump(TWO)) == current(yaml.safe_dump(TWO))
-    assert current("\ufeff" + json.dumps(TWO)) == current(json.dumps(TWO))
+    assert parse_current_context("\ufeff" + yaml.safe_dump(TWO)) == parse_current_context(yaml.safe_dump(TWO))
+    assert parse_current_context("\ufeff" + json.dumps(TWO)) == parse_current_context(json.dumps(TWO))
 
 
 def test_the_current_context_is_not_blamed_for_other_damage() -> None:
@@ -125,5 +127,5 @@ def test_the_current_context_is_not_blamed_for_other_damage() -> None:
         (text.replace("current-context: root@prod", ""), "which one to use"),
     ):
         with pytest.raises(Unreadable) as caught:
-            current(damaged)
+            parse_current_context(damaged)
         assert why in caught.value.message and caught.value.remedy

@@ -41,8 +41,8 @@ RUNNING_JOBS = [
 
 
 def test_running_jobs():
-    assert kubectl.parse_running(json.dumps({"kind": "List", "items": RUNNING_JOBS})) == ["nightly", "nightly-1"]
-    assert kubectl.parse_running(json.dumps({"kind": "List", "items": []})) == []
+    assert kubectl.parse_running_jobs(json.dumps({"kind": "List", "items": RUNNING_JOBS})) == ["nightly", "nightly-1"]
+    assert kubectl.parse_running_jobs(json.dumps({"kind": "List", "items": []})) == []
 
 
 @pytest.mark.parametrize(
@@ -59,7 +59,7 @@ def test_running_jobs():
 )
 def test_running_jobs_that_cannot_be_read_are_not_none(text):
     with pytest.raises(Unreadable):
-        kubectl.parse_running(text)
+        kubectl.parse_running_jobs(text)
 
 
 def together(*names):
@@ -69,7 +69,7 @@ def together(*names):
 
 
 def test_recorded_nodes_pods_and_namespaces_in_one_list():
-    nodes, pods, uid = kubectl.parse_together(together("nodes", "pods", "namespace"))
+    nodes, pods, uid = kubectl.parse_cluster_objects(together("nodes", "pods", "namespace"))
     assert {"dc1-n1", "dc2-n1", "dc3-n1"} <= {node.name for node in nodes} <= {pod.node for pod in pods}
     assert len(uid) == 36
 
@@ -77,7 +77,7 @@ def test_recorded_nodes_pods_and_namespaces_in_one_list():
 @pytest.mark.parametrize("kinds", [("nodes", "pods"), ("pods", "namespace")])
 def test_a_list_without_nodes_or_namespaces_is_not_a_cluster(kinds):
     with pytest.raises(Unreadable):
-        kubectl.parse_together(together(*kinds))
+        kubectl.parse_cluster_objects(together(*kinds))
 
 
 @pytest.mark.parametrize(
@@ -100,7 +100,7 @@ def test_a_list_without_nodes_or_namespaces_is_not_a_cluster(kinds):
 def test_recorded_failures(name, kind):
     failure = recordings.failures("kubectl")[name]
     assert failure["rc"] == 1
-    assert kubectl.failure_kind(failure["stderr"]) == kind
+    assert kubectl.classify_kubectl_failure(failure["stderr"]) == kind
 
 
 @pytest.mark.parametrize(
@@ -120,19 +120,19 @@ def test_the_log_of_another_api_is_not_the_error(error, kind):
         "E0504 17:44:42.748706 2168494 memcache.go:287] couldn't get resource list for custom.metrics.k8s.io/v1beta1: "
         "the server is currently unable to handle the request\n"
     )
-    assert kubectl.failure_kind(f"{log}{log}{error}\n") == kind
-    assert kubectl.failure_kind(log) == kubectl.UNAVAILABLE
+    assert kubectl.classify_kubectl_failure(f"{log}{log}{error}\n") == kind
+    assert kubectl.classify_kubectl_failure(log) == kubectl.UNAVAILABLE
 
 
 def test_forbidden_is_not_a_sign_of_being_out():
     """An API server that was restarted without etcd quorum answers 403 to every client."""
     stderr = 'Error from server (Forbidden): nodes is forbidden: User "kubernetes-admin" cannot list resource "nodes"'
-    assert kubectl.failure_kind(stderr) == kubectl.OTHER
+    assert kubectl.classify_kubectl_failure(stderr) == kubectl.OTHER
 
 
 def test_an_expired_certificate_is_not_a_sign_of_being_out():
     stderr = "Unable to connect to the server: x509: certificate has expired or is not yet valid"
-    assert kubectl.failure_kind(stderr) == kubectl.NOT_VERIFIED
+    assert kubectl.classify_kubectl_failure(stderr) == kubectl.NOT_VERIFIED
 
 
 def test_the_empty_list_of_a_control_plane_without_quorum_is_no_list():
@@ -223,4 +223,4 @@ def test_a_list_that_is_cut_off_is_unreadable(cut):
 def test_a_cluster_without_the_uid_of_kube_system_is_unreadable(metadata):
     items = [node(), {"kind": "Namespace", "metadata": metadata}]
     with pytest.raises(Unreadable, match="kube-system"):
-        kubectl.parse_together(json.dumps({"kind": "List", "items": items}))
+        kubectl.parse_cluster_objects(json.dumps({"kind": "List", "items": items}))

@@ -9,9 +9,9 @@ import recordings
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Unreadable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers.nodetool import (
-    parse_filled,
+    parse_keyspaces_with_data,
+    parse_ring_status,
     parse_schema_versions,
-    parse_status,
 )
 
 LEGEND = "Status=Up/Down\n|/ State=Normal/Leaving/Joining/Moving\n"
@@ -28,7 +28,7 @@ def block(*lines, datacenter="dc1"):
 
 @pytest.mark.parametrize("name", recordings.names("nodetool", "status"))
 def test_recordings(name):
-    ring = {entry.address: entry for entry in parse_status(recordings.text("nodetool", name))}
+    ring = {entry.address: entry for entry in parse_ring_status(recordings.text("nodetool", name))}
     assert sorted(entry.datacenter for entry in ring.values()) == ["dc1", "dc2", "dc3"]
     assert ring["10.66.3.11"].code == ("DN" if "one_down" in name else "UN")
     assert ring["10.66.1.11"].normal and ring["10.66.1.11"].up
@@ -37,7 +37,7 @@ def test_recordings(name):
 
 @pytest.mark.parametrize("code", ["UN", "UL", "UJ", "UM", "DN", "DL", "DJ", "DM", "?N", "UR"])
 def test_states(code):
-    (entry,) = parse_status(block(line(code=code)))
+    (entry,) = parse_ring_status(block(line(code=code)))
     assert entry.code == code
     assert entry.normal is (code == "UN")
     assert entry.up is code.startswith("U")
@@ -45,12 +45,12 @@ def test_states(code):
 
 @pytest.mark.parametrize("load", ["?", "0 bytes", "1.2 GiB", "104,3 KiB", "512 B", "3 TiB", "88.1 MB", "a lot"])
 def test_load_may_be_unknown_old_or_localised(load):
-    assert len(parse_status(block(line(load=load)))) == 1
+    assert len(parse_ring_status(block(line(load=load)))) == 1
 
 
 @pytest.mark.parametrize("owns", ["?", "33.3%", "33,3%", "100%", "NaN"])
 def test_ownership_may_be_unknown(owns):
-    assert len(parse_status(block(line(owns=owns)).replace(" (effective)", ""))) == 1
+    assert len(parse_ring_status(block(line(owns=owns)).replace(" (effective)", ""))) == 1
 
 
 @pytest.mark.parametrize(
@@ -58,12 +58,12 @@ def test_ownership_may_be_unknown(owns):
     [("10.0.0.1:7000", "10.0.0.1"), ("[fd00::1]:7000", "fd00::1"), ("fd00:0:0:0:0:0:0:1%eth0", "fd00::1")],
 )
 def test_addresses_have_one_spelling(address, parsed):
-    assert parse_status(block(line(address=address)))[0].address == parsed
+    assert parse_ring_status(block(line(address=address)))[0].address == parsed
 
 
 def test_several_data_centres_one_with_spaces_in_its_name():
     text = block(line(), datacenter="dc 1") + block(line(address="10.0.0.2", last="2"), datacenter="dc2")
-    assert [(entry.datacenter, entry.address) for entry in parse_status(text)] == [
+    assert [(entry.datacenter, entry.address) for entry in parse_ring_status(text)] == [
         ("dc 1", "10.0.0.1"),
         ("dc2", "10.0.0.2"),
     ]
@@ -85,13 +85,13 @@ ID = "4195f5ac-8cd3-4eff-acd8-c9f186324381"
 )
 def test_columns_differ_with_the_release_and_the_tokens(columns, host_id, rack):
     """A joining node has no host ID. Nodes with a single token show that token instead of their number of tokens."""
-    (entry,) = parse_status(block(f"UN  10.0.0.1  {columns}\n"))
+    (entry,) = parse_ring_status(block(f"UN  10.0.0.1  {columns}\n"))
     assert (entry.code, entry.address, entry.host_id, entry.rack) == ("UN", "10.0.0.1", host_id, rack)
 
 
 def test_several_nodes_may_have_no_host_id():
     lines = [line(code="UJ", address=f"10.0.0.{last}").replace(ID, f"{'null':36}") for last in (1, 2)]
-    assert [entry.host_id for entry in parse_status(block(*lines, line(address="10.0.0.3")))] == ["", "", ID]
+    assert [entry.host_id for entry in parse_ring_status(block(*lines, line(address="10.0.0.3")))] == ["", "", ID]
 
 
 LOG = (
@@ -107,7 +107,7 @@ LOG = (
 def test_what_a_log_says_hides_no_node(log):
     other = block(line(address="10.0.0.2", last="2"), datacenter="dc2")
     text = log + block(line(), log) + log + other.replace(HEADER, log + HEADER + log) + log
-    assert [(entry.datacenter, entry.address) for entry in parse_status(text)] == [
+    assert [(entry.datacenter, entry.address) for entry in parse_ring_status(text)] == [
         ("dc1", "10.0.0.1"),
         ("dc2", "10.0.0.2"),
     ]
@@ -119,7 +119,7 @@ def test_the_machine_warns_and_nodetool_remarks():
         + block(line())
         + "Note: Non-system keyspaces don't have the same replication settings, effective ownership is meaningless\n"
     )
-    assert len(parse_status(text)) == 1
+    assert len(parse_ring_status(text)) == 1
 
 
 @pytest.mark.parametrize(
@@ -143,14 +143,14 @@ def test_the_machine_warns_and_nodetool_remarks():
 )
 def test_broken_truncated_localised_and_foreign_is_unreadable(text):
     with pytest.raises(Unreadable):
-        parse_status(text)
+        parse_ring_status(text)
 
 
 @pytest.mark.parametrize("cut", range(1, 330, 3))
 def test_cut_anywhere_it_is_unreadable_or_a_prefix(cut):
     text = block(line()) + block(line(address="10.0.0.2", last="2"), datacenter="dc2")
     try:
-        ring = parse_status(text[: cut % len(text)])
+        ring = parse_ring_status(text[: cut % len(text)])
     except Unreadable:
         return
     assert [entry.address for entry in ring] in (["10.0.0.1"], ["10.0.0.1", "10.0.0.2"])
@@ -274,4 +274,7 @@ def test_schema_versions_cut_anywhere_are_unreadable_or_a_prefix_of_whole_versio
 
 @pytest.mark.parametrize("name", recordings.names("nodetool", "tablestats"))
 def test_recorded_sizes(name):
-    assert parse_filled(recordings.text("nodetool", name), "system_auth") == {"dsm": True, "system_auth": False}
+    assert parse_keyspaces_with_data(recordings.text("nodetool", name), "system_auth") == {
+        "dsm": True,
+        "system_auth": False,
+    }

@@ -10,13 +10,13 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import recovery_destination
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks.recovery_destination import (
-    Machine,
-    Places,
+    DeliveryPlaces,
+    DestinationHost,
 )
 
 LANDING, STORE = "192.0.2.50", "203.0.113.50"
 PRODUCTION = {"name": "landing", "address": LANDING, "user": "dsm", "path": "/home/dsm/backup/*"}
-PLACES = Places([PRODUCTION], Machine(("store1", STORE)), [Machine(("landing", LANDING))])
+PLACES = DeliveryPlaces([PRODUCTION], DestinationHost(("store1", STORE)), [DestinationHost(("landing", LANDING))])
 BUCKET = {"bucket": {"type": "s3", "name": "recovered"}, "path": "/new/*"}
 TO_A_BUCKET = {"cron_schedule": "10 * * * *", "settings": {"s3": {"bucket": "recovered"}}}
 
@@ -33,8 +33,8 @@ def given(**changes: Any) -> dict[str, Any]:
     return {"dsm_backup": backup(LANDING, "/home/dsm/backup", password=None), **named}
 
 
-def risks(variables: dict[str, Any], places: Places = PLACES) -> list[str]:
-    return [reason.code for reason in recovery_destination.destination_problems(variables, places)]
+def risks(variables: dict[str, Any], places: DeliveryPlaces = PLACES) -> list[str]:
+    return [reason.code for reason in recovery_destination.check_recovery_destination(variables, places)]
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def risks(variables: dict[str, Any], places: Places = PLACES) -> list[str]:
     ],
 )
 def test_a_destination_of_its_own_with_a_source_is_good(changes: dict[str, Any]) -> None:
-    assert recovery_destination.refused_settings(given(**changes)) == []
+    assert recovery_destination.check_recovery_backup_settings(given(**changes)) == []
     assert risks(given(**changes)) == []
 
 
@@ -79,14 +79,14 @@ def test_what_puts_the_backups_at_risk(changes: dict[str, Any], code: str) -> No
 
 def test_a_delivery_host_in_another_region_may_serve_both_clusters() -> None:
     variables = given(backup=backup(LANDING), sources=[{**PRODUCTION, "path": "/home/dsm/recovery/*"}])
-    assert risks(variables, PLACES._replace(delivery_hosts=[Machine(("landing", LANDING), is_away=True)])) == []
+    assert risks(variables, PLACES._replace(delivery_hosts=[DestinationHost(("landing", LANDING), is_away=True)])) == []
 
 
 @pytest.mark.parametrize("variables", [given(), given(backup=TO_A_BUCKET, sources=[BUCKET])])
 def test_after_a_failover_the_next_recovery_needs_another_place_and_is_not_refused(variables: dict[str, Any]) -> None:
     followed = {**variables, "dsm_backup": variables["dsm_recovery_backup"]}
     assert risks(followed, PLACES._replace(production=[])) == ["DIRECTORY_REUSED"]
-    assert recovery_destination.refused_settings(followed) == []
+    assert recovery_destination.check_recovery_backup_settings(followed) == []
 
 
 @pytest.mark.parametrize(
@@ -109,14 +109,14 @@ def test_after_a_failover_the_next_recovery_needs_another_place_and_is_not_refus
     ],
 )
 def test_what_would_fail_after_the_redirection_is_known_before(changes: dict[str, Any], code: str, said: str) -> None:
-    (reason,) = recovery_destination.refused_settings(given(**changes))
+    (reason,) = recovery_destination.check_recovery_backup_settings(given(**changes))
     assert reason.code == code and said in reason.message and "hunter2" not in repr(reason)
     risks(given(**changes))
 
 
 def test_a_source_that_is_the_directory_of_all_backups_is_found() -> None:
     def found(source: dict[str, Any]) -> bool:
-        return bool(recovery_destination.whole_directories(backup(), [source]))
+        return bool(recovery_destination.check_source_patterns(backup(), [source]))
 
     assert found({"path": "/home/dsm/recovery"}) and found({"path": "/home/dsm/recovery/"})
     assert found({**BUCKET, "path": "/new/"})
@@ -124,9 +124,9 @@ def test_a_source_that_is_the_directory_of_all_backups_is_found() -> None:
 
 
 def test_a_recovery_from_the_second_store_is_told_that_its_backups_go_elsewhere() -> None:
-    second = Machine(("store2", "198.51.100.9"))
-    (note,) = recovery_destination.notes_on_second_store(given(), second)
+    second = DestinationHost(("store2", "198.51.100.9"))
+    (note,) = recovery_destination.list_second_store_notes(given(), second)
     assert STORE in note and "point dsm_recovery_backup and dsm_recovery_sources to store2" in note
-    assert LANDING in recovery_destination.notes_on_second_store(given(backup=None), second)[0]
+    assert LANDING in recovery_destination.list_second_store_notes(given(backup=None), second)[0]
     for elsewhere in (backup("198.51.100.9"), backup("store2"), TO_A_BUCKET):
-        assert recovery_destination.notes_on_second_store(given(backup=elsewhere), second) == []
+        assert recovery_destination.list_second_store_notes(given(backup=elsewhere), second) == []

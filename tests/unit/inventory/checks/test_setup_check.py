@@ -19,7 +19,7 @@ NOW = datetime(2030, 1, 1, tzinfo=timezone.utc)
 
 def found(**variables: Any) -> list[tuple[str, str]]:
     """Codes and remedies for the variables of one host."""
-    return [(one.code, one.remedy) for one in setup_check.variable_problems({"a": variables}, {})]
+    return [(one.code, one.remedy) for one in setup_check.check_variables({"a": variables}, {})]
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_keys_and_schedule_of_a_backup_are_checked() -> None:
 
 def test_a_variable_that_cannot_be_read_is_told_once_for_all_hosts() -> None:
     broken = {"dsm_backup": "'vault_password' is undefined"}
-    reasons = setup_check.variable_problems({"a": {}, "b": {}}, {"a": broken, "b": broken})
+    reasons = setup_check.check_variables({"a": {}, "b": {}}, {"a": broken, "b": broken})
     assert len(reasons) == 1 and "vault_password" in reasons[0].message
 
 
@@ -95,9 +95,9 @@ def test_commands_are_looked_for_where_they_run() -> None:
         "dsm_restore_steps": [{"name": "a", "argv": ["/opt/restore", "{archive}", "{typo}"]}],
         "dsm_isolate_argv": ["/opt/isolate"],
     }
-    assert command_checks.programs(given, "production") == ["/opt/backup"]
-    assert command_checks.programs(given, "dr") == ["/opt/restore"]
-    reasons = command_checks.problems(given, [{"program": "/opt/backup", "host": "a", "rc": 1}])
+    assert command_checks.list_needed_programs(given, "production") == ["/opt/backup"]
+    assert command_checks.list_needed_programs(given, "dr") == ["/opt/restore"]
+    reasons = command_checks.check_site_commands(given, [{"program": "/opt/backup", "host": "a", "rc": 1}])
     told = [(one.code, one.message.split(" ")[0].rstrip(":")) for one in reasons]
     assert ("BINARY_MISSING", "dsm_backup_now_argv") in told and ("PLACEHOLDER_UNKNOWN", "dsm_restore_steps") in told
     missing = [one for one in reasons if one.code == "TEMPLATE_MISSING"]
@@ -122,14 +122,14 @@ def test_commands_are_looked_for_where_they_run() -> None:
 def test_steps_that_would_fail_on_the_day_of_the_disaster_are_told_on_the_first(
     steps: list[dict[str, Any]], codes: list[str]
 ) -> None:
-    reasons = command_checks.problems({"dsm_restore_steps": steps}, [])
+    reasons = command_checks.check_site_commands({"dsm_restore_steps": steps}, [])
     assert [one.code for one in reasons if one.message.startswith("dsm_restore_steps: ")] == codes
 
 
 def test_a_site_without_sgx_keeps_its_secrets_and_puts_them_back() -> None:
     def codes(modes: list[str], words: list[str], state: str) -> list[str]:
         steps = [{"name": "a", "argv": words}] if words else []
-        return [one.code for one in setup_check.secrets_problems(modes, steps, [{"parts": {"secrets": state}}])]
+        return [one.code for one in setup_check.check_kubernetes_secrets(modes, steps, [{"parts": {"secrets": state}}])]
 
     assert codes(["Sgx", "None"], ["restore", "{archive}"], "missing") == []
     assert codes(["Software"], ["restore", "{archive}"], "missing") == ["SECRETS_NOT_KEPT", "SECRETS_NOT_RESTORED"]
@@ -141,26 +141,26 @@ def test_the_member_with_the_best_view_tells_where_production_is_thin() -> None:
     spot = {"code": "UNLABELLED", "message": "no data centre label, so no read-only mode: a."}
     whole = {"nodes": [{}], "ring_known": True, "version": "3.14.1", "thin_spots": [spot]}
     blind = {"nodes": [{}], "ring_known": False, "thin_spots": [{"code": "RING_UNKNOWN", "message": "?"}]}
-    reasons = setup_check.production_problems([{}, blind, whole])
+    reasons = setup_check.check_production_cluster([{}, blind, whole])
     assert [(one.code, one.hard) for one in reasons] == [("UNLABELLED", False), ("DSM_TOO_OLD", True)]
     assert "label_datacenters" in reasons[0].remedy and "3.15" in reasons[1].message
-    assert [one.code for one in setup_check.production_problems([blind])] == ["RING_NOT_SHOWN"]
-    assert setup_check.production_problems([{}]) == []
+    assert [one.code for one in setup_check.check_production_cluster([blind])] == ["RING_NOT_SHOWN"]
+    assert setup_check.check_production_cluster([{}]) == []
 
 
 def test_what_one_disaster_takes_is_told_however_the_place_is_written() -> None:
     places = {"dr1": "Paris", "store1": "Paris", "dr2": "oor", "s": ""}
-    other, reason = setup_check.place_problems(["paris", "", "madrid"], places)
+    other, reason = setup_check.check_datacenters(["paris", "", "madrid"], places)
     assert (other.code, other.hard) == ("NAME_SPELLING", False)
     assert reason.code == "SAME_DATACENTER" and reason.message.startswith("dr1, store1 and")
-    assert setup_check.place_problems([""], {"dr1": ""}) == []
+    assert setup_check.check_datacenters([""], {"dr1": ""}) == []
 
 
 def test_a_host_without_rights_says_nothing_else() -> None:
     seen = {"user": {"rc": 0, "stdout": "1000"}, "config": {"stat": {"exists": False}}}
-    reasons = setup_check.host_problems("a", seen, "/c", True)
+    reasons = setup_check.check_host_results("a", seen, "/c", True)
     assert [one.code for one in reasons] == ["NOT_PERMITTED"] and "ansible_become" in reasons[0].remedy
-    assert setup_check.host_problems("a", {"user": {"msg": "timed out"}}, "/c", True)[0].code == "HOST_UNREACHABLE"
+    assert setup_check.check_host_results("a", {"user": {"msg": "timed out"}}, "/c", True)[0].code == "HOST_UNREACHABLE"
 
 
 def test_permissions_are_those_of_the_default_group() -> None:
@@ -168,21 +168,28 @@ def test_permissions_are_those_of_the_default_group() -> None:
         "g1": ["ENCRYPT", "DECRYPT", "SIGN", "VERIFY", "CREATE_SOBJECTS", "UPDATE_SOBJECTS_PROFILE"],
         "g2": ["MANAGE"],
     }
-    assert canary_app.lacking({"default_group": "g1", "groups": groups}) == ["MACGENERATE", "MACVERIFY"]
-    assert canary_app.lacking({"default_group": "g1", "groups": ["g1"]}) == canary_app.lacking(None) == []
+    assert canary_app.list_missing_permissions({"default_group": "g1", "groups": groups}) == [
+        "MACGENERATE",
+        "MACVERIFY",
+    ]
     assert (
-        canary_app.app_id(base64.b64encode(b"5f0c-2a:secret").decode()) == "5f0c-2a"
-        and canary_app.app_id("no key") == ""
+        canary_app.list_missing_permissions({"default_group": "g1", "groups": ["g1"]})
+        == canary_app.list_missing_permissions(None)
+        == []
+    )
+    assert (
+        canary_app.parse_app_id(base64.b64encode(b"5f0c-2a:secret").decode()) == "5f0c-2a"
+        and canary_app.parse_app_id("no key") == ""
     )
 
 
 def test_a_backup_is_as_large_as_the_guideline_says_until_one_was_seen() -> None:
-    assert backup_size.backup_size(backup_size.GUIDELINE) == 800_000_000
-    assert backup_size.backup_size({"security_objects": 500_000}) == 4_000_000_000
-    assert backup_size.backup_size({}, [5, 9, 7]) == 9
-    assert backup_size.backup_size({"security_objects": 200_000}, [100], {"security_objects": 100_000}) == 200
+    assert backup_size.estimate_backup_size(backup_size.GUIDELINE) == 800_000_000
+    assert backup_size.estimate_backup_size({"security_objects": 500_000}) == 4_000_000_000
+    assert backup_size.estimate_backup_size({}, [5, 9, 7]) == 9
+    assert backup_size.estimate_backup_size({"security_objects": 200_000}, [100], {"security_objects": 100_000}) == 200
     with pytest.raises(ValueError, match="keys"):
-        backup_size.backup_size({"keys": 1})
+        backup_size.estimate_backup_size({"keys": 1})
 
 
 @pytest.mark.parametrize(
@@ -195,18 +202,20 @@ def test_a_backup_is_as_large_as_the_guideline_says_until_one_was_seen() -> None
     ],
 )
 def test_retention_decides_how_many_are_kept(known: dict[str, Any], copies: int | None) -> None:
-    assert backup_size.copies(known, NOW) == copies
+    assert backup_size.count_retained_backups(known, NOW) == copies
 
 
 def test_a_store_without_room_gets_a_number_that_fits() -> None:
-    lines, reasons = backup_size.forecast(1000, 10, 5000, 1000, "s")
+    lines, reasons = backup_size.forecast_store_space(1000, 10, 5000, 1000, "s")
     assert lines == [] and "dsm_max_copies: 5" in reasons[0].remedy
-    assert backup_size.forecast(1000, 5, 5000, 1000, "s")[1] == []
+    assert backup_size.forecast_store_space(1000, 5, 5000, 1000, "s")[1] == []
 
 
 def test_localhost_ends_with_the_job_in_an_execution_environment() -> None:
     site = {"dsm_isolate_argv": ["isolate", "{node}"], "dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}
-    (found,) = setup_check.container_problems({**site, "dsm_report_directory": "reports"})
+    (found,) = setup_check.check_execution_environment({**site, "dsm_report_directory": "reports"})
     assert found.message.endswith("lead to it: dsm_isolate_host, dsm_control_host") and not found.hard
-    assert setup_check.container_problems({**site, "dsm_control_host": "store1"}) == []
-    assert setup_check.container_problems({"dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}) == []
+    assert setup_check.check_execution_environment({**site, "dsm_control_host": "store1"}) == []
+    assert (
+        setup_check.check_execution_environment({"dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}) == []
+    )

@@ -21,17 +21,22 @@ CREDENTIALS = {"backups": {"access_key_id": "id", "secret_access_key": "canary"}
 
 def test_audit_logs_in_the_same_directory_are_found_in_the_inventory_and_in_production() -> None:
     given = {"dsm_backup": BACKUP, "dsm_audit_backup": SAME}
-    source = derived_variables.source("landing", given)
+    source = derived_variables.derive_backup_source("landing", given)
     assert source["audit_log"]
-    assert [one.code for one in setup_check.audit_problems([source], given, [])] == ["AUDIT_LOG_IN_BACKUPS"]
-    assert setup_check.audit_problems([source], {}, [{"before": {"backup": BACKUP, "auditBackup": SAME}}])
+    assert [one.code for one in setup_check.check_audit_log_separation([source], given, [])] == ["AUDIT_LOG_IN_BACKUPS"]
+    assert setup_check.check_audit_log_separation([source], {}, [{"before": {"backup": BACKUP, "auditBackup": SAME}}])
 
 
 def test_audit_logs_that_are_kept_apart_are_no_problem() -> None:
     given, everything = {"dsm_backup": BACKUP, "dsm_audit_backup": SAME}, [{"path": "/home/dsm/backup/*"}]
-    assert setup_check.audit_problems(everything, {**given, "dsm_backup_exclude": ["log_*"]}, []) == []
-    assert setup_check.audit_problems([{"path": "/home/dsm/backup/db_*"}], given, []) == []
-    assert setup_check.audit_problems(everything, {**given, "dsm_audit_backup": {"scp": {"path": "/audit"}}}, []) == []
+    assert setup_check.check_audit_log_separation(everything, {**given, "dsm_backup_exclude": ["log_*"]}, []) == []
+    assert setup_check.check_audit_log_separation([{"path": "/home/dsm/backup/db_*"}], given, []) == []
+    assert (
+        setup_check.check_audit_log_separation(
+            everything, {**given, "dsm_audit_backup": {"scp": {"path": "/audit"}}}, []
+        )
+        == []
+    )
 
 
 @pytest.mark.parametrize(
@@ -51,7 +56,7 @@ def test_audit_logs_that_are_kept_apart_are_no_problem() -> None:
     ],
 )
 def test_the_settings_of_a_bucket(bucket: Any, codes: list[str]) -> None:
-    found = setup_check.bucket_problems([{"bucket": bucket, "path": "/*"}], CREDENTIALS, [])
+    found = setup_check.check_buckets([{"bucket": bucket, "path": "/*"}], CREDENTIALS, [])
     assert [one.code for one in found] == codes
     assert "canary" not in str(found)
 
@@ -67,15 +72,18 @@ def test_the_settings_of_a_bucket(bucket: Any, codes: list[str]) -> None:
     ],
 )
 def test_what_the_listing_of_a_bucket_has_shown(listing: dict[str, Any], expected: list[tuple[str, bool]]) -> None:
-    found = setup_check.bucket_problems([{"bucket": S3, "path": "/*"}], CREDENTIALS, [listing])
+    found = setup_check.check_buckets([{"bucket": S3, "path": "/*"}], CREDENTIALS, [listing])
     assert [(one.code, one.hard) for one in found] == expected
 
 
 def test_only_the_bucket_of_production_should_have_backups() -> None:
     listed = {"/full/*": {"/full/a": "ab" * 32}, "/mistyped/*": {}, "/recovery/*": {}}
-    at_sources = [{"place": bucket_settings.place(S3), "path": path, "backups": has} for path, has in listed.items()]
+    at_sources = [
+        {"place": bucket_settings.format_bucket_address(S3), "path": path, "backups": has}
+        for path, has in listed.items()
+    ]
     production = [{"bucket": S3, "path": "/full/*"}, {"bucket": S3, "path": "mistyped//*"}]
-    (found,) = setup_check.empty_buckets(production, [{"at_sources": at_sources}])
+    (found,) = setup_check.check_empty_buckets(production, [{"at_sources": at_sources}])
     assert (found.code, found.hard) == ("SOURCE_EMPTY", False)
     assert found.message.endswith("/mistyped/*")
 
@@ -83,12 +91,12 @@ def test_only_the_bucket_of_production_should_have_backups() -> None:
 def test_discover_lets_the_store_read_a_bucket_and_keeps_the_audit_section() -> None:
     cluster = {"fingerprint": "ab" * 32, "nodes": [{"name": "dsm1", "addresses": ["192.0.2.11"]}]}
     sections = {"backup": {"cron_schedule": "10 * * * *", "s3": {"key": "(hidden)"}}, "auditBackup": BACKUP}
-    node = discovery.Seen(
+    node = discovery.DiscoveredHost(
         "dsm1", "", (), {"membership": "member", "cluster": cluster}, {"config": {}, "before": sections}
     )
-    store = discovery.Seen("store1", cluster={"membership": "none"})
-    found = discovery.inventory([node, store], {group: group for group in discovery.GROUPS})
+    store = discovery.DiscoveredHost("store1", cluster={"membership": "none"})
+    found = discovery.build_inventory([node, store], {group: group for group in discovery.GROUPS})
     assert list(found.hosts["dsm_backup_sources"]) == list(found.hosts["dsm_store"]) == ["store1"]
-    text = discovery.variables_text(found, (), {}, "/etc/dsm/config.yaml")
+    text = discovery.format_variables_file(found, (), {}, "/etc/dsm/config.yaml")
     assert "docs/buckets.md" in text
     assert "\ndsm_audit_backup:" in text

@@ -29,11 +29,11 @@ WRONG = {
 
 @pytest.mark.parametrize("command", RIGHT.values(), ids=RIGHT)
 def test_a_command_for_this_host_passes(command):
-    assert target_checks.command_reasons({"dsm_isolate_argv": command}, "dr1", HOSTVARS, HOSTVARS) == []
+    assert target_checks.check_hosts_in_commands({"dsm_isolate_argv": command}, "dr1", HOSTVARS, HOSTVARS) == []
 
 
 @pytest.mark.parametrize("command", WRONG.values(), ids=WRONG)
 def test_a_command_for_another_host_is_told(command):
-    (found,) = target_checks.command_reasons({"dsm_isolate_argv": command}, "dr1", HOSTVARS, HOSTVARS)
+    (found,) = target_checks.check_hosts_in_commands({"dsm_isolate_argv": command}, "dr1", HOSTVARS, HOSTVARS)
     assert (found.code, found.hard) == ("COMMAND_NAMES_OTHER_HOST", False)
     assert "names dr10, but this run is for dr1" in found.message

@@ -10,15 +10,15 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_results import (
     HostReport,
-    Observations,
-    Party,
+    NodeIdentity,
+    PeerResults,
     PlannedStep,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.copy_rules import (
-    is_kept,
-    is_kept_before_restore,
-    may_expire,
+    may_copy_expire,
     needs_a_copy,
+    needs_copy_before_reset,
+    needs_copy_before_restore,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards.common import ResetCase
 
@@ -51,9 +51,9 @@ def test_everything_else_is_kept(facts):
     assert needs_a_copy(**facts)
 
 
-DR, N1, N2, N3 = (Party(name, ()) for name in ("dr1", "n1", "n2", "n3"))
+DR, N1, N2, N3 = (NodeIdentity(name, ()) for name in ("dr1", "n1", "n2", "n3"))
 MARKER = {"process": "this", "host": "dr1", "fingerprint": "ours"}
-CASE = ResetCase(DR, "dr", "leftover", "", "ours", None, False, (), (), None, Observations(process="this"))
+CASE = ResetCase(DR, "dr", "leftover", "", "ours", None, False, (), (), None, PeerResults(process="this"))
 
 
 def report(party, **changes):
@@ -74,14 +74,16 @@ def report(party, **changes):
     ],
 )
 def test_only_the_marker_of_this_process_spares_the_copy(marker, kept):
-    assert is_kept(replace(CASE, marker=marker), isolated=True) is kept
+    assert needs_copy_before_reset(replace(CASE, marker=marker), isolated=True) is kept
 
 
 def test_the_own_cluster_is_kept_if_anything_is_in_doubt():
     own = replace(CASE, marker=MARKER)
-    assert is_kept(own, isolated=False)
-    assert is_kept(replace(own, opened=True), isolated=True)
-    assert is_kept(replace(own, marker={**MARKER, "process": ""}, observations=Observations()), isolated=True)
+    assert needs_copy_before_reset(own, isolated=False)
+    assert needs_copy_before_reset(replace(own, opened=True), isolated=True)
+    assert needs_copy_before_reset(
+        replace(own, marker={**MARKER, "process": ""}, observations=PeerResults()), isolated=True
+    )
 
 
 @pytest.mark.parametrize(
@@ -101,12 +103,14 @@ def test_the_own_cluster_is_kept_if_anything_is_in_doubt():
     ],
 )
 def test_only_a_majority_of_its_own_cluster_confirms_a_removal(reports, kept):
-    assert is_kept(replace(CASE, observations=Observations(tuple(reports))), isolated=False) is kept
+    assert needs_copy_before_reset(replace(CASE, observations=PeerResults(tuple(reports))), isolated=False) is kept
 
 
 @pytest.mark.parametrize("doubt", [{"membership": "member"}, {"fingerprint": None}])
 def test_the_node_itself_has_to_agree(doubt):
-    assert is_kept(replace(CASE, observations=Observations((report(N1), report(N2))), **doubt), isolated=False)
+    assert needs_copy_before_reset(
+        replace(CASE, observations=PeerResults((report(N1), report(N2))), **doubt), isolated=False
+    )
 
 
 @pytest.mark.parametrize(
@@ -128,8 +132,8 @@ def test_the_node_itself_has_to_agree(doubt):
     ],
 )
 def test_a_remnant_of_the_recorded_cluster_is_no_majority(log, kept):
-    observations = Observations((report(N1, listed=(N1,)),), log)
-    assert is_kept(replace(CASE, observations=observations), isolated=False) is kept
+    observations = PeerResults((report(N1, listed=(N1,)),), log)
+    assert needs_copy_before_reset(replace(CASE, observations=observations), isolated=False) is kept
 
 
 @pytest.mark.parametrize(
@@ -146,12 +150,12 @@ def test_a_remnant_of_the_recorded_cluster_is_no_majority(log, kept):
     ],
 )
 def test_a_copy_only_expires_if_its_keys_are_elsewhere(because, marker, planned, opened, expires):
-    case = replace(CASE, marker=marker, opened=opened, observations=Observations(planned=PlannedStep(**planned)))
-    assert may_expire(case, because) is expires
+    case = replace(CASE, marker=marker, opened=opened, observations=PeerResults(planned=PlannedStep(**planned)))
+    assert may_copy_expire(case, because) is expires
 
 
 def test_a_restore_only_overwrites_the_unused_cluster_of_its_own_run_without_a_copy():
-    assert not is_kept_before_restore(MARKER, "this")
-    assert is_kept_before_restore(MARKER, "later")
-    assert is_kept_before_restore({**MARKER, "opened": True}, "this")
-    assert is_kept_before_restore({"process": ""}, "")
+    assert not needs_copy_before_restore(MARKER, "this")
+    assert needs_copy_before_restore(MARKER, "later")
+    assert needs_copy_before_restore({**MARKER, "opened": True}, "this")
+    assert needs_copy_before_restore({"process": ""}, "")

@@ -49,15 +49,17 @@ def place(tmp_path):
 @pytest.fixture
 def make(source, place):
     def made(may_link=True):
-        path = kept_copies.new_path(place, "f" * 64, 0)
-        return database_copy.make(KeptCopy(path, "f" * 64, str(source), "then", UNTIL, notes=("a note",)), may_link)
+        path = kept_copies.choose_new_copy_path(place, "f" * 64, 0)
+        return database_copy.copy_database(
+            KeptCopy(path, "f" * 64, str(source), "then", UNTIL, notes=("a note",)), may_link
+        )
 
     return made
 
 
 def after_each_listing(monkeypatch, source, change):
     """Call ``change`` with the number of each listing of the database, right after it."""
-    real, listings = database_copy.files_in, []
+    real, listings = database_copy.list_database_files, []
 
     def files_in(top):
         found = real(top)
@@ -66,7 +68,7 @@ def after_each_listing(monkeypatch, source, change):
             change(len(listings))
         return found
 
-    monkeypatch.setattr(database_copy, "files_in", files_in)
+    monkeypatch.setattr(database_copy, "list_database_files", files_in)
     return listings
 
 
@@ -75,7 +77,7 @@ def test_a_copy_has_all_files_and_is_listed(make, place):
     assert content(copy) == FILES
     assert (copy.bytes, copy.linked, copy.notes) == (24, 1, ("a note",))
     assert copy.path == f"{place}/19700101T000000Z-ffffffffffffffff"
-    assert kept_copies.listed(place) == [copy]
+    assert kept_copies.list_kept_copies(place) == [copy]
     assert sorted(os.listdir(copy.path)) == ["SHA256SUMS", "database", "manifest.json"]
     manifest = json.loads(Path(copy.path, "manifest.json").read_text())
     assert (manifest["schema"], "path" in manifest) == (2, False)
@@ -152,21 +154,21 @@ def test_a_compaction_during_the_copy_loses_nothing(make, source, monkeypatch, w
 
 
 def test_what_was_logged_during_the_first_pass_is_taken_too(make, source, monkeypatch):
-    real = database_copy._line
+    real = database_copy._build_checksum_line
 
     def log_more(name, path):
         if name == UNFINISHED:
             write(source, {LOG: "logged later"})
         return real(name, path)
 
-    monkeypatch.setattr(database_copy, "_line", log_more)
+    monkeypatch.setattr(database_copy, "_build_checksum_line", log_more)
     listings = after_each_listing(monkeypatch, source, lambda _number: None)
     assert content(make())[LOG] == "logged later"
     assert len(listings) == 3
 
 
 def test_a_file_is_only_taken_again_if_it_is_another_one(make, source, place, monkeypatch):
-    real, taken = database_copy._copy, []
+    real, taken = database_copy._copy_file, []
 
     def copy_then_replace(name, target, file):
         real(name, target, file)
@@ -177,13 +179,13 @@ def test_a_file_is_only_taken_again_if_it_is_another_one(make, source, place, mo
             os.utime(source / "new", ns=(file.modified, file.modified))
             (source / "new").rename(source / UNFINISHED)
 
-    monkeypatch.setattr(database_copy, "_copy", copy_then_replace)
+    monkeypatch.setattr(database_copy, "_copy_file", copy_then_replace)
     assert content(make())[UNFINISHED] == "HALF"
     assert taken == [LOG, TOC, UNFINISHED, LOG, UNFINISHED]
 
 
 def test_files_know_their_file_system(source):
-    assert database_copy.files_in(str(source))[DATA].device == source.stat().st_dev
+    assert database_copy.list_database_files(str(source))[DATA].device == source.stat().st_dev
 
 
 def test_a_linked_file_that_is_touched_is_linked_again(make, source, monkeypatch):
@@ -218,7 +220,7 @@ def test_a_failed_clean_up_does_not_hide_the_cause(make, monkeypatch):
         return fail
 
     monkeypatch.setattr(database_copy, "write_json", fails_with("the cause"))
-    monkeypatch.setattr(database_copy, "delete_incomplete", fails_with("another"))
+    monkeypatch.setattr(database_copy, "delete_incomplete_copy", fails_with("another"))
     with pytest.raises(OSError, match="the cause"):
         make()
 
@@ -230,13 +232,13 @@ def test_what_a_kill_leaves_is_not_listed(make, place, monkeypatch):
     with monkeypatch.context() as patches, pytest.raises(KeyboardInterrupt):
         patches.setattr(database_copy, "write_json", killed)
         make()
-    assert (os.listdir(place), kept_copies.listed(place)) == ([".incomplete"], [])
+    assert (os.listdir(place), kept_copies.list_kept_copies(place)) == ([".incomplete"], [])
 
 
 def test_everything_is_on_the_disk_before_the_copy_has_its_name(make, place, monkeypatch):
     before, after = set(), set()
     monkeypatch.setattr(
-        os, "fsync", lambda file: (after if kept_copies.listed(place) else before).add(os.fstat(file).st_ino)
+        os, "fsync", lambda file: (after if kept_copies.list_kept_copies(place) else before).add(os.fstat(file).st_ino)
     )
     top = Path(make().path)
     assert {path.stat().st_ino for path in (top, *top.rglob("*"))} <= before
@@ -244,13 +246,13 @@ def test_everything_is_on_the_disk_before_the_copy_has_its_name(make, place, mon
 
 
 def test_a_cluster_without_a_fingerprint_gets_a_name(place):
-    assert kept_copies.new_path(place, "", 0) == f"{place}/19700101T000000Z-unknown"
+    assert kept_copies.choose_new_copy_path(place, "", 0) == f"{place}/19700101T000000Z-unknown"
 
 
 def test_no_copy_replaces_another(make, place):
     paths = [make().path for _number in range(3)]
     assert [path[len(paths[0]) :] for path in paths] == ["", "-2", "-3"]
-    assert [copy.path for copy in kept_copies.listed(place)] == paths
+    assert [copy.path for copy in kept_copies.list_kept_copies(place)] == paths
 
 
 @pytest.mark.parametrize("harm", ["changed", "deleted", "no checksums"])
@@ -264,11 +266,11 @@ def test_harm_is_found(make, harm):
 
 def test_a_copy_has_files_only_as_they_were(make, source):
     copy = make()
-    assert database_copy.has_all_of(copy, FILES)
+    assert database_copy.has_current_files(copy, FILES)
     write(source, {LOG: "LOGGED"})
-    assert database_copy.has_all_of(copy, [DATA])
-    assert not database_copy.has_all_of(copy, [DATA, LOG])
-    assert not database_copy.has_all_of(copy, ["vanished"])
+    assert database_copy.has_current_files(copy, [DATA])
+    assert not database_copy.has_current_files(copy, [DATA, LOG])
+    assert not database_copy.has_current_files(copy, ["vanished"])
 
 
 def take_snapshot(source):
@@ -295,24 +297,24 @@ def test_room_is_needed_for_what_is_not_linked_and_for_the_kubelet(
     if top := {"end at a bind mount": source, "work nowhere": "/"}.get(links):
         forbid_links(monkeypatch, top)
     monkeypatch.setattr(os, "statvfs", lambda _path: os.statvfs_result((0, 10, capacity // 10, *[0] * 7)))
-    files, may_link = database_copy.files_in(str(source)), links != "are switched off"
+    files, may_link = database_copy.list_database_files(str(source)), links != "are switched off"
     for enough in (copied + reserve, None):
-        monkeypatch.setattr(database_copy, "free_bytes", lambda _path, free=enough: free)
-        database_copy.check_room(files, f"{place}/not/yet", may_link)
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: copied + reserve - 1)
+        monkeypatch.setattr(database_copy, "read_free_space", lambda _path, free=enough: free)
+        database_copy.require_free_space(files, f"{place}/not/yet", may_link)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: copied + reserve - 1)
     with pytest.raises(OSError, match=f"it needs {copied} bytes and must leave {reserve} ") as raised:
-        database_copy.check_room(files, place, may_link)
+        database_copy.require_free_space(files, place, may_link)
     assert (raised.value.errno, os.listdir(place)) == (errno.ENOSPC, ["not"])
 
 
 @pytest.mark.parametrize(("other_disk", "copied"), [(0, 17), (1, 24)])
 def test_check_mode_expects_links_within_a_file_system(source, place, monkeypatch, other_disk, copied):
     take_snapshot(source)
-    files = database_copy.files_in(str(source))
+    files = database_copy.list_database_files(str(source))
     files = {name: file._replace(device=file.device + other_disk) for name, file in files.items()}
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 0)
     with pytest.raises(OSError, match=f"it needs {copied} bytes"):
-        database_copy.check_room(files, f"{place}/not/yet", may_link=True, may_write=False)
+        database_copy.require_free_space(files, f"{place}/not/yet", may_link=True, may_write=False)
     assert os.listdir(place) == []
 
 
@@ -340,7 +342,7 @@ def test_a_copy_of_an_earlier_release_never_expires(make, place):
     copy = make()
     manifest = Path(copy.path, "manifest.json")
     manifest.write_text(json.dumps({**json.loads(manifest.read_text()), "schema": 1}))
-    assert kept_copies.listed(place) == [copy._replace(until="")]
+    assert kept_copies.list_kept_copies(place) == [copy._replace(until="")]
 
 
 def test_a_copy_expires_after_its_last_second(make):
@@ -356,14 +358,14 @@ def test_a_copy_with_a_damaged_manifest_is_listed_and_never_expires(make, place,
     if isinstance(damage, dict):
         damage = json.dumps({**json.loads(manifest.read_text()), **damage})
     manifest.write_text(damage) if damage else manifest.unlink()
-    assert kept_copies.listed(place) == [KeptCopy(copy.path)]
+    assert kept_copies.list_kept_copies(place) == [KeptCopy(copy.path)]
     assert not KeptCopy(copy.path).has_expired(1e10)
 
 
 def test_other_directories_are_no_copies(make, place):
-    assert kept_copies.listed(f"{place}/missing") == []
-    assert kept_copies.hint(place) == ""
+    assert kept_copies.list_kept_copies(f"{place}/missing") == []
+    assert kept_copies.describe_copies_taking_space(place) == ""
     copy = make()
-    assert f"{copy.path} (24 bytes)" in kept_copies.hint(place)
+    assert f"{copy.path} (24 bytes)" in kept_copies.describe_copies_taking_space(place)
     os.rename(copy.path, f"{copy.path}.mine")
-    assert kept_copies.listed(place) == []
+    assert kept_copies.list_kept_copies(place) == []

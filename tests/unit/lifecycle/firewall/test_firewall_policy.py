@@ -24,8 +24,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
     ],
 )
 def test_entries_are_read_as_people_write_them(entry: str, host: str, port: int) -> None:
-    assert firewall_policy.destination(entry) == (host, port)
-    assert firewall_policy.problems([entry]) == []
+    assert firewall_policy.parse_destination(entry) == (host, port)
+    assert firewall_policy.check_allowed_destinations([entry]) == []
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_entries_are_read_as_people_write_them(entry: str, host: str, port: int)
     ],
 )
 def test_other_entries_are_refused_without_quoting_them(entry: object) -> None:
-    (reason,) = firewall_policy.problems(["hsm", entry])
+    (reason,) = firewall_policy.check_allowed_destinations(["hsm", entry])
     assert reason.message.startswith("entry 2 of dsm_isolation_allow") and "secret" not in reason.message
 
 
@@ -61,10 +61,10 @@ def test_other_entries_are_refused_without_quoting_them(entry: object) -> None:
 )
 def test_a_network_that_leads_to_production_is_warned_of(allowed: str, port: int, reached: str) -> None:
     kept_from = [
-        firewall_policy.KeptFrom("production", firewall_policy.network("192.0.2.4")),
-        firewall_policy.KeptFrom("its delivery host", firewall_policy.network("192.0.2.70"), 22),
+        firewall_policy.ForbiddenHost("production", firewall_policy.parse_network("192.0.2.4")),
+        firewall_policy.ForbiddenHost("its delivery host", firewall_policy.parse_network("192.0.2.70"), 22),
     ]
-    warning = firewall_policy.warn_of_openings([(firewall_policy.network(allowed), port)], kept_from)
+    warning = firewall_policy.warn_of_reachable_production([(firewall_policy.parse_network(allowed), port)], kept_from)
     assert f"can reach {reached}. " in warning if reached else warning == ""
 
 
@@ -84,5 +84,5 @@ def test_a_network_that_leads_to_production_is_warned_of(allowed: str, port: int
 )
 def test_each_address_of_a_delivery_host_counts(variables: dict[str, object], expected: list[tuple[str, int]]) -> None:
     hostvars = {"landing": variables, "store": {"ansible_host": "10.0.0.9"}}
-    found = isolation_endpoints.endpoints(hostvars, [{"address": ""}], ["landing"], "store")
+    found = isolation_endpoints.list_endpoints_to_block(hostvars, [{"address": ""}], ["landing"], "store")
     assert [(one["address"], one["port"]) for one in found] == expected

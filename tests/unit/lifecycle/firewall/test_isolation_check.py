@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import ConnectionAttempt
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
 
 ADDRESSES = ("192.0.2.11", "192.0.2.12", "192.0.2.13")
@@ -18,7 +18,7 @@ ISOLATION = {"production_endpoints": [{"address": address, "port": 443} for addr
 @pytest.mark.parametrize("alive", ADDRESSES)
 def test_one_endpoint_that_answers_is_enough_to_refuse(monkeypatch, alive):
     def probe(address, port, _seconds):
-        return Probe(address, port, "open" if address == alive else "silent")
+        return ConnectionAttempt(address, port, "open" if address == alive else "silent")
 
     monkeypatch.setattr(isolation_check, "try_connection", probe)
     reasons = isolation_check.probe_isolation(ISOLATION, ["198.51.100.7"])
@@ -32,7 +32,7 @@ def test_no_probe_waits_for_another(monkeypatch):
 
     def probe(address, port, _seconds):
         together.wait(timeout=30)  # raises an error unless all endpoints are probed at once
-        return Probe(address, port, "silent")
+        return ConnectionAttempt(address, port, "silent")
 
     monkeypatch.setattr(isolation_check, "try_connection", probe)
     assert isolation_check.probe_isolation(ISOLATION, ["198.51.100.7"]) == []
@@ -42,9 +42,11 @@ def test_no_probe_waits_for_another(monkeypatch):
 def silence(monkeypatch):
     """No endpoint responds, and only one name has an address."""
     monkeypatch.setattr(
-        isolation_check, "try_connection", lambda address, port, _seconds: Probe(address, port, "silent")
+        isolation_check, "try_connection", lambda address, port, _seconds: ConnectionAttempt(address, port, "silent")
     )
-    monkeypatch.setattr(isolation_check, "resolve", lambda name: ["192.0.2.60"] if name == "dsm.example.com" else [])
+    monkeypatch.setattr(
+        isolation_check, "resolve_host_name", lambda name: ["192.0.2.60"] if name == "dsm.example.com" else []
+    )
 
 
 @pytest.mark.parametrize(
@@ -72,7 +74,9 @@ def test_a_service_address_that_cannot_be_looked_for_is_refused(silence):
 
 def test_the_silence_of_a_name_without_an_address_proves_nothing(monkeypatch):
     monkeypatch.setattr(
-        isolation_check, "try_connection", lambda address, port, _seconds: Probe(address, port, "unresolved")
+        isolation_check,
+        "try_connection",
+        lambda address, port, _seconds: ConnectionAttempt(address, port, "unresolved"),
     )
     reasons = isolation_check.probe_isolation(ISOLATION, ["198.51.100.7"])
     assert [(reason.code, reason.hard) for reason in reasons] == [("ISOLATION_UNPROVED", False)]
@@ -80,7 +84,7 @@ def test_the_silence_of_a_name_without_an_address_proves_nothing(monkeypatch):
 
 def test_a_host_that_was_a_node_of_production_is_not_asked_for_itself(monkeypatch):
     monkeypatch.setattr(
-        isolation_check, "try_connection", lambda address, port, _seconds: Probe(address, port, "refused")
+        isolation_check, "try_connection", lambda address, port, _seconds: ConnectionAttempt(address, port, "refused")
     )
     assert isolation_check.probe_isolation(ISOLATION, ["198.51.100.7"])[0].code == "ISOLATION_UNPROVED"
     assert isolation_check.probe_isolation(ISOLATION, ADDRESSES) == []

@@ -9,7 +9,9 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import member_responses
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import target_checks
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.inventory_filters import target
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.inventory_filters import (
+    choose_target_hosts,
+)
 
 
 def answer(host="dc1-n1", *nodes, fingerprint="f", state="full", health=None, ring_known=True, **more):
@@ -37,7 +39,7 @@ MOVING = {
 
 @pytest.mark.parametrize(("result", "moving"), MOVING.values(), ids=MOVING)
 def test_nodes_on_their_way_in_or_out_are_seen(result, moving):
-    assert member_responses.summarise([result])["moving"] == moving
+    assert member_responses.summarise_responses([result])["moving"] == moving
 
 
 TOO_OLD = "ansible-core requires a minimum of Python version 3.9. Current version: 3.8.18 (default, Oct 1 2024)[GCC 12]"
@@ -57,7 +59,7 @@ def test_the_first_member_with_a_quorum_speaks_and_the_others_say_why_they_do_no
         answer("f"),
         {"__witnesses_member": "g", "failed": True, "msg": TOO_OLD},
     ]
-    found = member_responses.summarise(results)
+    found = member_responses.summarise_responses(results)
     assert (found["member"], found["address"], len(found["answers"])) == ("e", "192.0.2.5", 5)
     assert "Current version: 3.8.18. Install" in found["problems"][-1]["message"]
     assert [(one["host"], one["code"]) for one in found["problems"]] == [
@@ -67,7 +69,7 @@ def test_the_first_member_with_a_quorum_speaks_and_the_others_say_why_they_do_no
         ("d", "API_CERTIFICATE"),
         ("g", "PYTHON_TOO_OLD"),
     ]
-    assert member_responses.summarise(results, ["another"])["member"] == ""
+    assert member_responses.summarise_responses(results, ["another"])["member"] == ""
 
 
 GROUPS = {"all": ["p1", "dr1", "dr2", "s1"], "nodes": ["p1"], "dr": ["dr1", "dr2"], "store": ["s1"], "none": []}
@@ -75,15 +77,15 @@ GROUPS = {"all": ["p1", "dr1", "dr2", "s1"], "nodes": ["p1"], "dr": ["dr1", "dr2
 
 def test_the_host_that_was_named_or_confirmed_is_meant():
     known = {"dr2": {"dsm_node_name": "oor-dsm2"}}
-    assert target(known, GROUPS, "dr") == "dr1"
-    assert target(known, GROUPS, "dr", confirm="OOR-dsm2") == "dr2"
-    assert target(known, GROUPS, "dr", confirm="dr2", host="dr1") == "dr1"
-    assert target(known, GROUPS, "dr", confirm="p1", first=False) == "dr"
+    assert choose_target_hosts(known, GROUPS, "dr") == "dr1"
+    assert choose_target_hosts(known, GROUPS, "dr", confirm="OOR-dsm2") == "dr2"
+    assert choose_target_hosts(known, GROUPS, "dr", confirm="dr2", host="dr1") == "dr1"
+    assert choose_target_hosts(known, GROUPS, "dr", confirm="p1", first=False) == "dr"
 
 
 def test_discover_is_only_suggested_to_people_without_an_inventory():
-    (without,) = target_checks.problems({"all": [], "ungrouped": []}, ["dsm_store"])
-    (written,) = target_checks.problems({**GROUPS, "dsm_store": []}, ["dsm_store"])
+    (without,) = target_checks.check_inventory({"all": [], "ungrouped": []}, ["dsm_store"])
+    (written,) = target_checks.check_inventory({**GROUPS, "dsm_store": []}, ["dsm_store"])
     assert "ansible-playbook" in without.remedy and "ansible-playbook" not in written.remedy
     assert written.remedy.startswith("add your backup store to dsm_store")
 
@@ -104,18 +106,18 @@ INVENTORIES = {
 
 def test_each_host_that_the_playbook_runs_on_has_its_variables():
     hostvars = {"dr1": {"dsm_address": "192.0.2.5"}, "dr2": {}, "p1": {}}
-    (found,) = target_checks.problems(GROUPS, [], hostvars=hostvars, variables={"dsm_address": ["dr"]})
+    (found,) = target_checks.check_inventory(GROUPS, [], hostvars=hostvars, variables={"dsm_address": ["dr"]})
     assert (found.code, found.message) == ("VARIABLE_MISSING", "dr2 has no dsm_address")
 
 
 @pytest.mark.parametrize(("given", "codes"), INVENTORIES.values(), ids=INVENTORIES)
 def test_an_inventory_that_leaves_nothing_to_do_is_refused(given, codes):
-    found = target_checks.problems(GROUPS, **{"needed": ["nodes"], **given})
+    found = target_checks.check_inventory(GROUPS, **{"needed": ["nodes"], **given})
     assert [reason.code for reason in found] == codes
 
 
 def test_a_reason_is_one_line_and_a_soft_one_says_how_to_accept_it():
     hard = {"code": "A", "message": "It is gone.", "remedy": "Bring it back."}
     soft = dict(hard, hard=False)
-    assert reason_wording.sentences([hard]) == ["A: It is gone. What to do: Bring it back."]
-    assert reason_wording.sentences([soft])[0].endswith("""To accept it: -e dsm_accept=A.""")
+    assert reason_wording.format_reasons([hard]) == ["A: It is gone. What to do: Bring it back."]
+    assert reason_wording.format_reasons([soft])[0].endswith("""To accept it: -e dsm_accept=A.""")

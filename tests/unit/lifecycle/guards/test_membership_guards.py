@@ -20,7 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 
-Party, HostReport, Observations = peer_results.Party, peer_results.HostReport, peer_results.Observations
+Party, HostReport, Observations = peer_results.NodeIdentity, peer_results.HostReport, peer_results.PeerResults
 PRODUCTION, TRIAL, OTHER = "p" * 64, "t" * 64, "o" * 64
 DR = Party("dr1", ("10.0.9.1",))
 N1, N2, N3 = (Party(f"n{i}", (f"10.0.{i}.1",), f"id-{i}") for i in (1, 2, 3))
@@ -58,7 +58,7 @@ ANSWERS = [
     ("present", "answer", "status"), list(itertools.product([True, False], ANSWERS, [204, 500, None]))
 )
 def test_own_membership_over_the_whole_table(present, answer, status):
-    verdict, why = own_membership.own_membership(present, answer, status)
+    verdict, why = own_membership.classify_own_membership(present, answer, status)
     if answer == "listed" or status == 204:
         assert verdict == "member"
     elif not present:
@@ -90,9 +90,9 @@ def test_own_membership_over_the_whole_table(present, answer, status):
     ],
 )
 def test_a_planned_reset_wipes_only_the_cluster_that_the_plan_has_seen(step, found, expected):
-    observations = peer_results.read({"witnesses": {}, "planned": step})
+    observations = peer_results.read_peer_results({"witnesses": {}, "planned": step})
     case = membership_guards.ResetCase(DR, "dr", "member", "", found, None, False, (), (), None, observations)
-    assert codes(membership_guards.reset_reasons("planned", case), hard=True) == expected
+    assert codes(membership_guards.check_reset("planned", case), hard=True) == expected
 
 
 # -- reset because removed ---------------------------------------------------------------------------------------------
@@ -114,7 +114,7 @@ def removed(**changes):
         "observations": Observations((report(N1), report(N2)), record(N1, N2, N3)),
     }
     case.update(changes)
-    return membership_guards.reset_reasons("removed", membership_guards.ResetCase(**case))
+    return membership_guards.check_reset("removed", membership_guards.ResetCase(**case))
 
 
 @pytest.mark.parametrize(
@@ -134,13 +134,13 @@ def test_a_removed_node_may_be_reset(changes):
 
 def test_the_host_id_of_a_join_is_found_in_the_ledger():
     observations = Observations((), record(N1, joins={"dr1": {"host_id": "id-dr"}, "dr2": {}, "dr3": None}))
-    assert [observations.log.joined(name).get("host_id") for name in ("dr1", "dr2", "dr3", "dr4")] == [
+    assert [observations.log.find_last_join(name).get("host_id") for name in ("dr1", "dr2", "dr3", "dr4")] == [
         "id-dr",
         None,
         None,
         None,
     ]
-    assert Observations().log.joined("dr1") == {}
+    assert Observations().log.find_last_join("dr1") == {}
 
 
 @pytest.mark.parametrize(
@@ -242,7 +242,7 @@ def test_a_minority_never_suffices_and_a_majority_always_does(size, data):
     reasons = removed(
         observations=Observations(tuple(report(party, listed=parties) for party in observations), record(*parties))
     )
-    assert (reasons == []) is (len(observations) >= quorum.needed(size))
+    assert (reasons == []) is (len(observations) >= quorum.count_quorum_size(size))
 
 
 @given(
@@ -268,12 +268,12 @@ def test_a_node_that_any_member_lists_is_never_reset(observations, standing, rol
             tuple(report(party, listed=(N1, N2, N3, DR)) for party in parties), record(N1, N2, N3)
         ),
     )
-    assert codes(membership_guards.reset_reasons(because, case), hard=True) != []
+    assert codes(membership_guards.check_reset(because, case), hard=True) != []
 
 
 @pytest.mark.parametrize("because", ["", "please", "member", None])
 def test_there_is_no_fourth_cause(because):
-    assert codes(membership_guards.reset_reasons(because, None)) == ["CAUSE_UNKNOWN"]
+    assert codes(membership_guards.check_reset(because, None)) == ["CAUSE_UNKNOWN"]
 
 
 # -- reset because own_trial -------------------------------------------------------------------------------------------
@@ -298,7 +298,7 @@ def own_trial(**changes):
         "observations": Observations(),
     }
     case.update(changes)
-    return membership_guards.reset_reasons("own_trial", membership_guards.ResetCase(**case))
+    return membership_guards.check_reset("own_trial", membership_guards.ResetCase(**case))
 
 
 @pytest.mark.parametrize(
@@ -401,7 +401,7 @@ def retired(**changes):
         changed = dict(ledger, **ledger_changes) if ledger_changes else None
         case["observations"] = dataclasses.replace(case["observations"], ledger=changed)
     case.update(changes)
-    return membership_guards.reset_reasons("retired", membership_guards.ResetCase(**case))
+    return membership_guards.check_reset("retired", membership_guards.ResetCase(**case))
 
 
 def test_a_retired_host_may_be_reset():
@@ -472,8 +472,8 @@ def test_what_the_gate_of_the_service_records_is_what_retiring_asks_for():
     for kind, subject, data, missing in STORY:
         head = events[-1] if events else None
         made = {"time": "2026-01-01T00:00:00Z", "run_id": "r", "kind": kind, "subject": subject, "data": data}
-        events.append(ledger_state.make(head, **made))
-        found = codes(retired(ledger=ledger_state.fold(events).as_dict()))
+        events.append(ledger_state.build_event(head, **made))
+        found = codes(retired(ledger=ledger_state.fold_events(events).as_dict()))
         assert missing in found if missing else found == [], (kind, found)
 
 
@@ -492,15 +492,15 @@ def cluster(states, ring_known=True):
         code = {"up": "UN", "down": "DN", "joining": "UJ", "ghost": "DN"}.get(state)
         if code:
             ring.append(cluster_model.RingNode(f"dc{index}", code, address, f"id-{index}", "r"))
-    return cluster_model.Cluster(
-        cluster_model.compose(nodes, [], ring if ring_known else None), ring_known, fingerprint=PRODUCTION
+    return cluster_model.ClusterReading(
+        cluster_model.build_members(nodes, [], ring if ring_known else None), ring_known, fingerprint=PRODUCTION
     )
 
 
 def removal(states, target=0, here=1, also_dead=(), minimum=3, observations=None, ring_known=True):
     seen = cluster(states, ring_known)
     member = seen.member(f"10.2.{target}.1")
-    return membership_guards.removal_reasons(
+    return membership_guards.check_removal(
         seen, member, Party(f"n{here}", (f"10.2.{here}.1",)), also_dead, minimum, observations or Observations()
     )
 
@@ -575,8 +575,8 @@ def test_a_removal_that_is_allowed_keeps_quorum_before_and_after(states, data):
     reasons = removal(states, target=target, here=99, also_dead=data.draw(st.sampled_from([[], dead])))
     survivors = sum(1 for i, state in enumerate(states) if i != target and state == "up")
     if not [reason for reason in reasons if reason.hard]:
-        assert survivors >= quorum.needed(len(states))
-        assert survivors >= quorum.needed(len(states) - 1)
+        assert survivors >= quorum.count_quorum_size(len(states))
+        assert survivors >= quorum.count_quorum_size(len(states) - 1)
         assert all(state != "joining" for i, state in enumerate(states) if i != target)
 
 
@@ -603,7 +603,7 @@ GOOD = "abcdef.0123456789abcdef"
     ],
 )
 def test_arguments_of_a_join(token, peer, expected):
-    reasons = membership_guards.join_input_reasons(token, peer, ["me", "10.0.0.9"])
+    reasons = membership_guards.check_join_arguments(token, peer, ["me", "10.0.0.9"])
     assert codes(reasons) == expected
     assert all("6fd193ba34870ddf" not in reason.message for reason in reasons)
 
@@ -624,7 +624,7 @@ def create(**changes):
         "observations": Observations(),
     }
     case.update(changes)
-    return codes(membership_guards.create_reasons(membership_guards.CreateCase(**case)))
+    return codes(membership_guards.check_cluster_creation(membership_guards.CreateCase(**case)))
 
 
 HALF_DONE = {"marker": MARKER, "state_paths": ("/etc/kubernetes",)}
@@ -673,7 +673,7 @@ def test_each_thing_alone_forbids_a_create(changes, expected):
 
 @pytest.mark.parametrize("raw", [None, {}, {"witnesses": None}, {"witnesses": []}, "x", {"ledger": {}}])
 def test_no_testimony_is_not_an_empty_testimony(raw):
-    assert peer_results.read(raw) is None
+    assert peer_results.read_peer_results(raw) is None
 
 
 def result(name="n1", **changes):
@@ -692,16 +692,18 @@ def result(name="n1", **changes):
 
 
 def test_a_witness_is_read():
-    observations = peer_results.read({"witnesses": {"alias": result()}, "ledger": {"folded": record(N1)}})
-    assert observations.members_of(PRODUCTION)[0].party == Party("n1", ("10.0.1.1",))
-    assert observations.members_of(PRODUCTION)[0].up == ("n1",)
+    observations = peer_results.read_peer_results({"witnesses": {"alias": result()}, "ledger": {"folded": record(N1)}})
+    assert observations.list_member_reports(PRODUCTION)[0].party == Party("n1", ("10.0.1.1",))
+    assert observations.list_member_reports(PRODUCTION)[0].up == ("n1",)
     assert observations.recorded_members() == [N1]
     assert observations.log.production == PRODUCTION
 
 
 def test_a_witness_without_a_cluster_is_no_member_of_any():
-    observations = peer_results.read({"witnesses": {"dr1": result("dr1", cluster=None, membership="none")}})
-    assert observations.members_of(None) == []
+    observations = peer_results.read_peer_results(
+        {"witnesses": {"dr1": result("dr1", cluster=None, membership="none")}}
+    )
+    assert observations.list_member_reports(None) == []
     assert len(observations.reports) == 1
 
 
@@ -709,11 +711,11 @@ def test_a_witness_without_a_cluster_is_no_member_of_any():
     "broken", [{}, None, [], {"host": {}}, result(host=None), result(cluster={"nodes": [{"x": 1}]})]
 )
 def test_a_witness_that_is_not_understood_counts_for_nothing_and_is_named(broken):
-    observations = peer_results.read({"witnesses": {"n1": broken, "n2": result("n2")}})
+    observations = peer_results.read_peer_results({"witnesses": {"n1": broken, "n2": result("n2")}})
     assert observations.unusable == ("n1",)
     assert [report.host for report in observations.reports] == ["n2"]
 
 
 @pytest.mark.parametrize("ledger", [None, {}, {"folded": None}, {"folded": []}, "x"])
 def test_a_ledger_without_a_fold_is_missing(ledger):
-    assert peer_results.read({"witnesses": {}, "ledger": ledger}).ledger is None
+    assert peer_results.read_peer_results({"witnesses": {}, "ledger": ledger}).ledger is None

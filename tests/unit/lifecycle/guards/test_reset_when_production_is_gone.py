@@ -12,7 +12,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger 
 
 PRODUCTION, RECOVERY = "a" * 64, "e" * 64
 NODES = [{"name": f"p{i}", "addresses": [f"192.0.2.1{i}"], "host_id": ""} for i in (1, 2, 3)]
-DR = peer_results.Party("dr1", ("203.0.113.11", "172.17.0.1"))
+DR = peer_results.NodeIdentity("dr1", ("203.0.113.11", "172.17.0.1"))
 SAW = ("observed_members", "c1", {"members": NODES, "fingerprint": PRODUCTION})
 RESTORED = ("restored", "dr1", {"fingerprint": RECOVERY, "backup": "b1", "drill": False})
 CALLED_OFF = ("trial_reset", "dr1", {"fingerprint": RECOVERY, "called_off": True})
@@ -22,9 +22,11 @@ def folded(*events):
     chain = []
     for kind, subject, data in events:
         head = chain[-1] if chain else None
-        made = ledger_state.make(head, time="2026-12-17T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data)
+        made = ledger_state.build_event(
+            head, time="2026-12-17T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data
+        )
         chain.append(made)
-    return ledger_state.fold(chain).as_dict()
+    return ledger_state.fold_events(chain).as_dict()
 
 
 def member(name, address, *more):
@@ -46,7 +48,7 @@ def silent(*places):
 
 
 def reset(because, events, witnesses=None, health=None, **more):
-    observations = peer_results.read(
+    observations = peer_results.read_peer_results(
         {"witnesses": witnesses or {}, "health": health or {}, "ledger": {"folded": folded(*events)}}
     )
     given = {
@@ -63,7 +65,7 @@ def reset(because, events, witnesses=None, health=None, **more):
         "observations": observations,
         **more,
     }
-    reasons = membership_guards.reset_reasons(because, membership_guards.ResetCase(**given))
+    reasons = membership_guards.check_reset(because, membership_guards.ResetCase(**given))
     return {reason.code: reason.hard for reason in reasons}
 
 

@@ -28,17 +28,17 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.sur
     ],
 )
 def test_only_what_a_usage_requires_is_lacking(text: str, given: list[str], lacking: list[str]) -> None:
-    assert [str(option) for option in vendor_help.lacking("remove", text, given)] == lacking
+    assert [str(option) for option in vendor_help.list_missing_options("remove", text, given)] == lacking
 
 
 def test_addresses_are_found_in_any_key_and_in_no_comment() -> None:
     text = 'a: 192.0.2.60/24  # was 192.0.2.61\nb: ["2001:DB8::60"]\nrelease: 5.4.20.31.1\nat: "10:30:00"\n'
-    assert config_addresses.addresses_in(text) == ["192.0.2.60", "2001:db8::60"]
+    assert config_addresses.list_distinct_addresses(text) == ["192.0.2.60", "2001:db8::60"]
 
 
 def test_a_service_name_that_leads_to_a_node_has_no_virtual_address() -> None:
-    assert virtual_address.reasons("config.yaml", ["192.0.2.11"], ["192.0.2.11"], ["192.0.2.11"]) == []
-    (reason,) = virtual_address.reasons("config.yaml", ["192.0.2.60"], ["192.0.2.60"], ["192.0.2.11"])
+    assert virtual_address.check_service_address("config.yaml", ["192.0.2.11"], ["192.0.2.11"], ["192.0.2.11"]) == []
+    (reason,) = virtual_address.check_service_address("config.yaml", ["192.0.2.60"], ["192.0.2.60"], ["192.0.2.11"])
     assert "dsm_appliance.recovery_config_path" in reason.remedy
 
 

@@ -24,7 +24,7 @@ def config(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The path of a ``config.yaml`` that the survey finds, in directories of administrators."""
     monkeypatch.setattr(disk_survey, "CONFIG_ROOTS", (str(tmp_path),))
     monkeypatch.setattr(disk_survey, "LOGIN_SCRIPTS", (str(tmp_path),))
-    monkeypatch.setattr(config_trust, "_directories_above", lambda _path: [str(tmp_path)])
+    monkeypatch.setattr(config_trust, "_list_parent_directories", lambda _path: [str(tmp_path)])
     return tmp_path / "config.yaml"
 
 
@@ -41,8 +41,8 @@ def link_to_pipe(path: Path) -> None:
 @pytest.mark.parametrize("make", [os.mkfifo, link_to_pipe, huge, Path.mkdir, lambda path: path.symlink_to(os.devnull)])
 def test_only_small_regular_files_are_read(config: Path, make: Callable[[Path], None]) -> None:
     make(config)
-    assert disk_survey.configs([])["configs"] == disk_survey.configs([str(config)])["configs"] == []
-    assert disk_survey.login_variables() == {}
+    assert disk_survey.find_config_files([])["configs"] == disk_survey.find_config_files([str(config)])["configs"] == []
+    assert disk_survey.read_login_variables() == {}
     with pytest.raises(Unreadable):
         ConfigFile(str(config), "").read()
 
@@ -58,25 +58,25 @@ def test_a_file_that_becomes_a_pipe_after_the_check_is_not_read(config: Path, mo
 
     with monkeypatch.context() as patch, pytest.raises(OSError, match="no regular file"):
         patch.setattr(os, "open", swapping)
-        small_files.beginning_of(str(config))
+        small_files.read_file_beginning(str(config))
 
 
 def test_a_block_that_is_nested_deeply_leaves_the_others_readable(config: Path) -> None:
     config.write_text(CONFIG + "".join(f"{' ' * level}a:\n" for level in range(600)))
-    (facts,) = disk_survey.configs([])["configs"]
+    (facts,) = disk_survey.find_config_files([])["configs"]
     assert facts["backups"]["backup"]["scp"]["path"] == "/backups"
 
 
 def test_values_and_keys_that_may_be_secrets_stay_on_the_host(config: Path) -> None:
     config.write_text(CONFIG.replace("/backups", "/b?sig=canary-7e1") + "users:\n  canary-7e1f0: ada\n")
-    assert "canary" not in str(disk_survey.configs([]))
+    assert "canary" not in str(disk_survey.find_config_files([]))
 
 
 def test_a_file_that_others_can_write_counts_only_if_it_is_named(config: Path) -> None:
     config.write_text(CONFIG)
     config.parent.chmod(0o777)
-    assert disk_survey.configs([]) == {"configs": [], "configs_of_users": [str(config)]}
-    assert [facts["path"] for facts in disk_survey.configs([str(config)])["configs"]] == [str(config)]
+    assert disk_survey.find_config_files([]) == {"configs": [], "configs_of_users": [str(config)]}
+    assert [facts["path"] for facts in disk_survey.find_config_files([str(config)])["configs"]] == [str(config)]
 
 
 @pytest.mark.parametrize(

@@ -31,20 +31,22 @@ NOTICES = (
 def parsed(command: str, text: str) -> object:
     if command == "describecluster":
         return nodetool.parse_schema_versions(text), nodetool.parse_replication(text)
-    return nodetool.parse_filled(text) if command == "tablestats" else nodetool.parse_status(text)
+    return nodetool.parse_keyspaces_with_data(text) if command == "tablestats" else nodetool.parse_ring_status(text)
 
 
 @pytest.mark.parametrize("path", sorted(RECORDED.iterdir()), ids=lambda path: path.stem)
 def test_nodetool_is_understood_as_before_without_its_notices(path: Path) -> None:
     command = next((name for name in ("describecluster", "tablestats") if name in path.name), "status")
     text = path.read_text()
-    kept = output_redaction.of_nodetool(command, "\n".join([*NOTICES, text]))
+    kept = output_redaction.redact_nodetool_output(command, "\n".join([*NOTICES, text]))
     assert CANARY not in kept
     assert parsed(command, kept) == parsed(command, text)
 
 
 def test_a_line_that_is_not_known_keeps_its_label() -> None:
-    assert output_redaction.of_nodetool("tablestats", f"\tLive size: {CANARY}\n") == "\tLive size: (left out)\n"
+    assert (
+        output_redaction.redact_nodetool_output("tablestats", f"\tLive size: {CANARY}\n") == "\tLive size: (left out)\n"
+    )
 
 
 @pytest.mark.parametrize(
@@ -57,18 +59,22 @@ def test_a_line_that_is_not_known_keeps_its_label() -> None:
     ],
 )
 def test_an_error_keeps_its_cause_alone(error: str) -> None:
-    kept = output_redaction.of_error("\n".join([*NOTICES, f"{error} {CANARY}"]))
+    kept = output_redaction.redact_error("\n".join([*NOTICES, f"{error} {CANARY}"]))
     assert CANARY not in kept
-    assert pod_roles.causes(kept) == pod_roles.causes(error)
+    assert pod_roles.find_keys_causing_error(kept) == pod_roles.find_keys_causing_error(error)
 
 
 def test_a_help_keeps_its_usage_and_its_options() -> None:
     usage = f"usage: sdkms-cluster remove [-h] --node NAME\n    --reason=<text> [--token={CANARY}]"
     text = "\n".join([*NOTICES, usage, "", f"  --force  even so (default: {CANARY})", "  -y, --yes"])
-    kept = output_redaction.of_help(text)
+    kept = output_redaction.redact_help(text)
     assert CANARY not in kept
-    assert vendor_help.offers(kept, "--force")
-    assert vendor_help.lacking("remove", kept, []) == vendor_help.lacking("remove", text, []) != []
+    assert vendor_help.mentions_option(kept, "--force")
+    assert (
+        vendor_help.list_missing_options("remove", kept, [])
+        == vendor_help.list_missing_options("remove", text, [])
+        != []
+    )
 
 
 def test_a_pod_keeps_the_labels_that_tell_what_it_is() -> None:

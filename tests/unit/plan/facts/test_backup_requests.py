@@ -11,14 +11,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts im
 
 def test_no_remedy_has_a_time_or_a_backup_that_could_be_pasted() -> None:
     reasons = [
-        *backup_requests.wish_problems("before:22.11.2026 12:00"),
-        *backup_requests.wish_problems("yesterday"),
-        *backup_requests.rotation_problems("monday"),
+        *backup_requests.check_backup_request("before:22.11.2026 12:00"),
+        *backup_requests.check_backup_request("yesterday"),
+        *backup_requests.check_rotation_time("monday"),
     ]
     assert len(reasons) == 3
     assert not any(re.search(r"\d{4}", reason.remedy) for reason in reasons)
 
 
 def test_the_form_of_a_time_is_refused_if_it_is_pasted() -> None:
-    (reason,) = backup_requests.wish_problems(f"before:{backup_requests.TIME_FORM}")
+    (reason,) = backup_requests.check_backup_request(f"before:{backup_requests.TIME_FORM}")
     assert reason.code == "BACKUP_TIME_INVALID" and backup_requests.TIME_FORM in reason.remedy

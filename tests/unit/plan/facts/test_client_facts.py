@@ -7,10 +7,10 @@ from __future__ import annotations
 from plan_sites import cases, names, production, recovery, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import (
-    Use,
-    use_by_clients,
-    why_in_use,
-    why_reachable,
+    ClientUse,
+    explain_client_reach,
+    find_sign_of_use,
+    judge_client_use,
 )
 
 UNSEEN = "nothing shows that it is still isolated, or where the service name points"
@@ -23,21 +23,27 @@ def isolated(*clusters, **fields):
 @cases(
     "seen use",
     {
-        "the name leads there": (isolated(service="d1"), Use.YES),
-        "also to others": (isolated(service="d1 p1"), Use.YES),
-        "only the records say so": (isolated(service="d1", service_is_assumed=True), Use.UNKNOWN),
-        "the name leads to other nodes": (isolated(service="p1"), Use.NO),
-        "only the records say that": (isolated(service="p1", service_is_assumed=True), Use.UNKNOWN),
-        "it has another address that serves": (isolated(service="p1", service_answers=True), Use.UNKNOWN),
-        "a value of others was read": (isolated(service="p1", is_balanced=True, service_answers=True), Use.NO),
-        "its own value was not": (isolated(is_balanced=True, service_answers=True, served_elsewhere=True), Use.NO),
-        "the read has failed": (isolated(is_balanced=True), Use.UNKNOWN),
-        "the load balancer has no node": (isolated(balancer_has_no_node=True), Use.NO),
-        "which may be because it is down": (isolated(recovery(quorum=False), balancer_has_no_node=True), Use.UNKNOWN),
+        "the name leads there": (isolated(service="d1"), ClientUse.YES),
+        "also to others": (isolated(service="d1 p1"), ClientUse.YES),
+        "only the records say so": (isolated(service="d1", service_is_assumed=True), ClientUse.UNKNOWN),
+        "the name leads to other nodes": (isolated(service="p1"), ClientUse.NO),
+        "only the records say that": (isolated(service="p1", service_is_assumed=True), ClientUse.UNKNOWN),
+        "it has another address that serves": (isolated(service="p1", service_answers=True), ClientUse.UNKNOWN),
+        "a value of others was read": (isolated(service="p1", is_balanced=True, service_answers=True), ClientUse.NO),
+        "its own value was not": (
+            isolated(is_balanced=True, service_answers=True, served_elsewhere=True),
+            ClientUse.NO,
+        ),
+        "the read has failed": (isolated(is_balanced=True), ClientUse.UNKNOWN),
+        "the load balancer has no node": (isolated(balancer_has_no_node=True), ClientUse.NO),
+        "which may be because it is down": (
+            isolated(recovery(quorum=False), balancer_has_no_node=True),
+            ClientUse.UNKNOWN,
+        ),
     },
 )
 def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
-    assert use_by_clients(seen.clusters["rec"], seen) is use
+    assert judge_client_use(seen.clusters["rec"], seen) is use
 
 
 @cases(
@@ -60,7 +66,7 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
     },
 )
 def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
-    assert why_reachable(seen.clusters["rec"], seen) == why
+    assert explain_client_reach(seen.clusters["rec"], seen) == why
 
 
 @cases(
@@ -82,4 +88,4 @@ def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
     },
 )
 def test_only_a_sign_of_clients_stops_what_a_run_does_by_itself(seen, says):
-    assert why_in_use(seen.clusters["rec"], seen) == says
+    assert find_sign_of_use(seen.clusters["rec"], seen) == says

@@ -7,7 +7,9 @@ from __future__ import annotations
 import pytest
 from plan_sites import site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.command_hosts import silent_runners
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.command_hosts import (
+    list_silent_command_hosts,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import setup_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
@@ -17,7 +19,7 @@ ON_THE_STORE = {"dsm_control_host": "store1"}
 
 
 def refusals(step, given, reports=STORE_IS_SILENT, stores=("store1",)):
-    seen = site()._replace(silent_runners=silent_runners(given, reports, stores))
+    seen = site()._replace(silent_runners=list_silent_command_hosts(given, reports, stores))
     kind = STEP_KINDS[step]
     rules = [setup_rules.is_set_up, *setup_rules.SETUP_RULES.intersection(kind.rules)]
     return [refusal for rule in rules for refusal in rule(Goal("open", "d1"), Step(kind, "d1"), seen)]

@@ -20,7 +20,7 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import goal_facts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import Sides
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
@@ -107,7 +107,7 @@ LAST = [backup(2, of="old", is_last=True)]
     },
 )
 def test_a_last_backup_is_the_last_until_its_cluster_may_have_served_again(goal, seen, saved):
-    assert goal_facts.is_saved(goal, seen.clusters["old"], seen) is saved
+    assert goal_facts.has_saved_all_writes(goal, seen.clusters["old"], seen) is saved
     assert goal_facts.holds_last_writes("o1", goal, seen) is not saved
 
 
@@ -171,7 +171,7 @@ PREPARE = Goal("prepare", "d1")
     },
 )
 def test_what_clients_can_have_written_to_needs_a_token(goal, seen, needs):
-    assert bool(goal_facts.why_it_needs_a_token(goal, "d1", seen)) is needs
+    assert bool(goal_facts.explain_wipe_token(goal, "d1", seen)) is needs
 
 
 @cases(
@@ -184,7 +184,7 @@ def test_what_clients_can_have_written_to_needs_a_token(goal, seen, needs):
     },
 )
 def test_only_a_person_says_that_a_slow_start_is_a_closed_key(accepted, cluster, said):
-    assert goal_facts.is_said_not_to_open(FAIL_OVER._replace(accept=names(accepted)), cluster) is said
+    assert goal_facts.is_said_not_to_decrypt(FAIL_OVER._replace(accept=names(accepted)), cluster) is said
 
 
 @cases(
@@ -201,8 +201,8 @@ def test_only_a_person_says_that_a_restore_was_finished_by_hand(accepted, cluste
 
 def test_a_cluster_is_named_by_the_confirmed_host_if_that_has_it():
     seen = site(recovery("d1 d2"), rehearsal("d3"))
-    assert goal_facts.host_to_name(ABORT, "d2", seen) == "d1"
-    assert goal_facts.host_to_name(ABORT, "d3", seen) == "d3"
+    assert goal_facts.choose_host_to_name(ABORT, "d2", seen) == "d1"
+    assert goal_facts.choose_host_to_name(ABORT, "d3", seen) == "d3"
 
 
 MOVE = Goal("move", hosts=("p1", "n1"))
@@ -219,7 +219,7 @@ MOVE = Goal("move", hosts=("p1", "n1"))
     },
 )
 def test_a_move_divides_the_present_members(goal, seen, staying, leaving):
-    assert goal_facts.sides(goal, seen) == Sides(names(staying), names(leaving))
+    assert goal_facts.find_move_sides(goal, seen) == MoveSides(names(staying), names(leaving))
 
 
 @cases(
@@ -232,7 +232,7 @@ def test_a_move_divides_the_present_members(goal, seen, staying, leaving):
     },
 )
 def test_the_new_site_has_the_majority_only_after_both_were_equal(staying, leaving, equal, majority):
-    sides = Sides(names(staying), names(leaving))
+    sides = MoveSides(names(staying), names(leaving))
     assert (sides.are_equal, sides.new_site_has_majority) == (equal, majority)
 
 

@@ -9,18 +9,21 @@ import typing as t
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import outline
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import recovery_config
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_configs import NodeConfigs
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_appliance
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host, Identities
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import (
+    InventoryHost,
+    NodeIdentities,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
-    Accepted,
     Backup,
     Cluster,
     Node,
+    ProductionGeneration,
     SealTarget,
     Site,
     Store,
@@ -40,12 +43,14 @@ FAIL_OVER = Goal("fail_over", "dr")
 
 def site_with(file: str = DERIVED, production: str = TEXT, **changes: t.Any) -> Site:
     """Return a site whose prepared DR node has this file for a recovery."""
-    configs = NodeConfigs(outline(TEXT), outline(file), "/recovery.yaml", NEW, virtual=frozenset({OLD}))
-    nodes = {name: Node(name, name, cluster="c", configs=NodeConfigs(outline(production))) for name in sorted(MEMBERS)}
+    configs = NodeConfigs(build_outline(TEXT), build_outline(file), "/recovery.yaml", NEW, virtual=frozenset({OLD}))
+    nodes = {
+        name: Node(name, name, cluster="c", configs=NodeConfigs(build_outline(production))) for name in sorted(MEMBERS)
+    }
     nodes["dr"] = Node("dr", "dr", configs=configs._replace(**changes))
     sealed = frozenset({SealTarget("dr")})
     golden = Backup(1, "c", sealed_for=sealed, may_open_on=sealed, verified=True, content="x", name="1-x")
-    store = Store((golden,), (Accepted(1, "c", MEMBERS),))
+    store = Store((golden,), (ProductionGeneration(1, "c", MEMBERS),))
     return Site(nodes, {"c": Cluster("c", MEMBERS, MEMBERS, generation=1)}, store, service=MEMBERS)
 
 
@@ -54,11 +59,11 @@ def lost(site: Site) -> Site:
 
 
 def derivations(goal: Goal, site: Site) -> list[str]:
-    return [step.source for step in plan(goal, site).steps if step.kind.name == "derive_config"]
+    return [step.source for step in build_plan(goal, site).steps if step.kind.name == "derive_config"]
 
 
 def reported(site: Site) -> str:
-    reason = recovery_config.shortcoming("dr", site)
+    reason = recovery_config.check_recovery_config("dr", site)
     return f"{reason.code}: {reason.message}" if reason else ""
 
 
@@ -69,7 +74,7 @@ def reported(site: Site) -> str:
 def test_backups_and_comments_do_not_outdate_the_file(production: str) -> None:
     site = site_with(production=production)
     assert reported(site) == ""
-    assert plan(PREPARE, site).steps == ()
+    assert build_plan(PREPARE, site).steps == ()
 
 
 @pytest.mark.parametrize(
@@ -86,7 +91,7 @@ def test_backups_and_comments_do_not_outdate_the_file(production: str) -> None:
 )
 def test_an_outdated_file_is_reported_and_a_preparation_renews_it(site: Site, said: str) -> None:
     assert said in reported(site)
-    planned = plan(PREPARE, site)
+    planned = build_plan(PREPARE, site)
     assert [step.kind.name for step in planned.steps] == ["derive_config"] and not planned.refusals
     assert reported(planned.steps[0].kind.effect(planned.steps[0], site)) == ""
 
@@ -94,7 +99,7 @@ def test_an_outdated_file_is_reported_and_a_preparation_renews_it(site: Site, sa
 @pytest.mark.parametrize("goal", [REHEARSE, TEST, PREPARE._replace(prepared_after=1)])
 def test_a_run_that_uses_the_node_derives_the_file_once_and_first(goal: Goal) -> None:
     assert derivations(goal, site_with()) == ["p1"]
-    assert plan(goal, site_with()).steps[0].kind.name == "derive_config"
+    assert build_plan(goal, site_with()).steps[0].kind.name == "derive_config"
 
 
 @pytest.mark.parametrize(
@@ -111,31 +116,31 @@ def test_an_address_that_cannot_be_replaced_is_refused_before_the_day(changes: d
     site = site_with(file="", **changes)
     assert said in reported(site)
     for goal in (PREPARE, REHEARSE, TEST):
-        (refusal,) = plan(goal, site).refusals
+        (refusal,) = build_plan(goal, site).refusals
         assert (refusal.code, refusal.is_hard) == (CODE, True) and said in refusal.why
-    assert [refusal.code for refusal in plan(FAIL_OVER, lost(site)).refusals] == [CODE]
-    assert not plan(FAIL_OVER._replace(accept=frozenset({CODE})), lost(site)).refusals
+    assert [refusal.code for refusal in build_plan(FAIL_OVER, lost(site)).refusals] == [CODE]
+    assert not build_plan(FAIL_OVER._replace(accept=frozenset({CODE})), lost(site)).refusals
 
 
 def test_a_failover_takes_the_file_that_is_there() -> None:
     site = site_with(production=TEXT.replace("mode: a", "mode: b"), address="203.0.113.61")
     assert derivations(FAIL_OVER, site) == []
-    planned = plan(FAIL_OVER, lost(site))
+    planned = build_plan(FAIL_OVER, lost(site))
     assert not planned.refusals and any("lacks 203.0.113.61" in note for note in planned.notes)
 
 
 def test_a_failover_derives_a_missing_file_without_production() -> None:
     site = site_with(file="")
     assert derivations(FAIL_OVER, site) == derivations(FAIL_OVER, lost(site)) == ["dr"]
-    assert not plan(FAIL_OVER, lost(site)).refusals
+    assert not build_plan(FAIL_OVER, lost(site)).refusals
 
 
 def test_members_with_different_files_need_a_decision_and_a_guest_does_not_count() -> None:
     site = site_with()
-    other = site.nodes["p3"]._replace(configs=NodeConfigs(outline(TEXT.replace("mode: a", "mode: b"))))
+    other = site.nodes["p3"]._replace(configs=NodeConfigs(build_outline(TEXT.replace("mode: a", "mode: b"))))
     site = site._replace(nodes={**site.nodes, "p3": other})
     assert "p1 and p3 differ in sdkms" in reported(site)
-    assert [(one.code, one.is_hard) for one in plan(REHEARSE, site).refusals] == [("CONFIG_DIFFERS", False)]
+    assert [(one.code, one.is_hard) for one in build_plan(REHEARSE, site).refusals] == [("CONFIG_DIFFERS", False)]
     assert reported(site._replace(clusters={"c": site.clusters["c"]._replace(guests=frozenset({"p3"}))})) == ""
 
 
@@ -148,7 +153,7 @@ def test_a_file_made_by_hand_is_compared_and_never_replaced() -> None:
 
 def test_a_move_derives_nothing() -> None:
     goal = Goal("move", hosts=("p1", "p2", "dr"))
-    assert plan(goal, site_with(file="")).steps and derivations(goal, site_with(file="")) == []
+    assert build_plan(goal, site_with(file="")).steps and derivations(goal, site_with(file="")) == []
 
 
 def test_the_address_that_a_rehearsal_holds_is_not_in_use_and_that_of_another_host_is() -> None:
@@ -158,10 +163,10 @@ def test_the_address_that_a_rehearsal_holds_is_not_in_use_and_that_of_another_ho
         "p1": {"membership": "member", "fingerprint": "c", "host": {"addresses": ["192.0.2.1", OLD]}},
         "dr": {**rehearsal, "host": {"addresses": ["203.0.113.1", NEW]}, "create_config": config},
     }
-    hosts = [Host("p1", address="192.0.2.1"), Host("dr", address="203.0.113.1")]
-    known = Identities(hosts, reports, EventLog(None))
-    configs = observed_appliance.configs(hosts[1], reports, (), known)
+    hosts = [InventoryHost("p1", address="192.0.2.1"), InventoryHost("dr", address="203.0.113.1")]
+    known = NodeIdentities(hosts, reports, EventLog(None))
+    configs = observed_appliance.read_node_configs(hosts[1], reports, (), known)
     assert (configs.virtual, configs.address_owner) == ({OLD}, "")
-    assert observed_appliance.config_problems(hosts[1], reports, (), known) == ()
+    assert observed_appliance.check_creation_config(hosts[1], reports, (), known) == ()
     reports["spare"] = {"membership": "none", "host": {"addresses": [NEW]}}
-    assert observed_appliance.configs(hosts[1], reports, (), known).address_owner == "spare"
+    assert observed_appliance.read_node_configs(hosts[1], reports, (), known).address_owner == "spare"

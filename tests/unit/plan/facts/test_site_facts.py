@@ -20,7 +20,12 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import site_facts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import STARTING, UNKNOWN, Accepted, Store
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    STARTING,
+    UNKNOWN,
+    ProductionGeneration,
+    Store,
+)
 
 # -- clients -----------------------------------------------------------------------------------------------------------
 
@@ -35,7 +40,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     },
 )
 def test_clients_reach_running_members_behind_the_service_name(seen, reached):
-    assert site_facts.reached_by_clients(seen.clusters["prod"], seen) == names(reached)
+    assert site_facts.list_nodes_clients_reach(seen.clusters["prod"], seen) == names(reached)
 
 
 @cases(
@@ -69,7 +74,7 @@ def test_a_cluster_serves_clients_if_they_reach_it_and_no_other(seen, serves):
     },
 )
 def test_only_a_living_restored_recovery_grows(cluster, grows):
-    assert site_facts.current_recovery(site(production(), cluster)) == (cluster if grows else None)
+    assert site_facts.find_current_recovery(site(production(), cluster)) == (cluster if grows else None)
 
 
 @cases(
@@ -84,12 +89,14 @@ def test_only_a_living_restored_recovery_grows(cluster, grows):
 )
 def test_of_two_recoveries_the_same_one_grows_in_any_order(first, second, service):
     for clusters in ((first, second), (second, first)):
-        assert site_facts.current_recovery(site(*clusters, service=service, backups=[backup(1), backup(2)])) == first
+        assert (
+            site_facts.find_current_recovery(site(*clusters, service=service, backups=[backup(1), backup(2)])) == first
+        )
 
 
 def test_the_name_of_a_recovery_does_not_rank_it():
     older, newer = recovery("d1", "a"), recovery("d2", "b", restored="b2")
-    assert site_facts.current_recovery(site(older, newer, backups=[backup(1), backup(2)])) == newer
+    assert site_facts.find_current_recovery(site(older, newer, backups=[backup(1), backup(2)])) == newer
 
 
 @cases(
@@ -116,13 +123,13 @@ def test_a_restored_recovery_may_get_its_quorum_by_itself(cluster, starting):
         "but clients use it": (site(recovery(replaces=1), service="d1"), False),
         "not restored yet": (site(empty_recovery()), False),
         "the log calls it production before its nodes do": (
-            site(recovery(replaces=1), recorded=[Accepted(2, "rec")]),
+            site(recovery(replaces=1), recorded=[ProductionGeneration(2, "rec")]),
             False,
         ),
         "accepted and replaced": (site(accepted_recovery(replaces=0, generation=1)), True),
         "accepted with the same generation as production": (site(accepted_recovery(replaces=1, generation=2)), False),
         "restored for an unknown one, in the first generation": (
-            site(recovery(replaces=0), recorded=[Accepted(1, "old")]),
+            site(recovery(replaces=0), recorded=[ProductionGeneration(1, "old")]),
             False,
         ),
         "restored for an unknown one, in the second": (site(recovery(replaces=0)), True),
@@ -142,7 +149,7 @@ def test_a_recovery_is_abandoned_once_another_cluster_became_production(seen, ab
     },
 )
 def test_a_recovery_knows_the_working_production_that_it_replaces(seen, replaced):
-    assert site_facts.replaced_by(seen.clusters["rec"], seen) == seen.clusters.get(replaced)
+    assert site_facts.find_replaced_production(seen.clusters["rec"], seen) == seen.clusters.get(replaced)
 
 
 @cases(
@@ -193,7 +200,7 @@ def test_a_last_backup_counts_after_a_number_only_if_its_own_is_higher():
     assert not site_facts.has_last_backup(former(), seen, after=1)
 
 
-ALL_THREE = (Accepted(1, "old", names("o1 o2 o3")), *RECORDED)
+ALL_THREE = (ProductionGeneration(1, "old", names("o1 o2 o3")), *RECORDED)
 
 
 @cases(
@@ -215,7 +222,7 @@ def test_a_cluster_can_serve_again_while_a_majority_may_have_its_data(wiped, dea
 
 def test_each_cluster_with_a_majority_may_deliver_backups():
     seen = site(former(quorum=False), production(), recovery(state=STARTING))
-    assert site_facts.running_clusters(seen) == ["prod", "rec"]
+    assert site_facts.list_running_clusters(seen) == ["prod", "rec"]
 
 
 @cases(

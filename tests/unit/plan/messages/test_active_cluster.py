@@ -22,12 +22,12 @@ from plan_sites import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
-    standing,
-    who_failed_over,
+    format_active_cluster,
+    list_failover_authors,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, Accepted
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, ProductionGeneration
 
 ALL = "p1 p2 p3"
 OUT_OF_REACH = {"silent": ALL, "service": ALL, "api_responds": names(ALL), "api_writes": names(ALL)}
@@ -38,7 +38,7 @@ BACKUPS = [backup(opens_on="d1 d2")]
 
 
 def told(seen, log=None):
-    return " ".join(standing(seen, EventLog(log), "store1"))
+    return " ".join(format_active_cluster(seen, EventLog(log), "store1"))
 
 
 @cases(
@@ -86,7 +86,7 @@ def test_it_names_who_began_a_failover_until_production_has_moved():
     sentence = "The failover to d1 was begun by Bob at 2026-01-01T13:00:00Z"
 
     def who(*generations):
-        return who_failed_over(seen, EventLog({**begun, "generations": list(generations)}))
+        return list_failover_authors(seen, EventLog({**begun, "generations": list(generations)}))
 
     assert who() == [f"{sentence}."]
     record = {"fingerprint": name, "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
@@ -95,8 +95,8 @@ def test_it_names_who_began_a_failover_until_production_has_moved():
 
 
 def remedy(goal, seen):
-    (refusal,) = plan(goal, seen).refusals
-    return plan_wording.reason(refusal).remedy
+    (refusal,) = build_plan(goal, seen).refusals
+    return plan_wording.build_refusal_reason(refusal).remedy
 
 
 @cases(
@@ -118,7 +118,7 @@ def remedy(goal, seen):
 def test_calling_the_recovery_off_comes_before_any_switch_off_and_works(seen):
     text = remedy(OPEN, seen)
     assert text.index("abort_recovery -e dsm_confirm=d1") < text.index("Only if") < text.index("poweroff")
-    assert plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals == ()
+    assert build_plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals == ()
 
 
 def test_a_failover_that_has_not_begun_is_just_left():
@@ -138,12 +138,12 @@ def test_clients_may_have_written_to_another_recovery_of_the_same_backup(reached
     both = recovery(keys_proved=True), recovery("d2", name="other")
     seen = site(*both, isolated="d1 d2", silent=ALL, backups=BACKUPS, reached_by_store=names(reached))
     seen = seen._replace(seen_isolated=names("d1 d2"))
-    assert [refusal.code for refusal in plan(OPEN, seen).refusals] == codes
+    assert [refusal.code for refusal in build_plan(OPEN, seen).refusals] == codes
 
 
 def test_an_open_port_does_not_let_a_recovery_go():
     seen = site(recovery(), isolated="d1", backups=BACKUPS, **{**VPN_IS_DOWN, "api_writes": frozenset()})
-    assert [one.code for one in plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals] == ["PRODUCTION_SILENT"]
+    assert [one.code for one in build_plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals] == ["PRODUCTION_SILENT"]
 
 
 @cases("kind", {"redirecting": ("open",), "restoring again": ("fail_over",)})
@@ -156,10 +156,10 @@ def test_a_second_operator_has_one_refusal_and_it_wipes_only_that_recovery(kind)
         silent=ALL,
         api_responds=names("d1"),
         backups=BACKUPS,
-        recorded=(*RECORDED, Accepted(3, "rec", names("d1"))),
+        recorded=(*RECORDED, ProductionGeneration(3, "rec", names("d1"))),
     )
     text = remedy(Goal(kind, "d2", accept=BY_NAME), seen)
     assert "abort_recovery -e dsm_confirm=d2" in text
     assert "poweroff" not in text
     assert "on d2 is not needed any more" in told(seen)
-    assert plan(Goal("abort", "d2", accept=BY_NAME), seen).refusals == ()
+    assert build_plan(Goal("abort", "d2", accept=BY_NAME), seen).refusals == ()

@@ -31,7 +31,9 @@ COPY = {
     ],
 )
 def test_each_copy_has_a_line(changes, line):
-    (said,) = kept_copies_report.lines({"dr1": {"kept_copies": [{**COPY, "expired": False, **changes}]}, "dr2": {}})
+    (said,) = kept_copies_report.format_kept_copies(
+        {"dr1": {"kept_copies": [{**COPY, "expired": False, **changes}]}, "dr2": {}}
+    )
     assert line in said
 
 
@@ -47,7 +49,7 @@ def test_each_copy_has_a_line(changes, line):
 def test_a_run_deletes_on_its_own_hosts_what_has_expired_by_two_clocks(host, by_the_node, today, deleted):
     reports = {"dr1": {"kept_copies": [{**COPY, "expired": by_the_node}]}, "dr2": {}}
     assert (
-        kept_copies_report.expired(reports, {host}, today, site(production()))
+        kept_copies_report.list_expired_copies(reports, {host}, today, site(production()))
         == [{"host": "dr1", "path": "/k/1"}] * deleted
     )
 
@@ -66,4 +68,4 @@ def test_a_run_deletes_on_its_own_hosts_what_has_expired_by_two_clocks(host, by_
 )
 def test_an_expired_copy_stays_if_it_may_have_become_the_last(last_backup, seen, deleted):
     reports = {"dr1": {"kept_copies": [{**COPY, "expired": True, "last_backup": last_backup}]}}
-    assert bool(kept_copies_report.expired(reports, {"dr1"}, "2027-01-01", seen)) is deleted
+    assert bool(kept_copies_report.list_expired_copies(reports, {"dr1"}, "2027-01-01", seen)) is deleted

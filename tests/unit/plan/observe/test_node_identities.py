@@ -9,7 +9,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host, Identities
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import (
+    InventoryHost,
+    NodeIdentities,
+)
 
 BRIDGE = "172.17.0.1"
 ADDRESSES = {"spare1": "203.0.113.21", "spare2": "203.0.113.22", "dr1": "203.0.113.11"}
@@ -31,6 +34,8 @@ def info(name: str) -> dict[str, Any]:
 
 @pytest.mark.parametrize("responding", [("spare1", "spare2", "dr1"), ("spare2", "dr1")])
 def test_the_address_of_a_bridge_makes_no_host_the_node_that_has_joined(responding: tuple[str, ...]) -> None:
-    known = Identities([Host(name) for name in ADDRESSES], {name: info(name) for name in responding}, OldLog(None))
+    known = NodeIdentities(
+        [InventoryHost(name) for name in ADDRESSES], {name: info(name) for name in responding}, OldLog(None)
+    )
     assert known.name("spare2") == "spare2"
     assert known.name(ADDRESSES["spare1"]) == "spare1"

@@ -12,16 +12,21 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import choice_of
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import Host
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import observed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import parse_backup_choice
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import TimeSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import build_observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, SealTarget, Site, Stage
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    ProductionGeneration,
+    SealTarget,
+    Site,
+    Stage,
+)
 
 OLD, NEW = "a" * 64, "b" * 64
 ADDRESSES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3", "dr1": "203.0.113.1"}
-HOSTS = [Host(name, address=address) for name, address in ADDRESSES.items()]
+HOSTS = [InventoryHost(name, address=address) for name, address in ADDRESSES.items()]
 MARKER = {"host": "dr1", "purpose": "recovery", "fingerprint": NEW, "production_fingerprint": OLD, "opened": False}
 SERVICE = "192.0.2.60"
 
@@ -100,7 +105,7 @@ def observe(*infos: dict[str, Any], store: dict[str, Any] | None = None, **more:
     told["cluster_info"] = {one["host"]["name"]: one for one in infos}
     if "controller" in more:
         told["health_info"]["localhost"] = more.pop("controller")
-    return observed(more.pop("hosts", HOSTS), told, "store", **more)
+    return build_observed_site(more.pop("hosts", HOSTS), told, "store", **more)
 
 
 def test_without_the_store_hosts_tell_what_they_know() -> None:
@@ -109,7 +114,7 @@ def test_without_the_store_hosts_tell_what_they_know() -> None:
     recovery = info("dr1", NEW, marker=MARKER, restore=journal)
     site = observe(info("n1", OLD, "n1", "n2"), recovery)
     assert site.store is None and site.silent == {"n2", "n3"}
-    assert site.production() == Accepted(1, OLD, frozenset({"n1", "n2"}))
+    assert site.production() == ProductionGeneration(1, OLD, frozenset({"n1", "n2"}))
     assert (
         site.clusters[NEW].keys_proved
         and site.clusters[NEW].stage is Stage.RESTORED
@@ -125,14 +130,16 @@ def test_marks_on_nodes_count_more_than_the_event_log() -> None:
         node["guest"] = guest
     site = observe(nodes, store={"ledger": ledger(OLD, guests=["n1", "n2"])})
     assert site.clusters[OLD].guests == {"n1", "dr1"} and site.nodes["n1"].release == "5.5.2"
-    assert site.production() == Accepted(4, OLD, frozenset({"n2"}))
+    assert site.production() == ProductionGeneration(4, OLD, frozenset({"n2"}))
     assert site.store and [one.generation for one in site.store.accepted] == [4]
 
 
 def test_a_guest_of_the_former_production_is_a_member_of_its_own_recovery() -> None:
     log = ledger(OLD, NEW, guests=["dr1"], joins={"dr1": {"sequence": 5}}, accepted_members=[{"name": "dr1"}])
     site = observe(info("dr1", NEW, marker={**MARKER, "opened": True}), store={"ledger": log})
-    assert site.store and site.production() == site.store.accepted[-1] == Accepted(2, NEW, frozenset({"dr1"}))
+    assert site.store and site.production() == site.store.accepted[-1] == ProductionGeneration(
+        2, NEW, frozenset({"dr1"})
+    )
 
 
 @pytest.mark.parametrize(("membership", "members"), [("leftover", set()), ("unknown", {"dr1"})])
@@ -207,12 +214,12 @@ def test_an_interrupted_restore_has_not_failed_because_the_store_is_silent() -> 
 
 def test_a_node_has_the_name_that_kubernetes_uses() -> None:
     """Two hosts of the inventory can be one machine. The address of a bridge is on many machines."""
-    hosts = [Host("a", address="192.0.2.1"), Host("b"), Host("c"), Host("dr1")]
+    hosts = [InventoryHost("a", address="192.0.2.1"), InventoryHost("b"), InventoryHost("c"), InventoryHost("dr1")]
     listed = info("n1", OLD, "n1", "n2", "n3")
     told = {"a": listed, "b": info("n2", OLD, "n1", "n2", "n3"), "c": listed, "dr1": info("dr1", "")}
     rest: dict[str, dict[str, Any]] = {kind: {} for kind in ("ledger", "backup_info", "backup_ship")}
     asked = {"localhost": health({**endpoint("n2"), "name": "b"})}
-    site = observed(hosts, {"cluster_info": told, "health_info": asked, **rest})
+    site = build_observed_site(hosts, {"cluster_info": told, "health_info": asked, **rest})
     assert {host: node.name for host, node in site.nodes.items()} == {"a": "n1", "b": "n2", "c": "n1", "dr1": "dr1"}
     assert site.api_responds == {"n2"} and site.nodes["dr1"].machine == "S-dr1"
 
@@ -241,7 +248,9 @@ def test_copies_of_the_master_key_stay_in_later_backups_until_it_is_rotated() ->
         unopened=[{"backup": backups[1]["id"], "node": "dr1"}],
     )
     store = {"ledger": log, "backup_info": {"backups": backups}}
-    site = observe(info("n1"), info("dr1", "", release="5.5.2"), store=store, times=Times("2026-11-03T00:00:00Z"))
+    site = observe(
+        info("n1"), info("dr1", "", release="5.5.2"), store=store, times=TimeSettings("2026-11-03T00:00:00Z")
+    )
     seats = {name: SealTarget(f"S-{name}", "5.4.1") for name in ("dr1", "n1", "n2", "before")}
     assert [one.sealed_for for one in site.backups] == [{seats["dr1"]}, {seats["n1"]}, set()]
     assert [one.may_open_on for one in site.backups] == [{seats["dr1"]}, {seats["dr1"], seats["n1"]}, {seats["n2"]}]
@@ -279,12 +288,12 @@ def test_a_person_names_the_backup_to_restore() -> None:
         "before:2026-11-02T00:00:00Z": BackupChoice(frozenset({2, 3}), "2026-11-02T00:00:00Z"),
         "before: 2026-12-01T01:00:00+01:00": BackupChoice(frozenset(), "2026-12-01T00:00:00Z"),
     }
-    assert {wanted: choice_of(wanted, catalogue, site) for wanted in asked} == asked
+    assert {wanted: parse_backup_choice(wanted, catalogue, site) for wanted in asked} == asked
     for wanted, code in (("yesterday", "BACKUP_ID_INVALID"), (backup(9)["id"], "BACKUP_UNKNOWN")):
         with pytest.raises(Refused) as refused:
-            choice_of(wanted, catalogue, site)
+            parse_backup_choice(wanted, catalogue, site)
         assert refused.value.code == code
-    assert choice_of(backup(9)["id"], (), observe()) == BackupChoice(content=backup(9)["id"])
+    assert parse_backup_choice(backup(9)["id"], (), observe()) == BackupChoice(content=backup(9)["id"])
 
 
 def test_a_backup_that_was_fetched_again_keeps_its_place() -> None:
@@ -297,7 +306,7 @@ def test_a_backup_that_was_fetched_again_keeps_its_place() -> None:
             (1, again["id"], True),
             (2, backup(2)["id"], True),
         ]
-        assert choice_of("before:2026-11-02T00:00:00Z", catalogue, site).allows(site.backups[0])
+        assert parse_backup_choice("before:2026-11-02T00:00:00Z", catalogue, site).allows(site.backups[0])
 
 
 @pytest.mark.parametrize(("accepted_at", "era"), [("2026-11-04T00:00:00Z", 0), ("2026-11-01T12:00:00Z", 1)])
@@ -305,5 +314,5 @@ def test_a_cluster_that_was_restored_after_a_rotation_has_the_key_of_its_backup(
     log = ledger(OLD, NEW)
     log["folded"]["generations"][1].update(backup="00000001-20261101T000000Z", accepted_at=accepted_at)
     store = {"ledger": log, "backup_info": {"backups": [backup(1), backup(3), backup(5, NEW, "/new")]}}
-    site = observe(info("dr1", NEW, marker=MARKER), store=store, times=Times("2026-11-02T00:00:00Z"))
+    site = observe(info("dr1", NEW, marker=MARKER), store=store, times=TimeSettings("2026-11-02T00:00:00Z"))
     assert [one.key_rotations for one in site.backups] == [0, 1, era] and site.clusters[NEW].key_rotations == era

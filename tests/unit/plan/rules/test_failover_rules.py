@@ -10,29 +10,29 @@ from typing import Any
 import plan_sites
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import best
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     BackupChoice,
     Goal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
     STARTING,
     UNKNOWN,
-    Accepted,
     Backup,
     Cluster,
     Node,
+    ProductionGeneration,
     SealTarget,
     Site,
     Store,
-    Waiver,
+    WaivedPeriod,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
     JOIN,
@@ -45,7 +45,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.re
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import Taken
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 HOME, DR = frozenset({"a1", "a2", "a3"}), frozenset({"dr"})
 SEALED = frozenset({SealTarget("dr")})
@@ -57,7 +57,7 @@ RECOVERED = Cluster("new", DR, DR, purpose=RECOVERY, restored="b1", replaces=1, 
 
 def backup(number: int, cluster: str = "old", **more: Any) -> Backup:
     """Return a backup that should open on the DR node. The first one is its golden backup."""
-    at = Taken.at(utc_seconds(f"2026-01-01T{number:02}:00:00Z"))
+    at = BackupTime.at(parse_utc_time(f"2026-01-01T{number:02}:00:00Z"))
     known = Backup(
         number, cluster, sealed_for=SEALED if number == 1 else frozenset(), may_open_on=SEALED, verified=True
     )
@@ -67,7 +67,7 @@ def backup(number: int, cluster: str = "old", **more: Any) -> Backup:
 def lost(*backups: Backup, on_dr: Cluster | None = None, **more: Any) -> Site:
     """Return a site whose production is silent."""
     nodes = {"dr": Node("dr", "dr", cluster=on_dr.name if on_dr else "", isolated=bool(on_dr)), "s": Node("s", "s")}
-    store = Store(backups or (backup(1),), (Accepted(1, "old", HOME),))
+    store = Store(backups or (backup(1),), (ProductionGeneration(1, "old", HOME),))
     return Site(nodes, {on_dr.name: on_dr} if on_dr else {}, store, HOME)._replace(**more)
 
 
@@ -80,23 +80,23 @@ def with_production(site: Site, **more: Any) -> Site:
 def accepted(*backups: Backup, **more: Any) -> Site:
     """Return a site where the recovery was recorded as production."""
     site = lost(*backups, on_dr=RECOVERED._replace(generation=2), **more)
-    return site._replace(store=site.store._replace(accepted=(*site.store.accepted, Accepted(2, "new", DR))))
+    return site._replace(store=site.store._replace(accepted=(*site.store.accepted, ProductionGeneration(2, "new", DR))))
 
 
 def steps(goal: Goal, site: Site) -> list[str]:
     """Return the steps of a plan that nothing speaks against."""
-    planned = plan(goal, site)
+    planned = build_plan(goal, site)
     assert planned.refusals == ()
     return [one.kind.name for one in planned.steps]
 
 
 def refused(goal: Goal, site: Site) -> dict[str, bool]:
     """Return the codes of the refusals, and whether each can be accepted."""
-    return {one.code: bool(one.risk) for one in plan(goal, site).refusals}
+    return {one.code: bool(one.risk) for one in build_plan(goal, site).refusals}
 
 
 def told(goal: Goal, site: Site) -> str:
-    return " ".join(plan_wording.lines(plan(goal, site), site))
+    return " ".join(plan_wording.format_plan(build_plan(goal, site), site))
 
 
 def accepting(goal: Goal, *codes: str) -> Goal:
@@ -112,23 +112,23 @@ def test_a_run_waits_for_a_recovery_that_starts_and_then_says_what_it_saw(goal: 
     site = lost(on_dr=RECOVERED._replace(state=state, why="no quorum"))
     found = steps(goal, site)
     assert found[0] == "await_start" and "reset" not in found
-    waited = after(goal, Step(AWAIT_START, "dr", cluster="new"))
+    waited = advance_goal(goal, Step(AWAIT_START, "dr", cluster="new"))
     assert refused(waited, site) == {"NOT_SERVING": False} and "no quorum" in told(waited, site)
 
 
 def test_the_dr_node_is_waited_for_once_while_the_others_serve() -> None:
     site = lost(on_dr=RECOVERED._replace(members=DR | {"s2", "s3"}, up=frozenset({"s2", "s3"})))
-    assert Step(REDIRECT, "dr", nodes=frozenset({"dr", "s2", "s3"})) in plan(OPEN, site).steps
+    assert Step(REDIRECT, "dr", nodes=frozenset({"dr", "s2", "s3"})) in build_plan(OPEN, site).steps
     assert (
         Step(REDIRECT, "dr", nodes=frozenset({"s2", "s3"}))
-        in plan(after(OPEN, Step(AWAIT_START, "dr", cluster="new")), site).steps
+        in build_plan(advance_goal(OPEN, Step(AWAIT_START, "dr", cluster="new")), site).steps
     )
 
 
 def test_a_run_does_not_wipe_the_cluster_that_it_has_just_created() -> None:
     site = lost(on_dr=RECOVERED._replace(restored="", keys_proved=False, has_failed=True))
     assert steps(FAIL_OVER, site)[0] == "reset"
-    assert refused(after(FAIL_OVER, Step(CREATE, "dr", purpose=RECOVERY)), site) == {"NO_PROGRESS": False}
+    assert refused(advance_goal(FAIL_OVER, Step(CREATE, "dr", purpose=RECOVERY)), site) == {"NO_PROGRESS": False}
 
 
 def test_a_recovery_without_a_majority_is_not_wiped_and_its_silent_nodes_are_named() -> None:
@@ -167,7 +167,7 @@ def test_a_newer_backup_is_offered_and_never_restored_unasked(goal: Goal) -> Non
     assert "loses 2 hours" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
     assert "reset" not in steps(accepting(goal, "NEWER_BACKUP"), site)
     assert "reset" not in steps(
-        goal, lost(backup(1), backup(3), on_dr=RECOVERED._replace(waiver=Waiver(until=math.inf)))
+        goal, lost(backup(1), backup(3), on_dr=RECOVERED._replace(waiver=WaivedPeriod(until=math.inf)))
     )
 
 
@@ -183,8 +183,8 @@ def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster |
 
 
 def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
-    ended = after(FAIL_OVER, Step(CHECK_KEYS, "dr"))
-    planned = plan(ended, lost(on_dr=RECOVERED, unshipped=(backup(5)._replace(number=0),)))
+    ended = advance_goal(FAIL_OVER, Step(CHECK_KEYS, "dr"))
+    planned = build_plan(ended, lost(on_dr=RECOVERED, unshipped=(backup(5)._replace(number=0),)))
     assert planned.refusals == () and "loses 4 hours" in planned.warning
     assert "ship_backups" in planned.warning and "dsm_start_over=true" in planned.warning
 
@@ -194,7 +194,7 @@ def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
 )
 def test_a_check_only_offers_to_start_over_if_something_is_restored(on_dr: Cluster | None, starts_over: bool) -> None:
     site = lost(on_dr=on_dr, unshipped=(backup(5)._replace(number=0),))
-    warning = plan(accepting(FAIL_OVER, "NEWER_BACKUP")._replace(only_checks=True), site).warning
+    warning = build_plan(accepting(FAIL_OVER, "NEWER_BACKUP")._replace(only_checks=True), site).warning
     assert "ship_backups" in warning and ("dsm_start_over" in warning) is starts_over
 
 
@@ -231,7 +231,9 @@ def test_redirecting_never_restores_over_a_recovery() -> None:
 def test_an_id_means_that_backup() -> None:
     """The last backup of a former production is older than all of its successor, although it arrived later."""
     site = accepted(backup(1), backup(2, "new"), backup(3))._replace(clusters={}, nodes={"dr": Node("dr", "dr")})
-    assert Step(RESTORE, "dr", backup=3) in plan(FAIL_OVER._replace(choice=BackupChoice(content="b3")), site).steps
+    assert (
+        Step(RESTORE, "dr", backup=3) in build_plan(FAIL_OVER._replace(choice=BackupChoice(content="b3")), site).steps
+    )
     damaged = lost(backup(1), backup(2, verified=False))
     assert refused(FAIL_OVER._replace(choice=BackupChoice(content="b2")), damaged) == {"NO_BACKUP": False}
     assert "it is damaged" in told(FAIL_OVER._replace(choice=BackupChoice(content="b2")), damaged)
@@ -262,7 +264,7 @@ def test_a_person_can_stand_for_keys_that_the_canary_does_not_prove() -> None:
     wrong_key = (Reason("AUTH_FAILED", "401", "check dsm_api_key"),)
     site, tried = (
         lost(on_dr=RECOVERED._replace(keys_proved=False), canary_problems=wrong_key),
-        after(OPEN, Step(CHECK_KEYS, "dr")),
+        advance_goal(OPEN, Step(CHECK_KEYS, "dr")),
     )
     assert refused(tried, site) == {"CANARY_NOT_PROVED": True}
     assert steps(accepting(tried, "CANARY_NOT_PROVED"), site) == [
@@ -278,14 +280,14 @@ def test_clients_are_served_without_the_store_and_a_later_run_records_that() -> 
     for store in (None, site.store._replace(problem="read-only")):
         goal = accepting(OPEN, "STORE_UNREADABLE")
         assert steps(goal, site._replace(store=store)) == ["accept", "lift_isolation", "redirect"]
-        assert plan(goal, site._replace(store=store)).warning.startswith("NO BACKUPS ARE MADE")
+        assert build_plan(goal, site._replace(store=store)).warning.startswith("NO BACKUPS ARE MADE")
     serving = lost(on_dr=RECOVERED._replace(generation=2), service=DR)
     serving.nodes["dr"] = serving.nodes["dr"]._replace(isolated=False)
     assert steps(OPEN, serving) == ["catch_up", "enable_backups"]
 
 
 def test_opening_without_a_name_says_that_no_backups_are_made() -> None:
-    assert "dsm_accepted_by" in plan(OPEN._replace(accepted_by_person=False), lost(on_dr=RECOVERED)).warning
+    assert "dsm_accepted_by" in build_plan(OPEN._replace(accepted_by_person=False), lost(on_dr=RECOVERED)).warning
 
 
 def test_a_missing_config_is_copied_if_a_person_trusts_it() -> None:
@@ -298,8 +300,8 @@ def test_a_missing_config_is_copied_if_a_person_trusts_it() -> None:
 
 def test_a_failed_attempt_does_not_count_after_a_new_preparation() -> None:
     failed = (backup(1), backup(2, failed_on=SEALED), backup(3))
-    assert best(lost(*failed), Node("dr", "dr")).number == 1
-    assert best(lost(*failed, backup(4, sealed_for=SEALED), backup(5)), Node("dr", "dr")).number == 5
+    assert choose_best_backup(lost(*failed), Node("dr", "dr")).number == 1
+    assert choose_best_backup(lost(*failed, backup(4, sealed_for=SEALED), backup(5)), Node("dr", "dr")).number == 5
 
 
 @pytest.mark.parametrize(
@@ -309,26 +311,29 @@ def test_one_backup_of_the_own_release_comes_before_the_golden_one(
     failed: set[int], max_tries: int, following: int
 ) -> None:
     site = lost(*(backup(number, release="5.4") for number in (1, 2, 3)), backup(4), backup(5))
-    assert best(site, Node("dr", "dr", "5.4"), BackupChoice(tried=frozenset(failed)), max_tries).number == following
+    assert (
+        choose_best_backup(site, Node("dr", "dr", "5.4"), BackupChoice(tried=frozenset(failed)), max_tries).number
+        == following
+    )
 
 
 def test_a_backup_that_turns_out_damaged_says_nothing_about_the_others() -> None:
     site = lost(backup(1), backup(2), backup(3, verified=False))
-    assert best(site, Node("dr", "dr"), BackupChoice(tried=frozenset({3}))).number == 2
+    assert choose_best_backup(site, Node("dr", "dr"), BackupChoice(tried=frozenset({3}))).number == 2
 
 
 @pytest.mark.parametrize("goal", [FAIL_OVER, OPEN, Goal("rehearse", "dr")])
 @pytest.mark.parametrize("on_dr", [None, plan_sites.empty_recovery("dr", is_of_another_run=True)])
 def test_a_run_stops_if_somebody_else_has_wiped_its_restore(goal: Goal, on_dr: Cluster | None) -> None:
-    restored = after(goal, Step(RESTORE, "dr", backup=2))
+    restored = advance_goal(goal, Step(RESTORE, "dr", backup=2))
     assert refused(restored, lost(backup(1), backup(2), on_dr=on_dr)) == {"NODE_IN_USE": False}
 
 
 def test_a_run_tries_each_backup_once_even_if_the_store_cannot_record_that() -> None:
     site, goal = lost(backup(1), backup(2)), accepting(FAIL_OVER, "NO_BACKUP")
     for number in (2, 1):
-        assert Step(RESTORE, "dr", backup=number) in plan(goal, site).steps
-        goal = after(after(goal, Step(RESTORE, "dr", backup=number)), Step(STEP_KINDS["reset"], "dr"))
+        assert Step(RESTORE, "dr", backup=number) in build_plan(goal, site).steps
+        goal = advance_goal(advance_goal(goal, Step(RESTORE, "dr", backup=number)), Step(STEP_KINDS["reset"], "dr"))
     assert refused(goal, site) == {"NO_BACKUP": False}
 
 
@@ -339,10 +344,12 @@ def test_a_person_may_try_a_backup_again_that_did_not_open() -> None:
 def test_a_step_without_a_visible_effect_says_what_was_expected_and_seen() -> None:
     site = accepted()
     site.nodes["dr"] = site.nodes["dr"]._replace(isolated=False)
-    text = told(after(OPEN, Step(REDIRECT, "dr", nodes=frozenset({"dr"}))), site)
+    text = told(advance_goal(OPEN, Step(REDIRECT, "dr", nodes=frozenset({"dr"}))), site)
     assert "should point to dr only, but it points to a1,a2,a3" in text and "run this again" not in text
     for kind in STEP_KINDS.values():
-        assert "{" not in plan_wording.reason(kind.no_progress(Step(kind, "dr", cluster="new"), site)).remedy
+        assert (
+            "{" not in plan_wording.build_refusal_reason(kind.no_progress(Step(kind, "dr", cluster="new"), site)).remedy
+        )
 
 
 # -- there is a way back -----------------------------------------------------------------------------------------------
@@ -359,9 +366,9 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
 
 
 def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:
-    chosen = plan_sites.recovery(backup_was_chosen=True, waiver=Waiver(until=7200), keys_proved=True)
-    backups = [plan_sites.backup(number, taken=Taken.at(number * 3600)) for number in (1, 2)]
-    planned = plan(Goal("fail_over", "d1"), plan_sites.site(chosen, backups=backups))
+    chosen = plan_sites.recovery(backup_was_chosen=True, waiver=WaivedPeriod(until=7200), keys_proved=True)
+    backups = [plan_sites.backup(number, taken=BackupTime.at(number * 3600)) for number in (1, 2)]
+    planned = build_plan(Goal("fail_over", "d1"), plan_sites.site(chosen, backups=backups))
     assert planned.refusals == ()
     assert any(note.startswith("The store has backup-2, which is 1 h") for note in planned.notes)
 
@@ -376,14 +383,14 @@ def test_a_failed_redirection_is_called_off_only_if_the_old_production_works() -
 
 def test_a_production_that_once_was_restored_is_no_recovery() -> None:
     site = with_production(lost(on_dr=RECOVERED), purpose=RECOVERY, restored="b0")
-    assert Step(JOIN, "s", cluster="new") in plan(Goal("expand", "s"), site).steps
+    assert Step(JOIN, "s", cluster="new") in build_plan(Goal("expand", "s"), site).steps
     abandoned = with_production(lost(on_dr=RECOVERED), purpose=RECOVERY, restored="b0", generation=2)
     assert steps(Goal("expand", "s"), abandoned) == []
 
 
 def test_a_node_that_was_never_prepared_is_told_so_and_promised_no_restore() -> None:
     site = lost(backup(1, sealed_for=frozenset(), may_open_on=frozenset()))
-    lines = " ".join(plan_wording.lines(plan(FAIL_OVER, site), site))
+    lines = " ".join(plan_wording.format_plan(build_plan(FAIL_OVER, site), site))
     assert "the store has no record that this machine was prepared" in lines
     assert "Can only try backup" in lines and "Selected backup" not in lines
 
@@ -395,14 +402,14 @@ def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() 
     site = lost(backup(1), backup(9, verified=False), target_data_loss=7200)
     assert steps(OPEN, site)[0] == "isolate"
     assert refused(OPEN._replace(only_checks=True), site) == {"NEWER_BACKUP": True}
-    assert "This loses 8 hours (target: 2 hours)" in plan(FAIL_OVER._replace(only_checks=True), site).warning
+    assert "This loses 8 hours (target: 2 hours)" in build_plan(FAIL_OVER._replace(only_checks=True), site).warning
     assert refused(OPEN, lost(*site.backups, on_dr=RECOVERED, target_data_loss=7200)) == {"NEWER_BACKUP": True}
 
 
 def test_the_token_of_a_loss_covers_no_greater_one() -> None:
     backups = (backup(1), backup(2), backup(3))
     site = lost(*backups, on_dr=RECOVERED._replace(restored="b2"))
-    accepts = accepting(OPEN, plan(OPEN, site).refusals[0].token)
+    accepts = accepting(OPEN, build_plan(OPEN, site).refusals[0].token)
     assert refused(accepts, site) == {}
     assert refused(accepts, lost(*backups, on_dr=RECOVERED)) == {"NEWER_BACKUP": True}
     assert refused(accepts, site._replace(unshipped=(backup(4)._replace(number=0),))) == {"NEWER_BACKUP": True}

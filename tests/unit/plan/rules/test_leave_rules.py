@@ -6,8 +6,11 @@ from __future__ import annotations
 
 from plan_sites import HARD, Refused, cases, names, production, site, verdict, words
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import Copies, Keyspace
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
+    Keyspace,
+    ReplicaLayout,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import DATA_LOSS, DELAY, Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import leave_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import REMOVE
@@ -22,7 +25,7 @@ def against_removing_p1(rule, cluster, service=""):
 @cases(
     "service expected",
     {
-        "to it alone": ("p1", [Refused("SERVICE_LEADS_HERE", "p1", HARD, Action.LEAD_TO_ANOTHER, "p1")]),
+        "to it alone": ("p1", [Refused("SERVICE_LEADS_HERE", "p1", HARD, RemedyAction.LEAD_TO_ANOTHER, "p1")]),
         "also to another": ("p1 p2", []),
         "to another": ("p2", []),
         "nowhere": ("", []),
@@ -33,7 +36,7 @@ def test_the_only_node_behind_the_service_name_stays(service, expected):
 
 
 def quorum_lost(start):
-    return [Refused("QUORUM_LOST", "prod", HARD, Action.START, start)]
+    return [Refused("QUORUM_LOST", "prod", HARD, RemedyAction.START, start)]
 
 
 @cases(
@@ -66,7 +69,7 @@ def test_the_refusal_counts_the_majority_that_is_missing(cluster, says):
     assert says in words(against_removing_p1(leave_rules.majority_stays, cluster))
 
 
-TOO_SMALL = [Refused("BELOW_MINIMUM", "prod", DELAY, Action.EXPAND)]
+TOO_SMALL = [Refused("BELOW_MINIMUM", "prod", DELAY, RemedyAction.EXPAND)]
 
 
 @cases(
@@ -86,7 +89,10 @@ def test_a_running_member_only_leaves_three_others(cluster, expected):
 @cases(
     "cluster expected",
     {
-        "a running member": (production(), [Refused("COPIES_UNKNOWN", "prod", DATA_LOSS, Action.ASK_DATABASE_AGAIN)]),
+        "a running member": (
+            production(),
+            [Refused("COPIES_UNKNOWN", "prod", DATA_LOSS, RemedyAction.ASK_DATABASE_AGAIN)],
+        ),
         "one that is down": (production(down="p1"), []),
         "a guest": (production(guests="p1"), []),
     },
@@ -99,10 +105,10 @@ def with_copies(members, *holders, **fields):
     """Return production with a keyspace for each text of holders, which names a copy for each member."""
     named = {"dc": len(names(members))}
     keyspaces = tuple(Keyspace(f"k{number}", named, names(nodes)) for number, nodes in enumerate(holders))
-    return production(members, copies=Copies(dict.fromkeys(names(members), "dc"), keyspaces), **fields)
+    return production(members, copies=ReplicaLayout(dict.fromkeys(names(members), "dc"), keyspaces), **fields)
 
 
-TOO_FEW = [Refused("TOO_FEW_COPIES", "p1", DATA_LOSS, Action.CHANGE_COPIES)]
+TOO_FEW = [Refused("TOO_FEW_COPIES", "p1", DATA_LOSS, RemedyAction.CHANGE_COPIES)]
 
 
 @cases(

@@ -10,23 +10,26 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import Copies, Keyspace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
+    Keyspace,
+    ReplicaLayout,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import move_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     Goal,
     Plan,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
-    Accepted,
     Backup,
     Cluster,
     Move,
     Node,
+    ProductionGeneration,
     SealTarget,
     Site,
     Store,
@@ -49,12 +52,14 @@ WIPING = [Goal("prepare", "a1", accept=ATTESTED), Goal("expand", "a1", "d1", acc
 def away(up: frozenset[str] = HOME, **former: Any) -> Site:
     """Return a site after a failover, where these nodes of the former production have power again."""
     nodes = {name: Node(name, name, cluster="old" if name in HOME else "new") for name in sorted(up | AWAY)}
-    copies = Copies(dict.fromkeys(AWAY, "dc"), (Keyspace("keys", {"dc": 3}, AWAY),))
+    copies = ReplicaLayout(dict.fromkeys(AWAY, "dc"), (Keyspace("keys", {"dc": 3}, AWAY),))
     clusters = {
         "old": Cluster("old", HOME, up, generation=1)._replace(**former),
         "new": Cluster("new", AWAY, AWAY, generation=2, purpose=RECOVERY, restored="b1", copies=copies),
     }
-    store = Store((Backup(1, "new", verified=True),), (Accepted(1, "old", HOME), Accepted(2, "new", AWAY)))
+    store = Store(
+        (Backup(1, "new", verified=True),), (ProductionGeneration(1, "old", HOME), ProductionGeneration(2, "new", AWAY))
+    )
     return Site({**nodes, "n": Node("n", "n")}, clusters, store, AWAY)
 
 
@@ -64,52 +69,52 @@ def codes(planned: Plan) -> set[str]:
 
 @pytest.mark.parametrize("goal", WIPING)
 def test_the_last_backup_comes_before_any_wipe(goal: Goal) -> None:
-    planned = plan(goal, away())
+    planned = build_plan(goal, away())
     assert (planned.steps[:2], planned.refusals) == ((SALVAGE, Step(RESET, "a1", cluster="old")), ())
 
 
 @pytest.mark.parametrize("goal", WIPING)
 def test_if_it_fails_the_former_production_keeps_its_majority(goal: Goal) -> None:
-    failed = after(goal, SALVAGE)
-    assert codes(plan(failed, away())) == set()
-    assert codes(plan(failed, away(HOME - {"a3"}))) == {"WRITES_MISSING"}
-    assert codes(plan(goal, away(frozenset({"a1"}), state=NO_MAJORITY))) == {"WRITES_MISSING"}
+    failed = advance_goal(goal, SALVAGE)
+    assert codes(build_plan(failed, away())) == set()
+    assert codes(build_plan(failed, away(HOME - {"a3"}))) == {"WRITES_MISSING"}
+    assert codes(build_plan(goal, away(frozenset({"a1"}), state=NO_MAJORITY))) == {"WRITES_MISSING"}
 
 
 def test_a_move_whose_last_backup_has_failed_wipes_nothing() -> None:
-    goal = after(Goal("move", hosts=tuple(sorted(HOME)), accept=ATTESTED), SALVAGE)
-    assert codes(plan(goal, away())) == {"WRITES_MISSING"}
+    goal = advance_goal(Goal("move", hosts=tuple(sorted(HOME)), accept=ATTESTED), SALVAGE)
+    assert codes(build_plan(goal, away())) == {"WRITES_MISSING"}
 
 
 def test_nobody_is_sent_to_reinstall_a_host_without_a_word_of_its_last_backup() -> None:
     site = away()
     site.clusters["new"] = site.clusters["new"]._replace(release="5.5")
     site.nodes["a1"] = site.nodes["a1"]._replace(release="5.4")
-    planned = plan(WIPING[0], site)
+    planned = build_plan(WIPING[0], site)
     assert "VERSION" in codes(planned) and "save_former_production" in planned.warning
 
 
 def test_the_last_backup_by_itself_needs_a_former_production_with_a_majority() -> None:
-    assert plan(Goal("save_former"), away()).steps == (SALVAGE,)
-    assert codes(plan(Goal("save_former"), away(frozenset({"a1"}), state=NO_MAJORITY))) == {"NO_HEALTHY_MEMBER"}
+    assert build_plan(Goal("save_former"), away()).steps == (SALVAGE,)
+    assert codes(build_plan(Goal("save_former"), away(frozenset({"a1"}), state=NO_MAJORITY))) == {"NO_HEALTHY_MEMBER"}
 
 
 def test_a_running_node_is_replaced_after_a_repair_and_only_if_the_copies_are_known() -> None:
     site, goal = away(frozenset()), Goal("replace", "n", broken_node="d3", accept=frozenset({"IS_IT_OFF"}))
     del site.clusters["old"]
-    steps = [one.kind.name for one in plan(goal, site).steps]
+    steps = [one.kind.name for one in build_plan(goal, site).steps]
     assert steps.index("join") < steps.index("repair") < steps.index("remove")
     site.clusters["new"] = site.clusters["new"]._replace(copies=None)
-    assert "COPIES_UNKNOWN" in codes(plan(goal, site))
+    assert "COPIES_UNKNOWN" in codes(build_plan(goal, site))
 
 
 def test_a_run_knows_before_the_join_that_both_sites_may_become_equal() -> None:
     site, goal = away(), Goal("move", hosts=tuple(sorted(HOME)))
     site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | {"a1", "a2"})
-    assert move_wording.alarm(goal, site, Plan((Step(BACK_UP, cluster="new"),))) == ""
-    assert "MAY BE EQUAL" in move_wording.alarm(goal, site, Plan((Step(JOIN, "a3", cluster="new"),)))
+    assert move_wording.warn_of_equal_sites(goal, site, Plan((Step(BACK_UP, cluster="new"),))) == ""
+    assert "MAY BE EQUAL" in move_wording.warn_of_equal_sites(goal, site, Plan((Step(JOIN, "a3", cluster="new"),)))
     site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | HOME)
-    assert "ARE EQUAL" in move_wording.alarm(goal, site, Plan(()))
+    assert "ARE EQUAL" in move_wording.warn_of_equal_sites(goal, site, Plan(()))
 
 
 @pytest.mark.parametrize(
@@ -129,8 +134,11 @@ def test_the_site_of_a_node(goal: str, home_nodes: tuple[str, ...], production: 
 
 
 def test_commands_for_the_dr_site_only_lead_home_if_they_depend_on_the_host() -> None:
-    assert node_regions.against_away_steps("a1", {"a1": ["lead", "a1"], "d1": ["lead", "d1"]}) == []
-    assert node_regions.against_away_steps("a1", {"a1": ["to-madrid"], "d1": ["to-madrid"]})[0].code == "REDIRECTS_AWAY"
+    assert node_regions.check_redirection_home("a1", {"a1": ["lead", "a1"], "d1": ["lead", "d1"]}) == []
+    assert (
+        node_regions.check_redirection_home("a1", {"a1": ["to-madrid"], "d1": ["to-madrid"]})[0].code
+        == "REDIRECTS_AWAY"
+    )
 
 
 def test_an_earlier_last_backup_is_renewed_and_is_not_enough_if_that_fails() -> None:
@@ -139,23 +147,23 @@ def test_an_earlier_last_backup_is_renewed_and_is_not_enough_if_that_fails() -> 
         store=site.store._replace(backups=(*site.backups, Backup(2, "old", verified=True, is_last=True)))
     )
     again = SALVAGE._replace(after_backup=2)
-    assert plan(WIPING[0], site).steps[0] == again
-    assert plan(Goal("save_former"), site).steps == (again,)
-    assert codes(plan(after(WIPING[0], again), site)) == {"WRITES_MISSING"}
+    assert build_plan(WIPING[0], site).steps[0] == again
+    assert build_plan(Goal("save_former"), site).steps == (again,)
+    assert codes(build_plan(advance_goal(WIPING[0], again), site)) == {"WRITES_MISSING"}
 
 
 def test_clients_can_be_redirected_without_the_dr_node() -> None:
     site = away(frozenset())
     del site.nodes["d1"]
-    (refusal,) = plan(Goal("open", "d1"), site).refusals
-    assert refusal.remedy == Remedy(Action.START_OR_OPEN, "d1", "d2")
+    (refusal,) = build_plan(Goal("open", "d1"), site).refusals
+    assert refusal.remedy == Remedy(RemedyAction.START_OR_OPEN, "d1", "d2")
 
 
 def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> None:
     site = away(frozenset())
     del site.nodes["d3"], site.clusters["old"]
     site.clusters["new"] = site.clusters["new"]._replace(state=NO_MAJORITY, listed=AWAY)
-    planned = plan(
+    planned = build_plan(
         Goal("fail_over", "d1", accept=frozenset({"STRANDED_MEMBER", "NO_BACKUP", "WAS_OPENED:new"})),
         site._replace(service=frozenset()),
     )
@@ -173,7 +181,7 @@ def with_empty_home() -> Site:
 
 
 def unknown_releases(goal: Goal, site: Site) -> set[str]:
-    return {one.about for one in plan(goal, site).refusals if one.code == "VERSION_UNKNOWN" and not one.is_hard}
+    return {one.about for one in build_plan(goal, site).refusals if one.code == "VERSION_UNKNOWN" and not one.is_hard}
 
 
 def test_a_move_asks_about_each_unknown_release_before_its_first_stage() -> None:
@@ -209,5 +217,5 @@ def test_only_a_recovered_production_grows_without_that_question(purpose: Any, a
 def test_people_are_told_how_far_a_move_has_come(members: frozenset[str], told: str) -> None:
     site = away()
     site.clusters["new"] = site.clusters["new"]._replace(members=members)
-    assert move_wording.half_done(site) == []
-    assert move_wording.half_done(site._replace(move=Move(tuple(HOME)))) == [told]
+    assert move_wording.describe_unfinished_move(site) == []
+    assert move_wording.describe_unfinished_move(site._replace(move=Move(tuple(HOME)))) == [told]

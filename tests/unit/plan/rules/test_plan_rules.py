@@ -10,17 +10,17 @@ from model.story import tell
 from model.test_known import LEFT_AS_IT_IS
 from model.world import beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_seconds
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import Copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import ReplicaLayout
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NEVER, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN, REMOVE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import Taken
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 
 def after(story: str) -> Site:
@@ -31,7 +31,7 @@ def after(story: str) -> Site:
 
 
 def codes(goal: Goal, site: Site) -> list[str]:
-    return [one.code for one in plan(goal, site).refusals]
+    return [one.code for one in build_plan(goal, site).refusals]
 
 
 def test_a_node_without_a_label_does_not_join_nodes_that_have_one() -> None:
@@ -71,7 +71,7 @@ STAGES_OF_A_JOIN = [("", ""), ("unknown, on d1", ""), ("unknown, on d1", "down")
     ids=["prepare", "expand"],
 )
 def test_an_unfinished_join_is_finished_first(goal: Goal, steps: list[str], state: str, listed: str) -> None:
-    planned = plan(goal, while_joining(after(""), "d1", state, listed, guest=goal.kind == "prepare"))
+    planned = build_plan(goal, while_joining(after(""), "d1", state, listed, guest=goal.kind == "prepare"))
     assert planned.refusals == ()
     assert [step.kind.name for step in planned.steps if step.kind.name in steps] == steps
     assert planned.steps[0].kind.name == steps[0]
@@ -81,7 +81,7 @@ def test_a_guest_that_stays_down_joins_again_when_a_person_gives_it_up() -> None
     site = while_joining(after(""), "d1", "c1", "down", guest=True)
     site = site._replace(nodes=site.nodes | {"d1": site.nodes["d1"]._replace(is_joining=False)})
     assert codes(Goal("prepare", "d1"), site) == ["OTHER_NODE_DOWN"]
-    planned = plan(Goal("prepare", "d1", dead_nodes=frozenset({"d1"})), site)
+    planned = build_plan(Goal("prepare", "d1", dead_nodes=frozenset({"d1"})), site)
     names = [step.kind.name for step in planned.steps if step.kind.name != "record_members"]
     assert names == ["remove", "reset", "join_as_guest", "back_up", "ship", "verify", "remove", "reset"]
     assert planned.refusals == ()
@@ -95,7 +95,7 @@ def test_the_host_of_a_goal_has_to_respond_even_if_it_was_given_up(goal: Goal) -
 
 
 def test_a_node_that_joins_to_stay_does_not_become_a_guest() -> None:
-    planned = plan(Goal("prepare", "d1"), while_joining(after(""), "d1", "c1", "up"))
+    planned = build_plan(Goal("prepare", "d1"), while_joining(after(""), "d1", "c1", "up"))
     assert planned.refusals and "join_as_guest" not in [step.kind.name for step in planned.steps[:1]]
 
 
@@ -129,7 +129,7 @@ def test_the_first_stage_of_a_move_has_one_refusal_for_each_mistake(story: str, 
 
 
 def test_a_move_is_undone_by_the_same_command_and_the_dr_node_leaves_last() -> None:
-    planned = plan(Goal("move", hosts=("a1", "a2", "a3")), after("prepare d2; lead to d1,d2,s1"))
+    planned = build_plan(Goal("move", hosts=("a1", "a2", "a3")), after("prepare d2; lead to d1,d2,s1"))
     assert planned.refusals == ()
     assert [(step.kind.name, step.subject) for step in planned.steps if step.kind in (JOIN, REDIRECT, REMOVE)] == [
         ("join", "a3"), ("redirect", "a1"), ("remove", "s1"), ("remove", "d1"), ("remove", "d2")
@@ -142,7 +142,7 @@ def test_a_move_is_undone_by_the_same_command_and_the_dr_node_leaves_last() -> N
 def test_a_backup_without_the_canary_is_not_rehearsed(since: str, refused: bool) -> None:
     site = after("prepare d1")
     assert site.store
-    taken = Taken.at(utc_seconds("2026-01-02T00:00:00Z"))
+    taken = BackupTime.at(parse_utc_time("2026-01-02T00:00:00Z"))
     store = site.store._replace(backups=tuple(one._replace(taken=taken) for one in site.backups))
     site = site._replace(store=store, canary_since=since)
     assert codes(Goal("rehearse", "d1"), site) == ["CANARY_NOT_IN_BACKUP"] * refused
@@ -151,7 +151,7 @@ def test_a_backup_without_the_canary_is_not_rehearsed(since: str, refused: bool)
 
 def test_a_rehearsal_names_everything_that_is_missing_at_once() -> None:
     unset = {"dsm_isolate_argv", "dsm_unisolate_argv", "dsm_restore_steps", "dsm_api_key", "config.yaml"}
-    planned = plan(Goal("rehearse", "d1"), after("prepare d1")._replace(unset=frozenset(unset)))
+    planned = build_plan(Goal("rehearse", "d1"), after("prepare d1")._replace(unset=frozenset(unset)))
     assert {one.about for one in planned.refusals} == unset
 
 
@@ -163,7 +163,7 @@ def test_without_the_canary_a_person_has_to_know_where_clients_arrive() -> None:
 
 
 def test_a_host_that_somebody_else_uses_is_not_wiped_without_a_question() -> None:
-    (refusal,) = plan(Goal("prepare", "d2"), after("somebody uses d2")).refusals
+    (refusal,) = build_plan(Goal("prepare", "d2"), after("somebody uses d2")).refusals
     assert (refusal.code, refusal.risk) == ("NODE_UNKNOWN", "lost")
 
 
@@ -178,16 +178,16 @@ def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
         ("store dies", Goal("ship")),
     ):
         site = after(story)
-        planned = plan(goal, site)
+        planned = build_plan(goal, site)
         assert planned.refusals
-        assert all("{" not in line for line in plan_wording.lines(planned, site))
-        assert all(plan_wording.reason(one).remedy for one in planned.refusals)
+        assert all("{" not in line for line in plan_wording.format_plan(planned, site))
+        assert all(plan_wording.build_refusal_reason(one).remedy for one in planned.refusals)
 
 
 def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monkeypatch) -> None:
     site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after join d1")
     goal = AWAY._replace(redirect_clients=True)
     assert codes(goal, site) == []
-    monkeypatch.setattr(Copies, "lacks", lambda self, node: False)
-    (refusal,) = (one for one in plan(goal, site).refusals if one.step and one.step.kind.name == "redirect")
+    monkeypatch.setattr(ReplicaLayout, "lacks", lambda self, node: False)
+    (refusal,) = (one for one in build_plan(goal, site).refusals if one.step and one.step.kind.name == "redirect")
     assert (refusal.code, refusal.risk) == ("TOO_FEW_COPIES", None) and refusal.why.startswith("d1: ")

@@ -24,7 +24,7 @@ from plan_sites import (
     words,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     DATA_LOSS,
     DELAY,
@@ -42,7 +42,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.wi
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import STARTING
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import Taken
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 PREPARE = Goal("prepare", "d1")
 ABORT = Goal("abort", "d1")
@@ -61,7 +61,7 @@ def against(rule, goal, seen, host="d1"):
 
 
 def in_use(code):
-    return [Refused(code, "d1", HARD, Action.OTHER_HOST, "d1")]
+    return [Refused(code, "d1", HARD, RemedyAction.OTHER_HOST, "d1")]
 
 
 @cases(
@@ -88,7 +88,7 @@ def test_no_member_of_a_cluster_that_clients_reach_is_wiped(seen, expected):
     assert verdict(against(serves_nobody, PREPARE, seen)) == expected
 
 
-def led_here(action=Action.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEADS_HERE"):
+def led_here(action=RemedyAction.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEADS_HERE"):
     return [Refused(code, about, HARD, action, hosts)]
 
 
@@ -100,7 +100,7 @@ def led_here(action=Action.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEA
         "even a rehearsal": (
             PREPARE,
             site(rehearsal(), service="d1", isolated="d1"),
-            led_here(Action.DECLARE, about="trial"),
+            led_here(RemedyAction.DECLARE, about="trial"),
         ),
         "also one without data": (PREPARE, site(rehearsal(restored=""), service="d1"), led_here(about="trial")),
         "even without a quorum": (ABORT, site(recovery(quorum=False), service="d1"), led_here()),
@@ -113,7 +113,7 @@ def led_here(action=Action.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEA
         "who starts over may also go on": (
             START_OVER,
             site(recovery(), service="d1"),
-            led_here(Action.GO_ON_OR_LEAD_AWAY),
+            led_here(RemedyAction.GO_ON_OR_LEAD_AWAY),
         ),
         "the remedy names the confirmed host": (
             Goal("abort", "d2"),
@@ -143,7 +143,7 @@ FAILED = empty_recovery(has_failed=True, restored_on="d1")
 )
 def test_people_are_told_how_to_keep_what_was_restored_by_hand(goal, cluster, offered):
     (refusal,) = against(serves_nobody, goal, site(cluster, service="d1"))
-    assert (refusal.remedy == Remedy(Action.KEEP_RESTORED_BY_HAND, "d1", "rec")) is offered
+    assert (refusal.remedy == Remedy(RemedyAction.KEEP_RESTORED_BY_HAND, "d1", "rec")) is offered
 
 
 def by_records(*clusters, answers=True, assumed=True, **fields):
@@ -240,11 +240,11 @@ RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, IN_WORDS)
     {
         "a member of production": (
             site(production(WITH_D1)),
-            Refused("NODE_IN_PRODUCTION", "d1", HARD, Action.OTHER_HOST, "d1"),
+            Refused("NODE_IN_PRODUCTION", "d1", HARD, RemedyAction.OTHER_HOST, "d1"),
         ),
         "its guest": (
             site(production(WITH_D1, guests="d1")),
-            Refused("NODE_IN_PRODUCTION", "d1", HARD, Action.PREPARE, "d1"),
+            Refused("NODE_IN_PRODUCTION", "d1", HARD, RemedyAction.PREPARE, "d1"),
         ),
         "a recovery that became production": (
             site(accepted_recovery()),
@@ -252,11 +252,14 @@ RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, IN_WORDS)
         ),
         "production without a quorum": (
             site(production("d1", quorum=False, missing=names("p2 p3"))),
-            Refused("STRANDED_MEMBER", "d1", DATA_LOSS, Action.START, "p2,p3"),
+            Refused("STRANDED_MEMBER", "d1", DATA_LOSS, RemedyAction.START, "p2,p3"),
         ),
         "a former production": (site(former(OLD_WITH_D1)), RETIRED),
         "what a removal from that has left": (with_host(site(former()), "d1", cluster="old"), RETIRED),
-        "an unknown cluster": (site(unknown()), Refused("NODE_UNKNOWN", "d1", DATA_LOSS, Action.FIND_CLIENTS, "d1")),
+        "an unknown cluster": (
+            site(unknown()),
+            Refused("NODE_UNKNOWN", "d1", DATA_LOSS, RemedyAction.FIND_CLIENTS, "d1"),
+        ),
     },
 )
 def test_any_other_cluster_is_refused_for_what_it_is(seen, expected):
@@ -278,10 +281,10 @@ def test_the_refusal_says_what_the_host_has(seen, says):
 @cases(
     "goal cluster action",
     {
-        "a preparation": (PREPARE, recovery(), Action.ABORT),
-        "a rehearsal": (Goal("rehearse", "d1"), recovery(), Action.ABORT),
-        "an expansion": (Goal("expand", hosts=("d1",)), recovery(), Action.ABORT_ON_SPARE),
-        "while its restore can go on": (PREPARE, empty_recovery(restoring="b1"), Action.ABORT),
+        "a preparation": (PREPARE, recovery(), RemedyAction.ABORT),
+        "a rehearsal": (Goal("rehearse", "d1"), recovery(), RemedyAction.ABORT),
+        "an expansion": (Goal("expand", hosts=("d1",)), recovery(), RemedyAction.ABORT_ON_SPARE),
+        "while its restore can go on": (PREPARE, empty_recovery(restoring="b1"), RemedyAction.ABORT),
     },
 )
 def test_only_a_failover_or_a_cancellation_wipes_a_recovery(goal, cluster, action):
@@ -289,8 +292,8 @@ def test_only_a_failover_or_a_cancellation_wipes_a_recovery(goal, cluster, actio
     assert verdict(against(a_person_allows_it, goal, site(cluster))) == [expected]
 
 
-NOT_ATTESTED = Refused("NOT_ATTESTED", "d1", DATA_LOSS, Action.ATTEST, "d1")
-OTHER_BACKUP = Refused("OTHER_BACKUP_RESTORED", "d1", DATA_LOSS, Action.START_OVER, "d1")
+NOT_ATTESTED = Refused("NOT_ATTESTED", "d1", DATA_LOSS, RemedyAction.ATTEST, "d1")
+OTHER_BACKUP = Refused("OTHER_BACKUP_RESTORED", "d1", DATA_LOSS, RemedyAction.START_OVER, "d1")
 BOTH = [backup(1), backup(2)]
 
 
@@ -330,7 +333,7 @@ def test_the_refusal_names_the_backup_that_a_recovery_has(backups, says):
     assert says in words(against(a_person_allows_it, ANOTHER_BACKUP, site(recovery(), backups=backups)))
 
 
-PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, Action.FAIL_OVER_OR_CONNECT, "d1")
+PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, RemedyAction.FAIL_OVER_OR_CONNECT, "d1")
 
 
 @cases(
@@ -350,7 +353,7 @@ def test_the_only_cluster_that_could_serve_is_not_cancelled(goal, clusters, expe
     assert verdict(against(a_person_allows_it, goal, site(*clusters, backups=BOTH))) == [*expected, NOT_ATTESTED]
 
 
-ONLY_COPY = Refused("ONLY_COPY", "d1", DATA_LOSS, Action.SHIP)
+ONLY_COPY = Refused("ONLY_COPY", "d1", DATA_LOSS, RemedyAction.SHIP)
 LAST_KEYS = Refused("ONLY_COPY", "d1", DATA_LOSS, IN_WORDS)
 
 
@@ -393,7 +396,7 @@ def test_the_refusal_warns_if_all_keys_are_at_stake():
 # -- a_token_names_the_recovery ----------------------------------------------------------------------------------------
 
 
-def token(action=Action.FIND_WRITES, host="d1"):
+def token(action=RemedyAction.FIND_WRITES, host="d1"):
     return [Refused("WAS_OPENED", "rec", DATA_LOSS, action, host)]
 
 
@@ -403,7 +406,11 @@ def token(action=Action.FIND_WRITES, host="d1"):
         "it is seen to be isolated": (ABORT, site(recovery(), production(), service="p1", isolated="d1"), []),
         "it is not isolated": (ABORT, site(recovery(), production(), service="p1"), token()),
         "the confirmed host is named": (Goal("abort", "d2"), site(recovery("d1 d2")), token(host="d2")),
-        "its restore may have been finished by hand": (FAIL_OVER, site(FAILED), token(Action.KEEP_RESTORED_BY_HAND)),
+        "its restore may have been finished by hand": (
+            FAIL_OVER,
+            site(FAILED),
+            token(RemedyAction.KEEP_RESTORED_BY_HAND),
+        ),
         "the host is empty": (ABORT, site(production(), empty="d1"), []),
     },
 )
@@ -473,11 +480,11 @@ def writes_missing(action, hosts=""):
         ),
         "it is alone, and the store is silent": (
             site(former("d1"), production(), store=None),
-            writes_missing(Action.OTHER_STORE),
+            writes_missing(RemedyAction.OTHER_STORE),
         ),
         "it has no quorum": (
             site(former(OLD_WITH_D1, quorum=False)),
-            writes_missing(Action.START_FORMER, "its other nodes"),
+            writes_missing(RemedyAction.START_FORMER, "its other nodes"),
         ),
         "an earlier run has taken a last backup": (
             site(former("d1"), backups=[backup(of="old", is_last=True)]),
@@ -504,10 +511,10 @@ def test_a_recovery_that_was_taken_back_needs_no_last_backup_to_be_cancelled():
 @cases(
     "backups since",
     {
-        "the time of the restored backup": ([backup(1, "old", taken=Taken.at(0))], "after 1970-01-01"),
+        "the time of the restored backup": ([backup(1, "old", taken=BackupTime.at(0))], "after 1970-01-01"),
         "or of its newest last backup": (
-            [backup(number, "old", taken=Taken.at(number * 86400), is_last=number < 4) for number in (1, 2, 3, 4)]
-            + [backup(5, "rec", taken=Taken.at(5 * 86400), is_last=True)],
+            [backup(number, "old", taken=BackupTime.at(number * 86400), is_last=number < 4) for number in (1, 2, 3, 4)]
+            + [backup(5, "rec", taken=BackupTime.at(5 * 86400), is_last=True)],
             "after 1970-01-04",
         ),
         "which is unknown": ([backup(1, "old")], "after its last backup"),
@@ -528,7 +535,7 @@ def test_the_refusal_says_since_when_writes_would_be_lost(backups, since):
         "members are silent": (
             ABORT,
             site(recovery(THREE), silent="d2 d3"),
-            [Refused("MEMBER_SILENT", "rec", DELAY, Action.START, "d2,d3")],
+            [Refused("MEMBER_SILENT", "rec", DELAY, RemedyAction.START, "d2,d3")],
         ),
         "all respond, even without DSM": (ABORT, site(recovery(THREE, down="d3")), []),
         "in another goal": (START_OVER, site(recovery(THREE), silent="d3"), []),

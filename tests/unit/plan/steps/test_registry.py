@@ -14,7 +14,7 @@ from model.steps import Tasks
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import task_arguments
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.legacy_steps import as_released
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.legacy_steps import build_legacy_step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import GoalKind, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CONFIG, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
@@ -52,7 +52,7 @@ def test_each_goal_has_a_function() -> None:
     ],
 )
 def test_results_keep_their_released_form(name, fields, released) -> None:
-    found = as_released(Step(STEP_KINDS[name], **fields))
+    found = build_legacy_step(Step(STEP_KINDS[name], **fields))
     assert (found["do"], found["on"], found["what"]) == released
 
 

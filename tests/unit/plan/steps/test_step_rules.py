@@ -29,7 +29,7 @@ KEPT = {
     "can_be_spared_for_a_test own_cluster_will_be_understood",
     "restore": "can_be_spared_for_a_rehearsal restore_is_meant replacement_is_silent backup_is_at_hand "
     "store_is_current "
-    "backup_should_open choice_is_kept tries_are_left host_can_restore backup_has_canary nobody_uses_the_cluster",
+    "backup_should_decrypt choice_is_kept tries_are_left host_can_restore backup_has_canary nobody_uses_the_cluster",
     "accept": "nobody_else_serves service_name_is_free declared_is_used has_any_data has_present_data "
     "no_backup_is_newer",
     "redirect": "redirection_is_for_the_host nobody_else_serves has_present_data no_backup_is_newer "

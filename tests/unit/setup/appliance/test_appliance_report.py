@@ -21,7 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.applian
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance.appliance_answers import (
     DIFFERS,
     EXPECTED,
-    Finding,
+    ApplianceFinding,
 )
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -34,8 +34,8 @@ def content() -> dict[str, Any]:
     return dict(json.loads(SIMULATED.read_text("utf-8")))
 
 
-def finding(content: dict[str, Any], name: str) -> Finding:
-    return next(one for one in appliance_report.findings(content) if one.name == name)
+def finding(content: dict[str, Any], name: str) -> ApplianceFinding:
+    return next(one for one in appliance_report.list_findings(content) if one.name == name)
 
 
 def production_config(content: dict[str, Any]) -> dict[str, Any]:
@@ -45,15 +45,22 @@ def production_config(content: dict[str, Any]) -> dict[str, Any]:
 @pytest.mark.parametrize("path", sorted(RECORDED.glob("*.json")), ids=lambda path: path.stem)
 def test_all_of_a_recording_is_understood(path: Path) -> None:
     recorded = json.loads(path.read_text("utf-8"))
-    results = appliance_answers.replayed(recorded["hosts"])
+    results = appliance_answers.check_tool_outputs(recorded["hosts"])
     assert results
     assert [result for result in results if result[2]] == []
-    block = yaml.safe_load("\n".join(appliance_report.block(recorded, appliance_report.findings(recorded)))) or {}
-    assert appliance.problems(block.get("dsm_appliance")) == []
+    block = (
+        yaml.safe_load(
+            "\n".join(appliance_report.format_settings_yaml(recorded, appliance_report.list_findings(recorded)))
+        )
+        or {}
+    )
+    assert appliance.check_appliance_keys(block.get("dsm_appliance")) == []
 
 
 def test_each_guess_gets_a_verdict_even_without_answers(content: dict[str, Any]) -> None:
-    assert [one.name for one in appliance_report.findings({**content, "hosts": {}})] == list(appliance_guesses.BY_NAME)
+    assert [one.name for one in appliance_report.list_findings({**content, "hosts": {}})] == list(
+        appliance_guesses.BY_NAME
+    )
 
 
 def test_the_replay_fails_at_an_output_that_is_not_understood(content: dict[str, Any], tmp_path: Path) -> None:
@@ -70,9 +77,9 @@ def test_the_replay_fails_at_an_output_that_is_not_understood(content: dict[str,
 
 def test_a_value_that_only_a_person_knows_is_marked_as_unknown(content: dict[str, Any]) -> None:
     content["hosts"]["dr1"]["help"]["create"] = "usage: sdkms-cluster create --self IP --config FILE --site NAME\n"
-    found = appliance_report.findings(content)
+    found = appliance_report.list_findings(content)
     assert "--site NAME" in finding(content, "create_args").seen
-    assert "  # create_args: UNKNOWN, see docs/appliance.md" in appliance_report.block(content, found)
+    assert "  # create_args: UNKNOWN, see docs/appliance.md" in appliance_report.format_settings_yaml(content, found)
 
 
 def test_a_login_that_was_not_found_leaves_the_container_known(content: dict[str, Any]) -> None:
@@ -83,7 +90,7 @@ def test_a_login_that_was_not_found_leaves_the_container_known(content: dict[str
 
 def test_a_path_from_a_host_stays_text(content: dict[str, Any]) -> None:
     content["hosts"]["dc1-n1"]["data"]["database"] = ["/data/{{ 7 * 7 }}"]
-    lines = appliance_report.block(content, appliance_report.findings(content))
+    lines = appliance_report.format_settings_yaml(content, appliance_report.list_findings(content))
     assert '  database_path: !unsafe "/data/{{ 7 * 7 }}"' in lines
 
 
@@ -166,18 +173,18 @@ def test_a_service_on_another_port_than_its_nodes_gets_its_key(content: dict[str
 def test_a_setting_that_may_be_secret_works_and_is_neither_sent_nor_printed(
     content: dict[str, Any], given: dict[str, Any]
 ) -> None:
-    assert appliance.read(given).changes() == given
-    sent = appliance_answers.document(content["hosts"], {}, {"dsm_appliance": given})
-    found = appliance_report.findings(sent)
-    assert "canary-9c" not in str([sent, found, appliance_report.to_paste(sent, found)])
-    assert "(hidden)" not in str(yaml.safe_load("\n".join(appliance_report.block(sent, found))))
-    assert "(hidden)" not in str(appliance_report.for_reading(sent, found, given))
+    assert appliance.parse_appliance(given).changes() == given
+    sent = appliance_answers.build_answers_file(content["hosts"], {}, {"dsm_appliance": given})
+    found = appliance_report.list_findings(sent)
+    assert "canary-9c" not in str([sent, found, appliance_report.format_settings_to_paste(sent, found)])
+    assert "(hidden)" not in str(yaml.safe_load("\n".join(appliance_report.format_settings_yaml(sent, found))))
+    assert "(hidden)" not in str(appliance_report.select_read_only_settings(sent, found, given))
 
 
 def test_modules_that_read_get_the_site_s_own_way_to_nodetool() -> None:
     given = {"nodetool": ["sh", "-c", 'exec nodetool -pw "$JMX_PASSWORD" "$@"', "sh"]}
-    sent = appliance_answers.document({}, {}, {"dsm_appliance": given})
-    assert appliance_report.for_reading(sent, [], given) == given
+    sent = appliance_answers.build_answers_file({}, {}, {"dsm_appliance": given})
+    assert appliance_report.select_read_only_settings(sent, [], given) == given
 
 
 def test_a_file_of_a_user_is_named_and_not_chosen(content: dict[str, Any]) -> None:

@@ -28,6 +28,6 @@ SPARED = {"problem": "", "linked": 1, "wrong": ""}
     ],
 )
 def test_each_guess_gets_its_verdict(tried, kept_path, reset_unlinks):
-    found = [(one.name, one.verdict, one.value) for one in dr_node_test_findings._kept_copy(tried)]
+    found = [(one.name, one.verdict, one.value) for one in dr_node_test_findings._check_kept_copy(tried)]
     setting = False if reset_unlinks == DIFFERS else None
     assert found == [("kept_path", kept_path, None), ("reset_unlinks", reset_unlinks, setting)]

@@ -22,6 +22,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets 
 )
 def test_an_endpoint_without_tls_gets_a_warning(endpoint: str | None, warns: bool) -> None:
     sources = [{"bucket": {"type": "s3", "name": "b", "endpoint": endpoint}}, {"bucket": None}]
-    found = list(bucket_settings.warnings(sources))
+    found = list(bucket_settings.list_tls_warnings(sources))
     assert bool(found) is warns
     assert "canary" not in str(found)

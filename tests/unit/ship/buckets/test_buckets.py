@@ -30,7 +30,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets 
     bucket_requests,
     instance_role,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets.bucket_access import Access
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.buckets.bucket_access import BucketAccess
 
 only_s3 = pytest.mark.parametrize("place", ["s3"], indirect=True)
 only_azure = pytest.mark.parametrize("place", ["azure"], indirect=True)
@@ -572,15 +572,17 @@ def test_a_busy_metadata_service_is_asked_again_for_70_seconds(
     pauses.clear()
     statuses.extend([410] * 100)
     with pytest.raises(Refused, match="unavailable"):
-        instance_role.of_amazon()
+        instance_role.fetch_aws_role_credentials()
     assert sum(pauses) >= 70
 
 
 @pytest.mark.parametrize("is_listing", [True, False])
 def test_a_managed_identity_is_told_its_role(is_listing: bool) -> None:
     bucket = {"type": "azure", "name": NAME, "endpoint": "https://blob.test", "use_instance_role": True}
-    with pytest.raises(Refused) as caught, bucket_failures.explained(Access(bucket, {}, 5, 5), "/", is_listing):
-        raise bucket_failures.Rejected(403, "AuthorizationPermissionMismatch")
+    with pytest.raises(Refused) as caught, bucket_failures.explain_bucket_errors(
+        BucketAccess(bucket, {}, 5, 5), "/", is_listing
+    ):
+        raise bucket_failures.RequestRejectedError(403, "AuthorizationPermissionMismatch")
     assert "Storage Blob Data Reader" in caught.value.remedy
 
 

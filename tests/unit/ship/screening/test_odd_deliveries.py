@@ -186,7 +186,7 @@ def test_the_stages_of_a_slow_delivery_displace_no_backup(shipped: Place) -> Non
 
 
 def test_published_remains_never_come_to_count(shipped: Place, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(delivery_history.History, "containing", lambda _self, _part: None)
+    monkeypatch.setattr(delivery_history.DeliveryHistory, "find_containing_backup", lambda _self, _part: None)
     put_nodes(shipped, "r1", (1, 2), 3 * HOUR, of="b1")
     put_nodes(shipped, "r2", (1, 2), 2 * HOUR, of="b2")
     shipped.ship()
@@ -303,10 +303,10 @@ def test_a_slow_copy_is_older_than_the_one_of_the_last_shipment(place: Place) ->
 )
 def test_dates_that_fit_the_order_make_no_copies(names: tuple[str, ...]) -> None:
     seen = [
-        copied_deliveries.Seen(1603645200 + 900 * number, f"/since-20200101/{name}", True)
+        copied_deliveries.ListedDelivery(1603645200 + 900 * number, f"/since-20200101/{name}", True)
         for number, name in enumerate(names)
     ]
-    assert not list(copied_deliveries.copies(seen))
+    assert not list(copied_deliveries.find_copied_deliveries(seen))
 
 
 def test_dated_copies_are_older_than_what_the_store_has(place: Place) -> None:

@@ -23,7 +23,9 @@ from ansible.parsing.splitter import parse_kv
 from many_backups import FINGERPRINT, MEMBERS, disk
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import remembered
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import (
+    build_site_from_store,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     Backup,
@@ -34,7 +36,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives import archive_check
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import unpacked
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import unpack_backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 
 SIZE, HOURLY = 70_000, "10 * * * *"
@@ -242,8 +244,8 @@ def test_a_month_that_returns_from_an_archive_is_no_flood_and_not_the_newest(pla
         place.deliver(archive(), hours_ago=4000 + day * 24)
     assert not place.ship(cron_schedule="10 0 * * *").get("failed")
     assert not place.run("backup_verify", max_age=86400).get("failed")
-    site = remembered(place.run("ledger")["folded"], place.listed())
-    assert backup_choice.best(site, Node("dr1", "SN-1")) == site.backup_number(3)
+    site = build_site_from_store(place.run("ledger")["folded"], place.listed())
+    assert backup_choice.choose_best_backup(site, Node("dr1", "SN-1")) == site.find_numbered_backup(3)
 
 
 def test_a_backup_of_a_clock_that_was_ahead_does_not_outrank_those_after_it(place: Place) -> None:
@@ -278,19 +280,21 @@ def test_a_suspect_backup_is_not_fresh(place: Place) -> None:
 def test_a_failover_takes_a_suspect_backup_only_by_its_id(place: Place, brief: bool) -> None:
     place.deliver(encrypted())
     place.ship()
-    catalogue = unpacked(place.run("backup_info", brief=brief))["backups"]
-    site, node = remembered(place.run("ledger", brief=brief)["folded"], catalogue), Node("dr1", "SN-1")
-    assert site == remembered(place.run("ledger")["folded"], place.listed())
-    assert backup_choice.best(site, node) == site.backups[2]
-    assert [one.code for one in backup_choice.passed_over(site, node, 3)] == ["SUSPECT"]
-    assert backup_choice.best(site, node, BackupChoice(content=site.backups[3].content)) == site.backups[3]
+    catalogue = unpack_backups(place.run("backup_info", brief=brief))["backups"]
+    site, node = build_site_from_store(place.run("ledger", brief=brief)["folded"], catalogue), Node("dr1", "SN-1")
+    assert site == build_site_from_store(place.run("ledger")["folded"], place.listed())
+    assert backup_choice.choose_best_backup(site, node) == site.backups[2]
+    assert [one.code for one in backup_choice.list_skipped_backups(site, node, 3)] == ["SUSPECT"]
+    assert (
+        backup_choice.choose_best_backup(site, node, BackupChoice(content=site.backups[3].content)) == site.backups[3]
+    )
 
 
 def test_a_brief_catalogue_has_the_doubts_that_the_planner_can_dispel(place: Place) -> None:
     def doubts(catalogue: list[Any]) -> list[list[str]]:
         return [[reason["code"] for reason in entry["pairs"][0]["reasons"]] for entry in catalogue]
 
-    brief = doubts(unpacked(place.run("backup_info", brief=True))["backups"])
+    brief = doubts(unpack_backups(place.run("backup_info", brief=True))["backups"])
     assert any(brief)
     assert brief == doubts(place.listed())
 
@@ -299,7 +303,7 @@ def test_the_printed_command_clears_all_that_are_alike_once(place: Place) -> Non
     place.deliver(archive(SIZE // 10), encrypted(), encrypted())
     remedy = place.ship()["reasons"][-1]["remedy"]
     options = parse_kv(shlex.split(remedy[remedy.index("ansible -i") :])[-1])
-    printed = summary.lines(summary.Run("ship_backups", failures={"store": remedy}), ["store"])
+    printed = summary.format_run_summary(summary.RunNotes("ship_backups", failures={"store": remedy}), ["store"])
     assert f"    {remedy[remedy.index('ansible -i') :]}" in printed
     assert place.run("backup_pin", **options)["error_code"] == "NAME_IS_PLACEHOLDER"
     assert len(place.run("backup_pin", **{**options, "who": "Ada"})["cleared"]) == 2
@@ -414,4 +418,4 @@ def test_backups_that_may_be_from_before_an_upgrade_stay() -> None:
     targets = frozenset([SealTarget("SN-1", "5.4")])
     releases = enumerate(["5.4", "5.4", "", "", "5.5", "5.5"], 1)
     stored = tuple(Backup(number, "c1", release, may_open_on=targets, verified=True) for number, release in releases)
-    assert {one.number for one in backup_choice.worth_keeping(Site({}, {}, Store(stored)))} == {2, 3, 4, 6}
+    assert {one.number for one in backup_choice.list_backups_to_keep(Site({}, {}, Store(stored)))} == {2, 3, 4, 6}

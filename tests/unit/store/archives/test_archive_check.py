@@ -22,7 +22,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Unreadable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives import archive_check, archive_reader
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives.streams import Budget
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives.streams import UnpackBudget
 
 pytestmark = pytest.mark.system
 if not (shutil.which("zstd") and shutil.which("lz4")):
@@ -87,7 +87,7 @@ FORMATS = {
 def verdict(path: Path, data: bytes) -> tuple[str, str]:
     path.write_bytes(data)
     with open(path, "rb") as file:
-        return archive_reader.read(file, Budget(1 << 30))[:2]
+        return archive_reader.check_archive(file, UnpackBudget(1 << 30))[:2]
 
 
 def outcome(directory: Path, files: bytes | dict[str, bytes]) -> str:
@@ -95,7 +95,7 @@ def outcome(directory: Path, files: bytes | dict[str, bytes]) -> str:
     named = files if isinstance(files, dict) else {"backup": files}
     for name, data in named.items():
         (directory / name).write_bytes(data)
-    checked = archive_check.check(str(directory), named)
+    checked = archive_check.check_completeness(str(directory), named)
     return " ".join(problem.code for problem in checked.problems) or checked.not_checked or "complete"
 
 
@@ -103,10 +103,10 @@ def outcome(directory: Path, files: bytes | dict[str, bytes]) -> str:
 def test_only_a_whole_archive_is_complete(name: str, tmp_path: Path) -> None:
     data = FORMATS[name]
     (tmp_path / name).write_bytes(data)
-    assert archive_check.check(str(tmp_path), [name]) == ("archive", [], "")
+    assert archive_check.check_completeness(str(tmp_path), [name]) == ("archive", [], "")
     for end in [len(data) * part // 16 for part in range(1, 16)] + [len(data) - 1][: not name.endswith("tar")]:
         (tmp_path / name).write_bytes(data[:end])
-        kind, problems, _not_checked = archive_check.check(str(tmp_path), [name])
+        kind, problems, _not_checked = archive_check.check_completeness(str(tmp_path), [name])
         # The first half of this file is a complete gzip stream, so the missing second one cannot be noticed.
         whole = name == "two-streams.gz" and end == len(data) // 2
         assert kind == "archive" and [problem.code for problem in problems] == ([] if whole else ["TRUNCATED"]), end
@@ -236,13 +236,13 @@ def test_a_tar_of_the_oldest_kind_is_known_by_its_checksum(tmp_path: Path) -> No
 def test_data_that_adds_up_to_an_empty_checksum_is_no_tar(field: bytes) -> None:
     head = b"\x80\x80".ljust(148, b"\0") + field.ljust(364, b"\0")
     assert 0 in tarfile.calc_chksums(head)
-    assert archive_reader.format_of(head) == ""
+    assert archive_reader.detect_archive_format(head) == ""
 
 
 def test_a_gzip_file_is_no_tar_whenever_it_was_written() -> None:
     rest = gzip.compress(bytes(1 << 20))[8:]
     files = [b"\x1f\x8b\x08\x00" + second.to_bytes(4, "little") + rest for second in range(1 << 16)]
-    assert {archive_reader.format_of(file[: archive_reader.HEAD]) for file in files} == {"gzip"}
+    assert {archive_reader.detect_archive_format(file[: archive_reader.HEAD]) for file in files} == {"gzip"}
 
 
 def test_a_zip_that_is_cut_after_a_zip_in_it_is_not_complete(tmp_path: Path) -> None:
@@ -295,7 +295,7 @@ def test_a_small_file_is_not_unpacked_beyond_the_limit(
     assert outcome(tmp_path, zeros) == archive_check.OVER_LIMIT
     assert outcome(tmp_path, zstd(zeros)) == archive_check.OVER_LIMIT
     assert outcome(tmp_path, pack(b"") * 20_000) == archive_check.OVER_LIMIT
-    assert archive_check.check_published(str(tmp_path), ["backup"]) == (
+    assert archive_check.check_published_completeness(str(tmp_path), ["backup"]) == (
         "unknown",
         [],
         "it unpacks to more than the limit",
@@ -376,19 +376,19 @@ def test_a_disk_that_fails_is_not_told_as_a_file_that_was_cut(tmp_path: Path) ->
     """Reading the start of /proc/self/mem fails with an I/O error, as on a bad disk."""
     (tmp_path / "a.tar").symlink_to("/proc/self/mem")
     with pytest.raises(Unreadable, match=r"a\.tar: Input/output error"):
-        archive_check.check(str(tmp_path), ["a.tar"])
+        archive_check.check_completeness(str(tmp_path), ["a.tar"])
 
 
 def test_a_file_that_went_away_is_unreadable(table: Path) -> None:
     for path in ("absent.tar", "absent-TOC.txt"):
         with pytest.raises(Unreadable, match=r"absent.*: No such file"):
-            archive_check.check(str(table), [path])
+            archive_check.check_completeness(str(table), [path])
 
 
 @pytest.mark.parametrize("content", [b"x", b"", b"PK", CONTENT, b"Salted__" + CONTENT])
 def test_nothing_is_assumed_of_other_formats(content: bytes, tmp_path: Path) -> None:
     (tmp_path / "file").write_bytes(content)
-    assert archive_check.check(str(tmp_path), ["file"]) == ("unknown", [], archive_reader.UNKNOWN_FORMAT)
+    assert archive_check.check_completeness(str(tmp_path), ["file"]) == ("unknown", [], archive_reader.UNKNOWN_FORMAT)
 
 
 @pytest.fixture
@@ -403,7 +403,7 @@ def table(tmp_path: Path) -> Path:
 
 
 def check(root: Path) -> tuple[str, list[str]]:
-    checked = archive_check.check(str(root), [str(path.relative_to(root)) for path in root.rglob("*.*")])
+    checked = archive_check.check_completeness(str(root), [str(path.relative_to(root)) for path in root.rglob("*.*")])
     return checked.structure, sorted(problem.code for problem in checked.problems)
 
 

@@ -14,13 +14,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archive
     EXCLUDE,
     LARGEST_SIGNATURE,
     LARGEST_SUMS,
-    Sum,
-    beside,
-    claims,
-    excluded,
+    ChecksumLine,
+    find_exclude_pattern,
+    find_sidecar_subject,
     is_sidecar,
-    named_after,
-    read_sums,
+    match_checksums_to_files,
+    match_sidecars_to_deliveries,
+    parse_checksum_file,
 )
 
 NAME = "night-1.tar.gz"
@@ -36,12 +36,12 @@ BACKUPS = "night-1.tar.gz 20261122 sdkms_backup_20261122T010000Z parts.tar tempe
 
 @pytest.mark.parametrize("name", ["System Volume Information", *LEFT.split()])
 def test_what_programs_and_systems_leave_is_no_backup(name: str) -> None:
-    assert excluded(name, EXCLUDE)
+    assert find_exclude_pattern(name, EXCLUDE)
 
 
 @pytest.mark.parametrize("name", BACKUPS.split())
 def test_everything_else_may_be_one(name: str) -> None:
-    assert excluded(name, EXCLUDE) == "" and not is_sidecar(name, 0)
+    assert find_exclude_pattern(name, EXCLUDE) == "" and not is_sidecar(name, 0)
 
 
 @pytest.mark.parametrize(
@@ -68,7 +68,7 @@ def test_everything_else_may_be_one(name: str) -> None:
     ],
 )
 def test_checksum_files_and_signatures_are_known_by_their_names(name: str, after: str) -> None:
-    assert is_sidecar(name, 100) and named_after(name) == after
+    assert is_sidecar(name, 100) and find_sidecar_subject(name) == after
     largest = LARGEST_SIGNATURE if name.endswith(("asc", "sig")) else LARGEST_SUMS
     assert is_sidecar(name, largest) and not is_sidecar(name, largest + 1), "it would be a backup of that name"
 
@@ -80,7 +80,7 @@ def test_an_empty_file_may_say_that_others_are_complete() -> None:
 
 def test_each_delivery_has_its_own_and_the_lists() -> None:
     lying = ["a.tar.sha256", "a.tar.asc", "b.md5", "gone.tar.sha256", "gone.tar.asc", "SHA256SUMS", "all.sha512"]
-    assert beside(lying, ["a.tar", "b.tar", "c"]) == {
+    assert match_sidecars_to_deliveries(lying, ["a.tar", "b.tar", "c"]) == {
         "a.tar": ["a.tar.asc", "a.tar.sha256", "b.md5", "SHA256SUMS", "all.sha512"],
         "b.tar": ["b.md5", "SHA256SUMS", "all.sha512"],
         "c": ["b.md5", "SHA256SUMS", "all.sha512"],
@@ -104,8 +104,8 @@ def test_every_way_to_write_a_line(line: str, algorithm: str) -> None:
     value = HEX[algorithm]
     text = line.format(hex=value, HEX=value.upper(), name=NAME, KIND=algorithm.upper())
     for data in (text, f"{text}\n", f"{text}\r\n", f"\ufeff{text}\r\n", f"# nightly\n\n{text}\nnot a line\n"):
-        assert read_sums(data.encode()) == [Sum(algorithm, value, NAME)]
-    assert read_sums(text.encode("utf-16")) == [Sum(algorithm, value, NAME)]
+        assert parse_checksum_file(data.encode()) == [ChecksumLine(algorithm, value, NAME)]
+    assert parse_checksum_file(text.encode("utf-16")) == [ChecksumLine(algorithm, value, NAME)]
 
 
 @pytest.mark.parametrize(
@@ -123,14 +123,14 @@ def test_every_way_to_write_a_line(line: str, algorithm: str) -> None:
 )
 def test_what_windows_writes_is_read(text: str, name: str) -> None:
     written = text.format(hex=HEX["sha256"].upper())
-    assert read_sums(written.encode("utf-16")) == [Sum("sha256", HEX["sha256"], name)]
+    assert parse_checksum_file(written.encode("utf-16")) == [ChecksumLine("sha256", HEX["sha256"], name)]
 
 
 @pytest.mark.parametrize(
     "data", [b"", b"\n", b"\0" * 100, b"abcd  x", b"<html>", f"SHA3-256 (x) = {HEX['sha256']}".encode()]
 )
 def test_what_says_nothing(data: bytes) -> None:
-    assert read_sums(data) == []
+    assert parse_checksum_file(data) == []
 
 
 def test_the_tools_of_the_system_agree(tmp_path: Path) -> None:
@@ -140,8 +140,8 @@ def test_the_tools_of_the_system_agree(tmp_path: Path) -> None:
         for tool in (["sha256sum"], ["sha256sum", "--tag"], ["md5sum", "-b"], ["openssl", "dgst", "-sha256"]):
             if tool[0] == "openssl" and "\\" in name:
                 continue
-            (said,) = read_sums(subprocess.check_output([*tool, name], cwd=tmp_path))
-            assert said == Sum("md5" if tool[0] == "md5sum" else "sha256", said.value, name)
+            (said,) = parse_checksum_file(subprocess.check_output([*tool, name], cwd=tmp_path))
+            assert said == ChecksumLine("md5" if tool[0] == "md5sum" else "sha256", said.value, name)
             assert said.value == HEX[said.algorithm]
 
 
@@ -170,4 +170,6 @@ FILES = ("/in/night-1.tar.gz", "/in/day/n1/data.db", "/in/day/n2/data.db", "/in/
 )
 def test_what_a_line_is_about(path: str, name: str, about: str | None) -> None:
     line = f"{HEX['md5']}  {name}".strip().encode()
-    assert claims(path, read_sums(line), FILES) == ({about: {("md5", HEX["md5"])}} if about else {})
+    assert match_checksums_to_files(path, parse_checksum_file(line), FILES) == (
+        {about: {("md5", HEX["md5"])}} if about else {}
+    )

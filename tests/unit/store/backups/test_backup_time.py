@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import (
-    Arrival,
-    Taken,
-    of_described,
-    of_record,
-    positions,
+    BackupArrival,
+    BackupTime,
+    compute_backup_positions,
+    read_record_time,
+    read_result_time,
 )
 
 HOUR = 3600
@@ -30,8 +30,8 @@ def described(*written: float, skew: float | None = None, started: float | None 
     return {
         "files": [{"path": f"part{number}", "mtime": at(hours)} for number, hours in enumerate(written)],
         "source": {"clock_skew": None if skew is None else int(skew * HOUR)},
-        "snapshot_started": None if started is None else utc_text(at(started)),
-        "published_at": utc_text(at(10)),
+        "snapshot_started": None if started is None else format_utc_time(at(started)),
+        "published_at": format_utc_time(at(10)),
         **more,
     }
 
@@ -55,27 +55,29 @@ TIMES = {
 @pytest.mark.parametrize("case", TIMES)
 def test_when_a_backup_was_taken(case: str) -> None:
     backup, earliest, latest = TIMES[case]
-    assert of_described(backup) == (at(earliest), at(latest))
+    assert read_result_time(backup) == (at(earliest), at(latest))
 
 
 def test_a_backup_without_any_time_has_none() -> None:
-    assert of_described({"id": "00000001-20261229T130000Z"}) is None
+    assert read_result_time({"id": "00000001-20261229T130000Z"}) is None
 
 
 def test_the_event_log_tells_the_time_of_a_backup_without_a_manifest() -> None:
-    assert of_record("00000001-20261229T160000Z", {"clock_skew": 3 * HOUR}) == Taken.at(at(1))
+    assert read_record_time("00000001-20261229T160000Z", {"clock_skew": 3 * HOUR}) == BackupTime.at(at(1))
 
 
 def test_only_the_latest_time_shows_that_a_backup_is_from_before_a_moment() -> None:
-    taken = Taken(at(1), at(3))
+    taken = BackupTime(at(1), at(3))
     assert [taken.may_be_before(at(hours)) for hours in (1, 2, 3, 4)] == [False, True, True, True]
     assert [taken.is_before(at(hours)) for hours in (1, 2, 3, 4)] == [False, False, False, True]
     assert taken.age(at(5)) == 4 * HOUR
     assert taken.text == "2026-12-29T13:00:00Z"
 
 
-def arrival(number: int, taken: float, published: float, events: int = 0, was_requested: bool = False) -> Arrival:
-    return Arrival(number, Taken.at(at(taken)), was_requested, utc_text(at(published)), events or number)
+def arrival(number: int, taken: float, published: float, events: int = 0, was_requested: bool = False) -> BackupArrival:
+    return BackupArrival(
+        number, BackupTime.at(at(taken)), was_requested, format_utc_time(at(published)), events or number
+    )
 
 
 ORDERS = {
@@ -96,5 +98,5 @@ ORDERS = {
 @pytest.mark.parametrize("case", ORDERS)
 def test_which_backup_is_newer(case: str) -> None:
     arrivals, oldest_first = ORDERS[case]
-    found = positions(arrivals)
+    found = compute_backup_positions(arrivals)
     assert sorted(found, key=found.__getitem__) == oldest_first

@@ -7,12 +7,12 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.decryptability import (
-    Against,
-    Evidence,
-    opens,
+    DecryptionEvidence,
+    DecryptionObstacle,
+    judge_decryptability,
 )
 
-FITTING = Evidence(made_by="5.6", node_runs="5.6", sealed_releases=("5.6",))
+FITTING = DecryptionEvidence(made_by="5.6", node_runs="5.6", sealed_releases=("5.6",))
 
 
 @pytest.mark.parametrize(
@@ -28,21 +28,21 @@ FITTING = Evidence(made_by="5.6", node_runs="5.6", sealed_releases=("5.6",))
     ],
 )
 def test_what_is_unknown_rules_nothing_out(changes: dict, certainty: str) -> None:
-    assert opens(FITTING._replace(**changes)) == (certainty, ())
+    assert judge_decryptability(FITTING._replace(**changes)) == (certainty, ())
 
 
 @pytest.mark.parametrize(
     ("changes", "against"),
     [
-        ({"is_damaged": True}, [Against.DAMAGED]),
-        ({"made_by": "5.5"}, [Against.MADE_BY_OTHER_RELEASE]),
-        ({"has_failed": True}, [Against.DID_NOT_OPEN]),
-        ({"sealed_releases": ()}, [Against.NO_COPY]),
-        ({"copy_is_refuted": True}, [Against.NO_COPY]),
-        ({"sealed_releases": ("5.4", "5.5")}, [Against.SEALED_FOR_OTHER_RELEASE]),
-        ({"node_runs": "5.7"}, [Against.MADE_BY_OTHER_RELEASE, Against.SEALED_FOR_OTHER_RELEASE]),
+        ({"is_damaged": True}, [DecryptionObstacle.DAMAGED]),
+        ({"made_by": "5.5"}, [DecryptionObstacle.MADE_BY_OTHER_RELEASE]),
+        ({"has_failed": True}, [DecryptionObstacle.DID_NOT_OPEN]),
+        ({"sealed_releases": ()}, [DecryptionObstacle.NO_COPY]),
+        ({"copy_is_refuted": True}, [DecryptionObstacle.NO_COPY]),
+        ({"sealed_releases": ("5.4", "5.5")}, [DecryptionObstacle.SEALED_FOR_OTHER_RELEASE]),
+        ({"node_runs": "5.7"}, [DecryptionObstacle.MADE_BY_OTHER_RELEASE, DecryptionObstacle.SEALED_FOR_OTHER_RELEASE]),
     ],
 )
-def test_all_reasons_count_more_than_an_earlier_success(changes: dict, against: list[Against]) -> None:
+def test_all_reasons_count_more_than_an_earlier_success(changes: dict, against: list[DecryptionObstacle]) -> None:
     evidence = FITTING._replace(has_opened=True, copy_is_certain=True, **changes)
-    assert opens(evidence) == ("impossible", tuple(against))
+    assert judge_decryptability(evidence) == ("impossible", tuple(against))

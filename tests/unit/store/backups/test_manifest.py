@@ -14,7 +14,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Invalid
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    InvalidDocumentError,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import manifest as m
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import changed
 
@@ -32,7 +34,7 @@ GOOD = m.Manifest(
     members=({"name": "dc1-n1", "addresses": ["192.0.2.1"], "host_id": "h-1"},),
     snapshot_started="2026-11-22T00:52:00Z",
     snapshot_source="observed",
-    sealed_for=(m.Sealed("dr1", "SERIAL", "5.4.2031", "2026-11-21T00:00:00Z", True),),
+    sealed_for=(m.SealedKeyCopy("dr1", "SERIAL", "5.4.2031", "2026-11-21T00:00:00Z", True),),
     provenance="by_source",
     structure="archive",
     source={"host": "landing", "path": "/b/x", "layout": "single", "key": "k", "hash": "none", "clock_skew": 0},
@@ -42,12 +44,12 @@ GOOD = m.Manifest(
 )
 
 
-parse = functools.partial(m.parse, cluster_id=GOOD.cluster_id, backup_id=ID)
-resealed = functools.partial(changed, m.dump(GOOD))
+parse = functools.partial(m.parse_manifest, cluster_id=GOOD.cluster_id, backup_id=ID)
+resealed = functools.partial(changed, m.dump_manifest(GOOD))
 
 
 def codes(data: bytes) -> list[str]:
-    with pytest.raises(Invalid) as caught:
+    with pytest.raises(InvalidDocumentError) as caught:
         parse(data)
     return [problem.code for problem in caught.value.problems]
 
@@ -58,12 +60,12 @@ def codes(data: bytes) -> list[str]:
         *({"provenance": name} for name in ("by_source", "by_template", "proved_by_restore")),
         {"snapshot_source": "attested"},
         {"snapshot_started": None, "snapshot_source": "unknown"},
-        {"sealed_for": (m.Sealed("dr1", "", "", None, False),)},
+        {"sealed_for": (m.SealedKeyCopy("dr1", "", "", None, False),)},
     ],
 )
 def test_every_kind_of_manifest_is_understood(facts: dict[str, Any]) -> None:
     manifest = dataclasses.replace(GOOD, **facts)
-    assert parse(m.dump(manifest)) == manifest
+    assert parse(m.dump_manifest(manifest)) == manifest
 
 
 names = st.text(
@@ -81,19 +83,19 @@ entries = st.builds(
 @given(st.lists(entries, min_size=1, max_size=6, unique_by=lambda entry: entry.path))
 def test_any_tree_survives_the_round_trip(files: list[m.FileEntry]) -> None:
     manifest = dataclasses.replace(GOOD, files=tuple(files))
-    assert parse(m.dump(manifest)) == manifest
+    assert parse(m.dump_manifest(manifest)) == manifest
 
 
 @given(st.data())
 @settings(max_examples=300)
 def test_no_single_changed_byte_passes(data: st.DataObject) -> None:
-    original = m.dump(GOOD)
+    original = m.dump_manifest(GOOD)
     at = data.draw(st.integers(0, len(original) - 1))
     other = data.draw(st.integers(0, 255).filter(lambda byte: byte != original[at]))
     damaged = original[:at] + bytes([other]) + original[at + 1 :]
     try:
         parsed = parse(damaged)
-    except Invalid:
+    except InvalidDocumentError:
         return
     # Only white space between tokens has no meaning.
     assert parsed == GOOD and original[at : at + 1].isspace()
@@ -161,7 +163,7 @@ def test_recomputed_sums_do_not_make_nonsense_acceptable(change: Callable[[dict[
 
 def test_a_file_that_is_listed_twice_is_refused_although_all_sums_fit() -> None:
     twice = dataclasses.replace(GOOD, files=(GOOD.files[0], GOOD.files[0]))
-    assert codes(m.dump(twice)) == ["INCONSISTENT"]
+    assert codes(m.dump_manifest(twice)) == ["INCONSISTENT"]
 
 
 def test_all_problems_are_told_at_once() -> None:
@@ -182,7 +184,7 @@ def test_the_digest_is_what_sha256sum_would_give(tmp_path: Path) -> None:
         m.FileEntry(name, 1, 1, subprocess.check_output(["sha256sum", tmp_path / name], text=True)[:64])
         for name in ("b", "a c")
     ]
-    assert m.tree_digest(files) == sums.strip()
+    assert m.compute_tree_digest(files) == sums.strip()
 
 
 def test_a_single_file_is_an_archive_and_a_tree_is_not() -> None:

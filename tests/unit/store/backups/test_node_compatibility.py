@@ -6,17 +6,17 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Sealed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
-    Copy,
-    classify,
+    SealingFacts,
+    classify_pair,
 )
 
 JOINED, BEFORE, AFTER = "2026-11-21T10:00:00Z", "2026-11-21T09:59:59Z", "2026-11-21T10:00:01Z"
 JOINED_SECONDS = 1795255200
 
 
-def sealed(**changes: object) -> Sealed:
+def sealed(**changes: object) -> SealedKeyCopy:
     facts: dict[str, object] = {
         "node": "dr1",
         "platform_id": "S1",
@@ -25,11 +25,11 @@ def sealed(**changes: object) -> Sealed:
         "member": True,
         **changes,
     }
-    return Sealed(**facts)  # type: ignore[arg-type]
+    return SealedKeyCopy(**facts)  # type: ignore[arg-type]
 
 
-def copy(started: str | None = AFTER, mtime: int | None = JOINED_SECONDS + 60, *records: Sealed) -> Copy:
-    return Copy("b1", started, mtime, records or (sealed(),))
+def copy(started: str | None = AFTER, mtime: int | None = JOINED_SECONDS + 60, *records: SealedKeyCopy) -> SealingFacts:
+    return SealingFacts("b1", started, mtime, records or (sealed(),))
 
 
 @pytest.mark.parametrize(
@@ -56,14 +56,14 @@ def copy(started: str | None = AFTER, mtime: int | None = JOINED_SECONDS + 60, *
         (copy(AFTER, 1, sealed(version="5.2"), sealed()), {"version": "5.4"}, "golden", []),
     ],
 )
-def test_classes_and_reasons(backup: Copy, options: dict[str, str], kind: str, codes: list[str]) -> None:
-    pair = classify(backup, "dr1", **options)
+def test_classes_and_reasons(backup: SealingFacts, options: dict[str, str], kind: str, codes: list[str]) -> None:
+    pair = classify_pair(backup, "dr1", **options)
     assert (pair.kind, [reason.code for reason in pair.reasons]) == (kind, codes)
 
 
 def test_a_proof_outweighs_doubts_but_no_contradiction() -> None:
     proved = frozenset({("b1", "dr1")})
     doubtful = copy(None, None, sealed(member=False, joined_at=None))
-    assert classify(doubtful, "dr1", proved=proved).kind == "proved"
-    assert classify(doubtful, "dr1", proved=frozenset({("b2", "dr1")})).kind == "presumed"
-    assert classify(copy(), "dr1", platform_id="S2", proved=proved).kind == "impossible"
+    assert classify_pair(doubtful, "dr1", proved=proved).kind == "proved"
+    assert classify_pair(doubtful, "dr1", proved=frozenset({("b2", "dr1")})).kind == "presumed"
+    assert classify_pair(copy(), "dr1", platform_id="S2", proved=proved).kind == "impossible"

@@ -26,7 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import verify as _verify
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_file import LedgerFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_store_info
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def doubts(result: Result) -> list[str]:
 
 
 def verdict_of(filler: Filler, index: int = -1) -> str:
-    return str(info(str(filler.path.parent), "", "")["backups"][index]["verdict"])
+    return str(read_store_info(str(filler.path.parent), "", "")["backups"][index]["verdict"])
 
 
 def archive(size: int = 20_000) -> bytes:
@@ -111,7 +111,7 @@ def test_a_verdict_that_does_not_say_what_was_checked_goes_by_the_manifest(fille
 
 def recorded(filler: Filler) -> list[tuple[str, dict[str, Any]]]:
     """Subject and data of each ``verified`` event, without those that the filler wrote."""
-    chain = store_of(filler).ledger.trusted()
+    chain = store_of(filler).ledger.require_intact()
     return [(one.subject, dict(one.data)) for one in chain.events if one.kind == "verified" and one.run_id != "fill"]
 
 
@@ -191,7 +191,7 @@ def test_what_is_no_directory_of_a_backup_fails_and_stops_nothing(filler: Filler
     result = verify(filler)
     assert codes(result) == [[], ["UNREADABLE"], []] and "Not a directory" in result.verdicts[1].reasons[0].message
     assert codes(verify(filler, ids=[stray])) == [["UNREADABLE"]]
-    assert [one["state"] for one in info(str(filler.path.parent), "", "")["backups"]] == [
+    assert [one["state"] for one in read_store_info(str(filler.path.parent), "", "")["backups"]] == [
         "published", "failed", "incomplete", "published",
     ]  # fmt: skip
 
@@ -220,11 +220,11 @@ FORGERIES: dict[str, Any] = {
 def test_a_manifest_that_says_something_else_of_the_same_files(filler: Filler, fact: str) -> None:
     other, name = fill(filler, "ok", "ok", sealed=(golden(),))
     resealed(filler.backups / name / "manifest.json", **{fact: FORGERIES[fact]})
-    assert verdict_of(filler) == "failed" and staging.newest(store_of(filler)) == other
+    assert verdict_of(filler) == "failed" and staging.find_newest_usable_backup(store_of(filler)) == other
     assert codes(verify(filler)) == [[], ["TAMPERED"]]
     resealed(filler.backups / other / "manifest.json", **{fact: FORGERIES[fact]})
     with pytest.raises(DsmError):
-        staging.newest(store_of(filler))
+        staging.find_newest_usable_backup(store_of(filler))
 
 
 def test_what_an_older_release_recorded_is_compared_fact_by_fact(filler: Filler) -> None:
@@ -345,7 +345,7 @@ def test_what_is_shipped_again_is_no_new_backup(filler: Filler, pruned: bool) ->
     result = verify(filler)
     assert [one["newest_verified"] for one in result.sites] == [newest]
     assert [one["copies"] for one in result.sites] == [2]
-    assert staging.newest(store_of(filler)) == newest != again
+    assert staging.find_newest_usable_backup(store_of(filler)) == newest != again
     told = metrics(filler)
     assert told["verified_copies"] == 2 and float(told["last_success_age_seconds"]) > 6900
     assert float(told["last_success_taken_timestamp_seconds"]) <= float(told["last_success_timestamp_seconds"])
@@ -359,7 +359,7 @@ def test_an_old_backup_that_arrives_again_after_a_failover_is_not_the_newest(fil
     store = ClusterStore.open(
         str(filler.path.parent), new, uid="", members=(), run_id="", new_cluster=False, create=True
     )
-    assert staging.newest(store) == newest == verify(filler).sites[0].newest
+    assert staging.find_newest_usable_backup(store) == newest == verify(filler).sites[0].newest
 
 
 def test_a_much_smaller_one_is_noticed(filler: Filler) -> None:
@@ -494,11 +494,11 @@ def test_nothing_left_to_read_is_no_success(filler: Filler, monkeypatch: pytest.
 
 def test_what_a_repair_brings_meanwhile_is_what_is_verified(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     ids = fill(filler, "ok", "ok", "ok")
-    good = store_of(filler).published(ids[1])
+    good = store_of(filler).require_manifest(ids[1])
     landed = filler.path / "repair" / ids[1]
     shutil.copytree(filler.backups / ids[1] / "data", landed / "data")
     forge(filler, ids[1])
-    before_reading(monkeypatch, ids[1], lambda: store_of(filler).exchange(good))
+    before_reading(monkeypatch, ids[1], lambda: store_of(filler).replace_backup(good))
     result = verify(filler)
     assert codes(result) == [[], [], []] and result.verdicts[1].digest == good.digest
     assert recorded(filler)[1][1]["digest"] == good.digest
@@ -557,7 +557,7 @@ def test_of_two_clusters_the_one_to_read_is_named(tmp_path: Path, filler: Filler
 
 def while_reading(monkeypatch: pytest.MonkeyPatch, part: str, act: Callable[[], object]) -> None:
     """Call ``act`` after a file with ``part`` in its path was read, before its checksum is compared."""
-    real = _verify.pieces
+    real = _verify.read_in_chunks
 
     def pieces(path: str) -> Iterator[bytes]:
         read = [bytes(piece) for piece in real(path)]
@@ -566,7 +566,7 @@ def while_reading(monkeypatch: pytest.MonkeyPatch, part: str, act: Callable[[], 
             act()
         yield from read
 
-    monkeypatch.setattr(_verify, "pieces", pieces)
+    monkeypatch.setattr(_verify, "read_in_chunks", pieces)
 
 
 def test_who_is_contradicted_by_the_ledger_does_not_say_ok(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -588,7 +588,7 @@ def test_what_else_is_recorded_meanwhile_contradicts_nothing(filler: Filler, mon
     name, other = fill(filler, "", "")
 
     def others() -> None:
-        shipped = dict(store_of(filler).ledger.trusted().events[1].data)
+        shipped = dict(store_of(filler).ledger.require_intact().events[1].data)
         filler.event("shipped", other, shipped, time.time())
         filler.event("verified", other, {"verdict": "failed", "digest": shipped["digest"]}, time.time())
         filler.event("verified", name, {"verdict": "ok"}, time.time())
@@ -604,7 +604,7 @@ def test_what_is_recorded_as_shipped_meanwhile_stays_unverified(
     filler: Filler, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     fill(filler, "")
-    (shipped,) = store_of(filler).ledger.trusted().events
+    (shipped,) = store_of(filler).ledger.require_intact().events
 
     def shipping() -> None:
         filler.event("shipped", filler.ids[0], dict(shipped.data), time.time())
@@ -623,13 +623,13 @@ def test_what_a_broken_ledger_found_good_is_not_verified(filler: Filler, tmp_pat
     fill(filler, *["ok"] * 2)
     with open(filler.path / "ledger.jsonl", "ab") as file:
         file.write(b"{}\n")
-    said = info(str(filler.path.parent), "", "")
+    said = read_store_info(str(filler.path.parent), "", "")
     assert [one["verdict"] for one in said["backups"]] == ["unverified"] * 2
     assert [one["reasons"][0]["code"] for one in said["backups"]] == ["LEDGER_BROKEN"] * 2
     assert said["sites"][0]["verified"] == 0
     assert metrics(filler)["verified_copies"] == 0
     with pytest.raises(DsmError) as caught:
-        staging.newest(store_of(filler))
+        staging.find_newest_usable_backup(store_of(filler))
     assert caught.value.code == "LEDGER_BROKEN"
 
 

@@ -27,13 +27,13 @@ def append(book: LedgerFile, subject: str) -> ledger_state.Event:
 def checked(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     """The numbers of the lines that were checked."""
     numbers: list[int] = []
-    real = events.load
+    real = events.parse_json_object
 
     def load(line: bytes, what: str) -> dict[str, Any]:
         numbers.append(int(what.split()[-1]))
         return real(line, what)
 
-    monkeypatch.setattr(events, "load", load)
+    monkeypatch.setattr(events, "parse_json_object", load)
     return numbers
 
 
@@ -47,7 +47,7 @@ def test_no_line_is_checked_twice_however_many_are_appended(tmp_path: Path, chec
     assert append(other, "theirs").sequence == 31 and checked == [*range(1, 32)]
     assert append(book, "mine").previous == book.chain().events[-2].hash and checked == [*range(1, 32), 31, 32]
     whole = (tmp_path / "ledger.jsonl").read_bytes()
-    assert book.chain() == ledger_state.read(whole)
+    assert book.chain() == ledger_state.parse_event_log(whole)
 
 
 def stop_clock(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -102,13 +102,13 @@ def test_what_happens_to_the_ledger_behind_the_back_of_a_process_is_seen(
         file.write(harm(data))
     chain = book.chain()
     assert (len(chain.events), [problem.code for problem in chain.problems][: len(codes)]) == (events, codes)
-    assert chain == ledger_state.read(harm(data))
+    assert chain == ledger_state.parse_event_log(harm(data))
     if codes:
         with pytest.raises(Unreadable):
             append(book, "n9")
     else:
         assert append(book, "n9").sequence == events + 1
-        assert book.chain() == ledger_state.read(path.read_bytes())
+        assert book.chain() == ledger_state.parse_event_log(path.read_bytes())
 
 
 def test_a_torn_line_that_another_process_replaces_by_one_of_its_length(

@@ -15,8 +15,11 @@ from many_backups import CLUSTER, Filler, golden
 from module_run import run
 from store_runs import Killed
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import canonical, digest
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import repair
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    encode_canonical_json,
+    hash_json,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import repair_event_log
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
@@ -104,22 +107,22 @@ def test_what_waited_for_the_repair_is_recorded_in_the_new_file(store: Path, mon
         if not waited:
             # The damaged file is open but not locked yet, and another run repairs it.
             waited.append(descriptor)
-            assert repair(ClusterStore.require(str(store)), "other", write=True)[1]
+            assert repair_event_log(ClusterStore.require(str(store)), "other", write=True)[1]
         real(descriptor, operation)
 
     monkeypatch.setattr(fcntl, "flock", flock)
     ClusterStore.require(str(store)).ledger.append(run_id="r", kind="removed", subject="dr1", data={})
-    assert waited and ClusterStore.require(str(store)).ledger.trusted().events[-1].kind == "removed"
+    assert waited and ClusterStore.require(str(store)).ledger.require_intact().events[-1].kind == "removed"
 
 
 @pytest.mark.parametrize("unknown", [{"kind": "merged"}, {"signed_by": "x"}])
 def test_a_ledger_of_a_newer_release_is_not_repaired(store: Path, unknown: dict[str, str]) -> None:
     """A repair would delete events that only a newer release understands."""
-    head = ClusterStore.require(str(store)).ledger.trusted().head
+    head = ClusterStore.require(str(store)).ledger.require_intact().head
     newer = {**head.as_dict(), "sequence": head.sequence + 1, "previous": head.hash, **unknown}
     del newer["hash"]
     with open(store / CLUSTER / "ledger.jsonl", "ab") as file:
-        file.write(canonical({**newer, "hash": digest(newer)}) + b"\n")
+        file.write(encode_canonical_json({**newer, "hash": hash_json(newer)}) + b"\n")
     before = files(store)
     refused = module(store, state="repaired")
     assert refused["error_code"] == "NEWER_RELEASE" and "update the collection" in refused["remedy"]

@@ -13,22 +13,25 @@ import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import digest, utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
+    format_utc_time,
+    hash_json,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
     FileEntry,
     Manifest,
-    Sealed,
+    SealedKeyCopy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import (
-    Chain,
+    EventChain,
+    build_shipped_data,
     is_recovery,
-    shipped_data,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import (
-    Evidence,
-    Repair,
-    rebuilt,
+    RepairedLog,
+    StoreFacts,
+    rebuild_event_log,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import StoreIdentity
 
@@ -56,11 +59,13 @@ class Site:
 
     @property
     def now(self) -> str:
-        return utc_text(1_795_000_000 + 60 * len(self.events))
+        return format_utc_time(1_795_000_000 + 60 * len(self.events))
 
     def record(self, kind: str, subject: str, **data: Any) -> None:
         head = self.events[-1] if self.events else None
-        self.events.append(ledger_state.make(head, time=self.now, run_id="r", kind=kind, subject=subject, data=data))
+        self.events.append(
+            ledger_state.build_event(head, time=self.now, run_id="r", kind=kind, subject=subject, data=data)
+        )
 
     def _generation(self, because: str) -> None:
         facts: dict[str, Any] = {"uid": "", "members": tuple(self.members), "run_id": "", "added_at": self.now}
@@ -85,15 +90,27 @@ class Site:
         members = tuple({"name": node, "addresses": [], "host_id": ""} for node in self.members)
         head = self.events[-1] if self.events else None
         self.manifests[name] = Manifest(
-            cluster_id=self.identity.cluster_id, fingerprint=cluster(self.serving), generation=self.serving, id=name,
-            sequence=self.shipped, published_at=self.now, run_id="r", version="5.4", members=members,
-            snapshot_started=self.now, snapshot_source="observed",
-            sealed_for=tuple(Sealed(node, node, "5.4", at, node in self.members) for node, at in self.joins.items()),
-            provenance="by_source", structure="unknown", source={"host": "h", "path": name, "key": name},
-            files=(FileEntry("a", 1, 1_800_000_000, digest(name)),),
+            cluster_id=self.identity.cluster_id,
+            fingerprint=cluster(self.serving),
+            generation=self.serving,
+            id=name,
+            sequence=self.shipped,
+            published_at=self.now,
+            run_id="r",
+            version="5.4",
+            members=members,
+            snapshot_started=self.now,
+            snapshot_source="observed",
+            sealed_for=tuple(
+                SealedKeyCopy(node, node, "5.4", at, node in self.members) for node, at in self.joins.items()
+            ),
+            provenance="by_source",
+            structure="unknown",
+            source={"host": "h", "path": name, "key": name},
+            files=(FileEntry("a", 1, 1_800_000_000, hash_json(name)),),
             ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
-        )  # fmt: skip
-        self.record("shipped", name, **shipped_data(self.manifests[name]))
+        )
+        self.record("shipped", name, **build_shipped_data(self.manifests[name]))
         told = {"fingerprint": cluster(self.serving), "version": "5.4", "members": list(members)}
         observed = [event.data for event in self.events if event.kind == "observed_members"]
         if not observed or observed[-1] != told:
@@ -133,9 +150,9 @@ class Site:
     def lines(self) -> list[bytes]:
         return [event.line() for event in self.events]
 
-    def repaired(self, *lines: bytes) -> Repair:
-        evidence = Evidence(self.identity, list(self.manifests.values()), frozenset(self.manifests))
-        return rebuilt(b"".join(lines), evidence, aside="ledger.jsonl.damaged-1", time=NOW, run_id="repair")
+    def repaired(self, *lines: bytes) -> RepairedLog:
+        evidence = StoreFacts(self.identity, list(self.manifests.values()), frozenset(self.manifests))
+        return rebuild_event_log(b"".join(lines), evidence, aside="ledger.jsonl.damaged-1", time=NOW, run_id="repair")
 
 
 def told(events: Any) -> list[tuple[str, str, str]]:
@@ -181,30 +198,30 @@ DAMAGES: dict[str, tuple[Damage, list[int]]] = {
 def test_every_event_that_is_whole_is_kept_and_the_others_are_named(site: Site, what: str) -> None:
     damage, lost = DAMAGES[what]
     lines = damage(site.lines)
-    assert ledger_state.read(b"".join(lines)).problems
+    assert ledger_state.parse_event_log(b"".join(lines)).problems
     found = site.repaired(*lines)
     assert [one.line for one in found.lost] == lost and found.kept == len(site.events) - len(lost)
     kept = [event for event in site.events if event.sequence not in lost]
     now = iter(told(found.events))
     assert all(one in now for one in told(kept)), "all that are kept, in their order"
     text = b"".join(event.line() for event in found.events)
-    assert ledger_state.read(text) == Chain(tuple(found.events), (), 0)
+    assert ledger_state.parse_event_log(text) == EventChain(tuple(found.events), (), 0)
     if not lost:
         assert text == b"".join(site.lines)
-    folded = ledger_state.fold(found.events)
+    folded = ledger_state.fold_events(found.events)
     assert folded.backups.keys() == site.manifests.keys() and found.gone == []
     assert folded.production_fingerprint == cluster(1)
     assert found.unverified == (sorted(site.manifests) if lost else [])
 
 
-def without(site: Site, number: int = -1) -> ledger_state.Folded:
+def without(site: Site, number: int = -1) -> ledger_state.EventLogState:
     """The state according to the event log after one event was lost and the log was repaired."""
     lines = site.lines
     lines[number] = b"\x00" * 99 + b"\n"
-    return ledger_state.fold(site.repaired(*lines).events)
+    return ledger_state.fold_events(site.repaired(*lines).events)
 
 
-def prepared(folded: ledger_state.Folded, node: str) -> bool:
+def prepared(folded: ledger_state.EventLogState, node: str) -> bool:
     """Whether role dr_node would assume that the node can open a backup, if all backups were verified."""
     joined = folded.joins.get(node, {}).get("joined_at", "never")
     return any(one["node"] == node and one["joined_at"] == joined for one in folded.golden)
@@ -214,7 +231,7 @@ def test_a_node_whose_last_join_is_lost_opens_no_backup_from_before(site: Site) 
     """The node joined again, so it cannot open its old golden backup, even if the event of that join is lost."""
     site.join("dr1")
     joined = len(site.events) - 1
-    assert not prepared(without(site, joined), "dr1") and prepared(ledger_state.fold(site.events[:-1]), "dr1")
+    assert not prepared(without(site, joined), "dr1") and prepared(ledger_state.fold_events(site.events[:-1]), "dr1")
     # The event of the next shipped backup has the time of the join.
     site.ship()
     folded = without(site, joined)
@@ -250,7 +267,7 @@ def test_a_recovery_is_known_from_the_store_where_all_its_events_are_lost(site: 
     site.recover("dr1")
     site.ship()
     found = site.repaired(*site.lines[:before], b"\x00" * 4000 + b"\n")
-    folded = ledger_state.fold(found.events)
+    folded = ledger_state.fold_events(found.events)
     assert [one["fingerprint"] for one in folded.generations] == [cluster(1), cluster(2)]
     assert folded.production_fingerprint == cluster(2) and [one["name"] for one in folded.members] == ["dr1"]
     assert not folded.generations[1]["accepted"] and folded.backups.keys() == site.manifests.keys()
@@ -280,17 +297,17 @@ def test_whatever_is_lost_nothing_looks_better_than_it_is(steps: list[Any], data
         gone = b"" if place + 1 < len(lines) else b"?\n"
         lines[place] = [gone, changed(lines[place]), lines[place][:50] + b"\n"][how]
     found = site.repaired(*lines)
-    assert not ledger_state.read(b"".join(event.line() for event in found.events)).problems
-    is_, seems = ledger_state.fold(site.events), ledger_state.fold(found.events)
+    assert not ledger_state.parse_event_log(b"".join(event.line() for event in found.events)).problems
+    is_, seems = ledger_state.fold_events(site.events), ledger_state.fold_events(found.events)
     assert seems.backups.keys() == is_.backups.keys()
     assert not [one for one in seems.backups.values() if one["verdict"] == "ok"]
     for node in ("dr1", "dr2"):
         assert not prepared(seems, node) or prepared(is_, node), node
 
-    def pairs(folded: ledger_state.Folded) -> set[tuple[str, str]]:
+    def pairs(folded: ledger_state.EventLogState) -> set[tuple[str, str]]:
         return {(one["backup"], one["node"]) for one in folded.proved}
 
-    def decided(folded: ledger_state.Folded) -> set[tuple[str, str]]:
+    def decided(folded: ledger_state.EventLogState) -> set[tuple[str, str]]:
         return {
             (one["fingerprint"], kind) for one in folded.generations for kind in ("fenced", "accepted") if one[kind]
         }

@@ -17,7 +17,7 @@ from report_documents import example
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import render_report_page
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures, ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -59,8 +59,10 @@ class Site:
         began = self.head()
         for subject in subjects:
             self.record(subject)
-        said, _log = ledger_signatures.draft(self.store, began, [str(path) for path in reports])
-        path, new = ledger_signatures.keep(self.store, *ledger_signatures.sign(Runner(), str(self.key), said), True)
+        said, _log = ledger_signatures.draft_statement(self.store, began, [str(path) for path in reports])
+        path, new = ledger_signatures.write_signature(
+            self.store, *ledger_signatures.sign_statement(Runner(), str(self.key), said), True
+        )
         assert new
         return Path(path)
 
@@ -87,15 +89,17 @@ def test_events_of_a_run_are_told_from_those_that_somebody_appended(site: Site) 
     unsigned = [line for line in told.splitlines() if line.startswith("  ")]
     assert ["dr1" in line or "dr3" in line for line in unsigned] == [False] * 4
     assert '"stranger"' in unsigned[-1] and '"timer-1"' in unsigned[-2]
-    _said, log = ledger_signatures.draft(site.store, {}, ())
+    _said, log = ledger_signatures.draft_statement(site.store, {}, ())
     assert log == {"events": 6, "head": site.head()["hash"], "signed": 2, "lost": []}
 
 
 def test_all_is_signed_when_the_log_began_with_signed_runs(site: Site) -> None:
-    said, _log = ledger_signatures.draft(site.store, {}, [str(site.report)])
-    ledger_signatures.keep(site.store, *ledger_signatures.sign(Runner(), str(site.key), said), True)
+    said, _log = ledger_signatures.draft_statement(site.store, {}, [str(site.report)])
+    ledger_signatures.write_signature(
+        site.store, *ledger_signatures.sign_statement(Runner(), str(site.key), said), True
+    )
     assert site.audit(site.report)[0] == 0
-    assert ledger_signatures.draft(site.store, site.head(), ())[0] == {}, "there is nothing new to sign"
+    assert ledger_signatures.draft_statement(site.store, site.head(), ())[0] == {}, "there is nothing new to sign"
 
 
 def test_every_byte_counts(site: Site) -> None:
@@ -154,7 +158,7 @@ def test_what_is_missing_or_exchanged_is_noticed(site: Site) -> None:
 def test_a_changed_report_is_told_from_one_that_nobody_signed(site: Site, kind: str) -> None:
     def write(name: str, signed_by: str, **more: str) -> Path:
         path = site.root / name
-        path.write_text(page({**example(kind), "log": {"signed_by": signed_by}, **more}), "utf-8")
+        path.write_text(render_report_page({**example(kind), "log": {"signed_by": signed_by}, **more}), "utf-8")
         return path
 
     signed = write("signed.html", "drills")
@@ -197,45 +201,45 @@ def test_a_key_that_cannot_sign_is_refused_with_what_to_do(tmp_path: Path, make:
     if code == "EVIDENCE_KEY_UNREADABLE":
         (tmp_path / "key").chmod(0o600)
     with pytest.raises(DsmError) as caught:
-        ledger_signatures.sign(Runner(), str(tmp_path / "key"), {})
+        ledger_signatures.sign_statement(Runner(), str(tmp_path / "key"), {})
     assert caught.value.code == code and str(tmp_path / "key") in caught.value.message and caught.value.remedy
 
 
 def test_a_log_that_was_exchanged_during_the_run_is_not_signed(site: Site) -> None:
     began = dict(site.head(), hash="0" * 64)
     with pytest.raises(DsmError, match="event 2 is missing or another one"):
-        ledger_signatures.draft(site.store, began, ())
+        ledger_signatures.draft_statement(site.store, began, ())
 
 
 def test_a_missing_report_and_a_changed_signature_are_refused(site: Site) -> None:
     site.run("dr1")
     with pytest.raises(DsmError, match="no report"):
-        ledger_signatures.draft(site.store, {}, [str(site.root / "none.html")])
+        ledger_signatures.draft_statement(site.store, {}, [str(site.root / "none.html")])
     (signature,) = site.directory.glob("evidence/*.json")
     signature.write_bytes(signature.read_bytes().replace(b'"format":1', b'"format":2'))
     with pytest.raises(DsmError) as caught:
-        ledger_signatures.draft(site.store, {}, [])
+        ledger_signatures.draft_statement(site.store, {}, [])
     assert caught.value.code == "EVIDENCE_DAMAGED"
 
 
 def test_a_broken_log_is_not_signed(site: Site) -> None:
     site.log.write_bytes(site.log.read_bytes().replace(b"shipped", b"pruned!"))
     with pytest.raises(DsmError) as caught:
-        ledger_signatures.draft(site.store, {}, ())
+        ledger_signatures.draft_statement(site.store, {}, ())
     assert caught.value.code == "LEDGER_BROKEN" and caught.value.remedy
 
 
 def test_a_signature_for_another_log_is_not_kept(site: Site) -> None:
-    said, _log = ledger_signatures.draft(site.store, {}, ())
+    said, _log = ledger_signatures.draft_statement(site.store, {}, ())
     with pytest.raises(DsmError) as caught:
-        ledger_signatures.keep(site.store, dict(said, head="0" * 64), "U1NIU0lH", True)
+        ledger_signatures.write_signature(site.store, dict(said, head="0" * 64), "U1NIU0lH", True)
     assert caught.value.code == "EVIDENCE_FOREIGN" and not (site.directory / "evidence").exists()
 
 
 def test_a_run_that_is_killed_while_it_writes_leaves_no_signature(site: Site) -> None:
     site.run("dr1")
     before = site.audit()
-    said, _log = ledger_signatures.draft(site.store, {}, [str(site.report)])
+    said, _log = ledger_signatures.draft_statement(site.store, {}, [str(site.report)])
     killed = f"""import os, sys
 sys.path.insert(0, {str(SCRIPT.parents[3] / "tests")!r})
 import conftest
@@ -253,7 +257,7 @@ def test_a_log_of_a_hundred_thousand_events_needs_little_memory(site: Site) -> N
     head, lines = None, []
     for number in range(100_000):
         said = {"time": "2026-12-22T00:00:00Z", "run_id": "r", "kind": "verified", "subject": f"backup-{number}"}
-        head = ledger_state.make(head, data={"verdict": "ok", "codes": ["x" * 200]}, **said)
+        head = ledger_state.build_event(head, data={"verdict": "ok", "codes": ["x" * 200]}, **said)
         lines.append(head.line())
     site.log.write_bytes(b"".join(lines))
     site.run()
@@ -270,8 +274,8 @@ def test_a_key_in_the_old_format_needs_its_public_half(tmp_path: Path) -> None:
     make = ["ssh-keygen", "-q", "-t", "rsa", "-b", "2048", "-m", "PEM", "-N", "", "-f", str(key)]
     subprocess.run(make, check=True, stdin=subprocess.DEVNULL)
     said = {"cluster": "c1"}
-    assert ledger_signatures.sign(Runner(), str(key), said)[1]
+    assert ledger_signatures.sign_statement(Runner(), str(key), said)[1]
     key.with_suffix(".pub").unlink()
     with pytest.raises(DsmError) as refused:
-        ledger_signatures.sign(Runner(), str(key), said)
+        ledger_signatures.sign_statement(Runner(), str(key), said)
     assert f"ssh-keygen -y -f {key} > {key}.pub" in refused.value.remedy

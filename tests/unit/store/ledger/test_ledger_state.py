@@ -12,21 +12,21 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    Invalid,
-    canonical,
-    digest,
+    InvalidDocumentError,
+    encode_canonical_json,
+    hash_json,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
-    classify,
-    copy_of_record,
+    classify_pair,
+    read_recorded_sealing_facts,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import (
     ORIGIN,
     Record,
-    kind_problems,
-    repeated,
+    check_event,
+    find_repeated_event,
 )
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import NOW, chain, lines
 
@@ -66,7 +66,7 @@ json_values = st.recursive(
 plain_kinds = st.sampled_from(["joined", "removed", "backup_started", "verified", "set_aside", "expanded"])
 histories = st.lists(
     st.tuples(plain_kinds, st.text(min_size=1), st.dictionaries(st.text(), json_values, max_size=3)).filter(
-        lambda event: not kind_problems(*event)
+        lambda event: not check_event(*event)
     ),
     min_size=1,
     max_size=8,
@@ -82,7 +82,9 @@ def test_a_changed_byte_that_leaves_the_content_as_it_was_is_seen() -> None:
         line.replace(b'"5.4"', b'"5\\u002e4"'),
         line.replace(b":", b": ", 1),
     ):
-        assert changed != line and [problem.code for problem in ledger_state.read(changed).problems] == ["CHAIN"]
+        assert changed != line and [problem.code for problem in ledger_state.parse_event_log(changed).problems] == [
+            "CHAIN"
+        ]
 
 
 @given(histories, st.data())
@@ -92,7 +94,7 @@ def test_no_changed_byte_goes_unseen(history: list[Record], data: st.DataObject)
     original = lines(events)
     at = data.draw(st.integers(0, len(original) - 2))
     other = data.draw(st.integers(0, 255).filter(lambda byte: byte != original[at]))
-    read = ledger_state.read(original[:at] + bytes([other]) + original[at + 1 :])
+    read = ledger_state.parse_event_log(original[:at] + bytes([other]) + original[at + 1 :])
     untouched = original[:at].count(b"\n")
     assert read.problems, "a change passed"
     assert list(read.events) == events[: len(read.events)] and len(read.events) <= untouched
@@ -103,7 +105,7 @@ def test_an_earlier_event_rewritten_with_its_own_hash_recomputed_breaks_the_chai
     first, second = chain(observed(), shipped(1))
     (forged,) = chain(observed(RECOVERED))
     assert forged.sequence == first.sequence
-    read = ledger_state.read(lines([forged, second]))
+    read = ledger_state.parse_event_log(lines([forged, second]))
     assert [event.hash for event in read.events] == [forged.hash]
     assert [problem.code for problem in read.problems] == ["CHAIN"]
 
@@ -134,13 +136,13 @@ def test_every_kind_is_state_or_evidence_and_is_undone_by_what_contradicts_it(ki
     data = {"members": MEMBERS, "fingerprint": PRODUCTION, "backup": "b", "drill": True}
     state, undone_by = KINDS[kind]
     (event,) = chain((kind, "x", data))
-    assert (repeated([event], "run-2", kind, "x", data) == event) is state
+    assert (find_repeated_event([event], "run-2", kind, "x", data) == event) is state
     for other in KINDS:
         if other != kind:
-            again = repeated(chain((kind, "x", data), (other, "x", data)), "run-1", kind, "x", data)
+            again = find_repeated_event(chain((kind, "x", data), (other, "x", data)), "run-1", kind, "x", data)
             assert (again is None) is (other in undone_by), other
             elsewhere = chain((kind, "x", data), (other, "y", data))
-            assert repeated(elsewhere, "run-1", kind, "x", data) == event
+            assert find_repeated_event(elsewhere, "run-1", kind, "x", data) == event
 
 
 @pytest.mark.parametrize(
@@ -163,12 +165,12 @@ def test_every_kind_is_state_or_evidence_and_is_undone_by_what_contradicts_it(ki
     ],
 )
 def test_an_event_that_would_say_nothing_is_refused(kind: str, subject: str, data: dict[str, Any], told: str) -> None:
-    with pytest.raises(Invalid) as caught:
+    with pytest.raises(InvalidDocumentError) as caught:
         chain((kind, subject, data))
     assert [problem.code for problem in caught.value.problems] == ["WRONG_VALUE"]
     assert told in caught.value.problems[0].message
-    with pytest.raises(Invalid) as caught:
-        ledger_state.make(None, time="soon", run_id="", kind=kind, subject=subject, data=data)
+    with pytest.raises(InvalidDocumentError) as caught:
+        ledger_state.build_event(None, time="soon", run_id="", kind=kind, subject=subject, data=data)
     assert [problem.code for problem in caught.value.problems] == ["WRONG_VALUE"] * 2
 
 
@@ -180,8 +182,8 @@ def test_an_event_whose_hash_fits_is_judged_by_its_content(changes: dict[str, An
     (event,) = chain(("joined", "a", {}))
     value = {**event.as_dict(), **changes}
     del value["hash"]
-    value["hash"] = digest(value)
-    read = ledger_state.read(canonical(value) + b"\n")
+    value["hash"] = hash_json(value)
+    read = ledger_state.parse_event_log(encode_canonical_json(value) + b"\n")
     assert [problem.code for problem in read.problems] == ([code] if code else [])
     assert len(read.events) == (0 if code else 1)
 
@@ -192,15 +194,15 @@ def test_an_event_whose_hash_fits_is_judged_by_its_content(changes: dict[str, An
 def test_a_value_that_nobody_writes_is_a_broken_line_and_no_crash(written: str, code: str) -> None:
     text = lines(chain(observed())).replace(b'"version":"5.4"', b'"version":' + written.encode())
     assert written.encode() in text
-    assert [problem.code for problem in ledger_state.read(text).problems][:1] == [code]
+    assert [problem.code for problem in ledger_state.parse_event_log(text).problems][:1] == [code]
 
 
 @pytest.mark.parametrize(("later", "version"), [("5.6", "5.6"), ("", "5.4"), (None, "5.4")])
 def test_a_version_is_known_until_another_one_is_seen(later: str | None, version: str) -> None:
     kind, subject, data = observed()
-    folded = ledger_state.fold(chain((kind, subject, data), (kind, subject, {**data, "version": later})))
+    folded = ledger_state.fold_events(chain((kind, subject, data), (kind, subject, {**data, "version": later})))
     assert folded.version == version
-    assert ledger_state.fold(chain((kind, subject, {**data, "version": later}))).version == (later or "")
+    assert ledger_state.fold_events(chain((kind, subject, {**data, "version": later}))).version == (later or "")
 
 
 @pytest.mark.parametrize(
@@ -214,13 +216,13 @@ def test_a_version_is_known_until_another_one_is_seen(later: str | None, version
 def test_a_member_that_was_upgraded_may_have_another_copy_of_the_key(seen_in: Any, version: str) -> None:
     kind, subject, data = seen_in
     later = (kind, subject, {**data, "fingerprint": PRODUCTION, "version": "5.6"})
-    folded = ledger_state.fold(chain(observed(), ("joined", "dr1", {"version": "5.4"}), later))
+    folded = ledger_state.fold_events(chain(observed(), ("joined", "dr1", {"version": "5.4"}), later))
     assert folded.joins["dr1"]["version"] == version
 
 
 def test_what_is_brought_home_again_is_not_pruned_any_more() -> None:
     kind, name, data = shipped(1)
-    folded = ledger_state.fold(
+    folded = ledger_state.fold_events(
         chain((kind, name, data), ("pruned", name, {}), (kind, name, data), ("verified", name, {"verdict": "ok"}))
     )
     assert folded.pruned == {} and list(folded.backups) == [name]
@@ -229,7 +231,7 @@ def test_what_is_brought_home_again_is_not_pruned_any_more() -> None:
 
 def test_what_is_told_of_a_golden_pair_and_of_a_generation() -> None:
     events = chain(observed(), shipped(1), ("verified", shipped(1)[1], {"verdict": "ok"}))
-    folded = ledger_state.fold(events)
+    folded = ledger_state.fold_events(events)
     (golden,) = folded.golden
     assert golden == {
         "id": shipped(1)[1],
@@ -244,15 +246,15 @@ def test_what_is_told_of_a_golden_pair_and_of_a_generation() -> None:
     first = {"fingerprint": PRODUCTION, "sequence": 1, "backup": None, "fenced": False, "accepted": True}
     first["generation"] = 1
     assert folded.generations == [first]
-    assert ledger_state.fold(chain(shipped(1, snapshot_started=None, oldest_mtime=0))).golden == []
+    assert ledger_state.fold_events(chain(shipped(1, snapshot_started=None, oldest_mtime=0))).golden == []
 
 
 def test_what_a_run_without_a_name_found_is_news_every_time() -> None:
     """Otherwise only the first of all nightly verifications would be recorded."""
-    first = ledger_state.make(None, time=NOW, run_id="", kind="verified", subject="b", data={"verdict": "ok"})
-    assert repeated([first], "", "verified", "b", {"verdict": "ok"}) is None
-    joined = ledger_state.make(None, time=NOW, run_id="", kind="joined", subject="dr1", data={})
-    assert repeated([joined], "", "joined", "dr1", {}) == joined
+    first = ledger_state.build_event(None, time=NOW, run_id="", kind="verified", subject="b", data={"verdict": "ok"})
+    assert find_repeated_event([first], "", "verified", "b", {"verdict": "ok"}) is None
+    joined = ledger_state.build_event(None, time=NOW, run_id="", kind="joined", subject="dr1", data={})
+    assert find_repeated_event([joined], "", "joined", "dr1", {}) == joined
 
 
 def test_fold_of_the_whole_plan() -> None:
@@ -268,11 +270,16 @@ def test_fold_of_the_whole_plan() -> None:
         ("proved", "dr1", {"backup": "00000001-20261122T000000Z"}),
         ("expanded", "spare1", {"addresses": ["192.0.2.9"]}),
     )
-    folded = ledger_state.fold(events)
-    assert [item["name"] for item in ledger_state.fold(events[:1]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
-    assert [item["name"] for item in ledger_state.fold(events[:2]).members] == ["dc1-n1", "dc2-n1", "dc3-n1", "dr1"]
-    assert [item["name"] for item in ledger_state.fold(events[:5]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
-    assert ledger_state.fold(events[:7]).production_fingerprint == PRODUCTION
+    folded = ledger_state.fold_events(events)
+    assert [item["name"] for item in ledger_state.fold_events(events[:1]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
+    assert [item["name"] for item in ledger_state.fold_events(events[:2]).members] == [
+        "dc1-n1",
+        "dc2-n1",
+        "dc3-n1",
+        "dr1",
+    ]
+    assert [item["name"] for item in ledger_state.fold_events(events[:5]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
+    assert ledger_state.fold_events(events[:7]).production_fingerprint == PRODUCTION
     assert folded.production_fingerprint == RECOVERED
     assert [item["name"] for item in folded.members] == ["dr1", "spare1"]
     assert [item["fingerprint"] for item in folded.generations] == [PRODUCTION, RECOVERED]
@@ -286,26 +293,28 @@ def test_fold_of_the_whole_plan() -> None:
 def test_each_production_has_a_higher_number() -> None:
     """Events of earlier releases have no numbers, which then follow from their order."""
     restored = ("restored", "dr1", {"fingerprint": RECOVERED, "backup": "b1", "drill": False})
-    numbers = [one["generation"] for one in ledger_state.fold(chain(observed(), restored)).generations]
+    numbers = [one["generation"] for one in ledger_state.fold_events(chain(observed(), restored)).generations]
     assert numbers == [1, 0]
     for told, number in (({}, 2), ({"generation": 5}, 5)):
         accepted = ("accepted", "recovery", {"fingerprint": RECOVERED, **told})
         again = ("accepted", "production", {"fingerprint": PRODUCTION, "declared": True})
-        folded = ledger_state.fold(chain(observed(), restored, accepted, accepted, again))
+        folded = ledger_state.fold_events(chain(observed(), restored, accepted, accepted, again))
         assert [one["generation"] for one in folded.generations] == [number + 1, number]
 
 
 def test_it_is_told_on_which_seat_a_backup_did_not_open() -> None:
     seat = {"platform_id": "S", "version": "5.4"}
     refused = ("trial_reset", "dr1", {"fingerprint": RECOVERED, "did_not_open": "b1", **seat})
-    folded = ledger_state.fold(chain(observed(), refused))
+    folded = ledger_state.fold_events(chain(observed(), refused))
     (unopened,) = folded.unopened
     assert {**unopened, "node": "dr1", "backup": "b1", **seat} == unopened and folded.trials["dr1"]["open"] is False
 
 
 def test_the_fold_follows_the_sequence_and_not_the_clock() -> None:
     first, second = chain(("joined", "dr1", {"version": "1"}), ("joined", "dr1", {"version": "2"}))
-    assert ledger_state.fold([first, second._replace(time="2020-01-01T00:00:00Z")]).joins["dr1"]["version"] == "2"
+    assert (
+        ledger_state.fold_events([first, second._replace(time="2020-01-01T00:00:00Z")]).joins["dr1"]["version"] == "2"
+    )
 
 
 def elsewhere(event: Record) -> Record:
@@ -319,7 +328,7 @@ def saw(*names: str, fingerprint: str = PRODUCTION) -> Record:
 
 
 def names(*events: Record) -> list[str]:
-    return [item["name"] for item in ledger_state.fold(chain(*events)).members]
+    return [item["name"] for item in ledger_state.fold_events(chain(*events)).members]
 
 
 JOINED, REMOVED = ("joined", "dr1", {"version": "5.4"}), ("removed", "dr1", {})
@@ -336,43 +345,45 @@ def test_a_look_of_another_site_brings_nobody_back_who_was_removed() -> None:
 
 
 def test_a_join_of_another_site_undoes_a_removal_of_that_site_alone() -> None:
-    told = ledger_state.fold(chain(saw("n1"), REMOVED, elsewhere(JOINED)))
+    told = ledger_state.fold_events(chain(saw("n1"), REMOVED, elsewhere(JOINED)))
     assert told.removed.keys() == told.joins.keys() == {"dr1"} and names(saw("n1"), REMOVED, elsewhere(JOINED)) == [
         "n1"
     ]
     both = [elsewhere(REMOVED), elsewhere(JOINED)]
-    assert ledger_state.fold(chain(*both)).removed == {} and names(*both) == ["dr1"]
+    assert ledger_state.fold_events(chain(*both)).removed == {} and names(*both) == ["dr1"]
     assert names(REMOVED, *both) == names(REMOVED, elsewhere(("expanded", "dr1", {}))) == []
-    assert ledger_state.fold(chain(JOINED, REMOVED, JOINED)).joins["dr1"]["sequence"] == 3
+    assert ledger_state.fold_events(chain(JOINED, REMOVED, JOINED)).joins["dr1"]["sequence"] == 3
     assert names(REMOVED, JOINED, *both) == names(REMOVED, *both, JOINED) == ["dr1"]
 
 
 @pytest.mark.parametrize("where", [lambda event: event, elsewhere])
 def test_a_superseded_generation_is_not_production_again_because_somebody_looked(where: Any) -> None:
     old = where(saw("n1", "n2"))
-    folded = ledger_state.fold(chain(saw("n1"), RECOVERY, old))
+    folded = ledger_state.fold_events(chain(saw("n1"), RECOVERY, old))
     assert (folded.production_fingerprint, folded.members) == (
         RECOVERED, [{"name": "dr1", "addresses": [], "host_id": ""}],
     )  # fmt: skip
     assert names(saw("n1"), RECOVERY, where(saw("dr1", "dr2", fingerprint=RECOVERED))) == ["dr1", "dr2"]
     # After a restore of the old generation, that one is production again.
     back = ("restored", "n1", {**RECOVERY[2], "fingerprint": PRODUCTION})
-    assert ledger_state.fold(chain(saw("n1"), RECOVERY, back, old)).production_fingerprint == PRODUCTION
+    assert ledger_state.fold_events(chain(saw("n1"), RECOVERY, back, old)).production_fingerprint == PRODUCTION
 
 
 def test_what_another_site_tells_leads_away_from_a_recovery_only_to_another_one() -> None:
     first = elsewhere(saw("n1"))
-    assert ledger_state.fold(chain(RECOVERY, first)).production_fingerprint == RECOVERED
-    assert ledger_state.fold(chain(RECOVERY, saw("n1", fingerprint="cc" * 32))).production_fingerprint == "cc" * 32
+    assert ledger_state.fold_events(chain(RECOVERY, first)).production_fingerprint == RECOVERED
+    assert (
+        ledger_state.fold_events(chain(RECOVERY, saw("n1", fingerprint="cc" * 32))).production_fingerprint == "cc" * 32
+    )
     next_one = ("restored", "dr2", {**RECOVERY[2], "fingerprint": "cc" * 32})
-    assert ledger_state.fold(chain(first, elsewhere(RECOVERY), next_one)).production_fingerprint == "cc" * 32
-    assert ledger_state.fold(chain(RECOVERY, elsewhere(next_one))).production_fingerprint == "cc" * 32
-    assert ledger_state.fold(chain(RECOVERY, next_one, elsewhere(RECOVERY))).production_fingerprint == "cc" * 32
+    assert ledger_state.fold_events(chain(first, elsewhere(RECOVERY), next_one)).production_fingerprint == "cc" * 32
+    assert ledger_state.fold_events(chain(RECOVERY, elsewhere(next_one))).production_fingerprint == "cc" * 32
+    assert ledger_state.fold_events(chain(RECOVERY, next_one, elsewhere(RECOVERY))).production_fingerprint == "cc" * 32
 
 
 def test_who_was_removed_and_serves_again_without_a_join_is_not_out() -> None:
     def out(*events: Record) -> bool:
-        return bool(ledger_state.fold(chain(*events)).removed["dr1"]["out"])
+        return bool(ledger_state.fold_events(chain(*events)).removed["dr1"]["out"])
 
     assert (
         out(REMOVED)
@@ -430,17 +441,19 @@ MALFORMED: list[tuple[str, dict[str, Any], str]] = [
 
 @pytest.mark.parametrize(("kind", "data", "key"), MALFORMED)
 def test_what_has_not_its_form_is_not_recorded_and_never_counts(kind: str, data: dict[str, Any], key: str) -> None:
-    (problem,) = kind_problems(kind, "x", data)
+    (problem,) = check_event(kind, "x", data)
     assert problem.code == "WRONG_VALUE" and problem.message.startswith(f"data.{key}")
     _kind, _name, right = shipped(1)
     before = as_read(observed(), ("shipped", "x", right), ("verified", "x", {"verdict": "ok"}))
     (event,) = as_read((kind, "x", data if kind != "shipped" else {**right, **data}))
     events = [*before, event._replace(sequence=4)]
-    folded = ledger_state.fold(events)
+    folded = ledger_state.fold_events(events)
     assert folded.production_fingerprint == PRODUCTION and not folded.proved
     assert {"dc1-n1", "dc2-n1", "dc3-n1"} <= {item["name"] for item in folded.members}
     assert not any(item["fenced"] for item in folded.generations)
-    assert ledger_state.passed_over(events, {"a", "x"}) == set() and ledger_state.wanted_room(events) == (0, 0)
+    assert ledger_state.list_skipped_deliveries(events, {"a", "x"}) == set() and ledger_state.read_needed_space(
+        events
+    ) == (0, 0)
 
 
 def test_what_is_not_known_is_no_mistake() -> None:
@@ -450,15 +463,15 @@ def test_what_is_not_known_is_no_mistake() -> None:
         ("no_room", {"newer": None, "bytes": None}),
         ("pruned", {"verdict": "unverified"}),
     ):
-        assert kind_problems(kind, "x", data) == []
-        ledger_state.fold(chain((kind, "x", data)))
-    assert ledger_state.passed_over(chain(("no_room", "x", {"newer": None})), {"a"}) == set()
+        assert check_event(kind, "x", data) == []
+        ledger_state.fold_events(chain((kind, "x", data)))
+    assert ledger_state.list_skipped_deliveries(chain(("no_room", "x", {"newer": None})), {"a"}) == set()
 
 
 def test_a_malformed_verdict_is_never_good_news() -> None:
     def verdict(*found: dict[str, Any]) -> str:
         events = as_read(shipped(1), *(("verified", shipped(1)[1], data) for data in found))
-        return str(ledger_state.fold(events).backups[shipped(1)[1]]["verdict"])
+        return str(ledger_state.fold_events(events).backups[shipped(1)[1]]["verdict"])
 
     ok = {"verdict": "ok"}
     assert verdict({**ok, "codes": 5}) == verdict({**ok, "digest": 5}) == "unverified"
@@ -476,13 +489,16 @@ def test_a_doubtful_record_of_who_can_open_a_backup_leaves_a_doubt() -> None:
     """A node with malformed data in ``sealed_for`` is presumed to open the backup: not golden, but not impossible."""
     name = shipped(1)[1]
     for doubt, kind in (("joined_at", "presumed"), ("platform_id", "presumed"), ("member", "presumed")):
-        folded = ledger_state.fold(as_read(shipped(1, **sealed(**{doubt: 5}))))
-        copy = copy_of_record(name, folded.backups[name])
-        assert folded.golden == [] and classify(copy, "dr1").kind == kind
-    folded = ledger_state.fold(as_read(shipped(1, sealed_for=["dr2", SEALED, {"node": None}])))
+        folded = ledger_state.fold_events(as_read(shipped(1, **sealed(**{doubt: 5}))))
+        copy = read_recorded_sealing_facts(name, folded.backups[name])
+        assert folded.golden == [] and classify_pair(copy, "dr1").kind == kind
+    folded = ledger_state.fold_events(as_read(shipped(1, sealed_for=["dr2", SEALED, {"node": None}])))
     assert [pair["node"] for pair in folded.golden] == ["dr1"]
-    assert ledger_state.fold(as_read(shipped(1, snapshot_started="soon"))).golden == []
-    assert ledger_state.fold(as_read(shipped(1, snapshot_started=""), shipped(2, **sealed(joined_at="")))).golden == []
+    assert ledger_state.fold_events(as_read(shipped(1, snapshot_started="soon"))).golden == []
+    assert (
+        ledger_state.fold_events(as_read(shipped(1, snapshot_started=""), shipped(2, **sealed(joined_at="")))).golden
+        == []
+    )
 
 
 known_keys = st.sampled_from(sorted({key for *_event, key in MALFORMED} | {"drill", "partial", "out", ORIGIN}))
@@ -504,18 +520,18 @@ plausible = st.sampled_from(
 )
 def test_no_event_that_was_ever_recorded_makes_the_ledger_useless(history: list[tuple[str, str, Any]]) -> None:
     events = as_read(*history)
-    json.dumps(ledger_state.fold(events).as_dict())
-    ledger_state.passed_over(events, {"a"})
-    assert min(ledger_state.wanted_room(events)) >= 0
-    taken = replica_rules.taken_over([], events)
-    assert not [event for event in taken if kind_problems(*event)]
-    assert ledger_state.fold(chain(*taken)).members == ledger_state.fold(as_read(*taken)).members
+    json.dumps(ledger_state.fold_events(events).as_dict())
+    ledger_state.list_skipped_deliveries(events, {"a"})
+    assert min(ledger_state.read_needed_space(events)) >= 0
+    taken = replica_rules.select_events_to_replicate([], events)
+    assert not [event for event in taken if check_event(*event)]
+    assert ledger_state.fold_events(chain(*taken)).members == ledger_state.fold_events(as_read(*taken)).members
 
 
 def test_the_earlier_of_two_recoveries_can_become_production():
     observed = ("observed_members", "c", {"fingerprint": PRODUCTION, "members": MEMBERS})
     later = ("restored", "dr2", {"backup": "b", "fingerprint": "cc" * 32, "drill": False})
-    state = ledger_state.fold(
+    state = ledger_state.fold_events(
         chain(observed, RECOVERY, later, ("accepted", "c", {"fingerprint": RECOVERED, "by": "Ada"}))
     )
     assert state.accepted_fingerprint == state.production_fingerprint == RECOVERED
@@ -527,5 +543,7 @@ def test_the_earlier_of_two_recoveries_can_become_production():
 @pytest.mark.parametrize(("left_as", "exchanges"), [("S2", {}), ("S1", {"dc3-n1": 3}), ("", {"dc3-n1": 3})])
 def test_the_first_join_of_another_machine_is_remembered(join: str, left_as: str, exchanges: dict[str, int]) -> None:
     visit = [(kind, "dc3-n1", {"platform_id": "S2"}) for kind in (join, join, "removed")]
-    state = ledger_state.fold(as_read(observed(), ("removed", "dc3-n1", {"platform_id": left_as}), *visit, *visit))
+    state = ledger_state.fold_events(
+        as_read(observed(), ("removed", "dc3-n1", {"platform_id": left_as}), *visit, *visit)
+    )
     assert {name: record["sequence"] for name, record in state.exchanged.items()} == exchanges

@@ -7,7 +7,9 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import fitting
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import (
+    count_fitting_backups,
+)
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain
 
 
@@ -27,7 +29,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import cha
 def test_the_newest_come_as_far_as_there_is_room(
     newest_first: list[tuple[int, int]], room: int, inodes: int, headroom: float, expected: int
 ) -> None:
-    assert fitting(newest_first, room, inodes, headroom) == expected
+    assert count_fitting_backups(newest_first, room, inodes, headroom) == expected
 
 
 LEFT = ("no_room", "old", {"bytes": 5, "newer": ["new", "newer"]})
@@ -48,4 +50,4 @@ CAME = ("shipped", "00000001-20261126T000000Z", {})
     ],
 )
 def test_room_is_wanted_until_something_came(said: list[tuple[str, str, dict[str, object]]], bytes_: int) -> None:
-    assert ledger_state.wanted_room(chain(*said)) == (bytes_, 0)
+    assert ledger_state.read_needed_space(chain(*said)) == (bytes_, 0)

@@ -11,19 +11,19 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import cron
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    Invalid,
-    utc_seconds,
+    InvalidDocumentError,
+    parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import freshness, manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import pins
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation, Notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation, BackupNotes
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain, changed
 
 CLUSTER, BACKUP = "aa" * 8, "00000001-20261122T000000Z"
 SAID = Annotation("j.doe", "2026-11-22T00:00:00Z", "audit")
 LATER = Annotation("a.roe", "2026-11-23T00:00:00Z", "audit")
-NOW = utc_seconds("2026-11-22T12:00:00Z")
+NOW = parse_utc_time("2026-11-22T12:00:00Z")
 
 
 # -- notes and pins ----------------------------------------------------------------------------------------------------
@@ -34,42 +34,45 @@ def test_nobody_shortens_the_pin_of_somebody_else_without_a_word() -> None:
         return Annotation(who, SAID.at, f"asked by {who}", until)
 
     endless, short, longer = pin("a", None), pin("b", "2026-11-25T00:00:00Z"), pin("c", "2026-11-26T00:00:00Z")
-    held = Notes().changed("pinned", endless).changed("pinned", short)
+    held = BackupNotes().changed("pinned", endless).changed("pinned", short)
     assert (held.pin, held.notes) == (endless, (short,)) and held.changed("pinned", short) is held
-    late = utc_seconds("2027-11-25T00:00:00Z")
-    assert held.holds(late)
-    assert Notes().changed("pinned", short).changed("pinned", longer) == Notes(pin=longer, notes=(short,))
-    assert Notes().changed("pinned", short).changed("pinned", endless).pin == endless
+    late = parse_utc_time("2027-11-25T00:00:00Z")
+    assert held.list_pin_reasons(late)
+    assert BackupNotes().changed("pinned", short).changed("pinned", longer) == BackupNotes(pin=longer, notes=(short,))
+    assert BackupNotes().changed("pinned", short).changed("pinned", endless).pin == endless
     assert held.changed("unpinned", short).pin is None
     daily = held
     for day in range(10, 20):
         daily = daily.changed("pinned", Annotation("job", SAID.at, "prolonged", f"2026-12-{day}T00:00:00Z"))
     assert (daily.pin, [note.until for note in daily.notes]) == (endless, [short.until, "2026-12-19T00:00:00Z"])
     mine = held.changed("pinned", pin("a", "2026-11-23T00:00:00Z"))
-    assert mine.pin == pin("a", "2026-11-23T00:00:00Z") and not mine.holds(late)
+    assert mine.pin == pin("a", "2026-11-23T00:00:00Z") and not mine.list_pin_reasons(late)
 
 
 def test_saying_the_same_again_is_no_news() -> None:
-    pinned = Notes().changed("pinned", SAID)
+    pinned = BackupNotes().changed("pinned", SAID)
     assert pinned.pin == SAID and pinned.changed("pinned", LATER) is pinned
     assert pinned.changed("pinned", Annotation("j.doe", SAID.at, "other")).pin != SAID
     assert pinned.changed("pinned", Annotation("j.doe", SAID.at, "audit", "2027-01-01T00:00:00Z")).pin != SAID
-    assert Notes().changed("unpinned", SAID) == Notes() and Notes().changed("unpinned", SAID) is not pinned
-    quiet = Notes()
+    assert (
+        BackupNotes().changed("unpinned", SAID) == BackupNotes()
+        and BackupNotes().changed("unpinned", SAID) is not pinned
+    )
+    quiet = BackupNotes()
     assert quiet.changed("unpinned", SAID) is quiet
     released = pinned.changed("released", SAID)
     assert (released.pin, released.released) == (None, SAID) and released.changed("released", LATER) is released
     both = released.changed("pinned", SAID)
     assert both.released == SAID and both.changed("released", LATER).pin is None
-    assert released.changed("unpinned", SAID) == Notes() and pinned.changed("unpinned", SAID) == Notes()
-    noted = Notes().changed("noted", SAID)
+    assert released.changed("unpinned", SAID) == BackupNotes() and pinned.changed("unpinned", SAID) == BackupNotes()
+    noted = BackupNotes().changed("noted", SAID)
     assert noted.notes == (SAID,) and noted.changed("noted", Annotation("j.doe", LATER.at, "audit")) is noted
     assert noted.changed("noted", LATER).notes == (SAID, LATER)
     assert noted.changed("noted", Annotation("j.doe", SAID.at, "more")).notes[1].why == "more"
 
 
 def notes_with(**facts: Any) -> bytes:
-    return changed(pins.dump(Notes(pin=SAID), CLUSTER, BACKUP), lambda value: value.update(facts))
+    return changed(pins.dump_backup_notes(BackupNotes(pin=SAID), CLUSTER, BACKUP), lambda value: value.update(facts))
 
 
 @pytest.mark.parametrize(
@@ -85,8 +88,8 @@ def notes_with(**facts: Any) -> bytes:
     ],
 )
 def test_notes_that_are_not_understood_are_an_error(data: bytes, code: str) -> None:
-    with pytest.raises(Invalid) as caught:
-        pins.parse(data, CLUSTER, BACKUP)
+    with pytest.raises(InvalidDocumentError) as caught:
+        pins.parse_backup_notes(data, CLUSTER, BACKUP)
     assert code in [problem.code for problem in caught.value.problems]
 
 
@@ -94,22 +97,22 @@ def test_notes_that_are_not_understood_are_an_error(data: bytes, code: str) -> N
 
 
 def test_a_clock_that_is_behind_tells_no_age() -> None:
-    assert [freshness.age(1000, now) for now in (1060, 990, 0)] == [60, 0, None]
-    assert freshness.spoken(-10) == "0 s"
-    assert freshness.spoken(-86400) == "an unknown time (the clock is at least 24 hours behind)"
+    assert [freshness.compute_age(1000, now) for now in (1060, 990, 0)] == [60, 0, None]
+    assert freshness.format_age(-10) == "0 s"
+    assert freshness.format_age(-86400) == "an unknown time (the clock is at least 24 hours behind)"
 
 
 def published(when: str, size: int = 100, started: str | None = None, mtime: str | None = None) -> manifest.Manifest:
     return manifest.Manifest(
         CLUSTER, "aa" * 32, 1, BACKUP, 1, when, "r", "5.4", (), started, "observed" if started else "unknown", (),
-        "by_source", "unknown", {}, (manifest.FileEntry("a", size, int(utc_seconds(mtime or when)), "0" * 64),),
+        "by_source", "unknown", {}, (manifest.FileEntry("a", size, int(parse_utc_time(mtime or when)), "0" * 64),),
     )  # fmt: skip
 
 
 def codes(*backups: manifest.Manifest, now: float = NOW, **limits: Any) -> list[str]:
     if "schedule" in limits:
-        limits["schedule"] = cron.parse(limits["schedule"])
-    return [problem.code for problem in freshness.problems(backups, now=now, **limits)]
+        limits["schedule"] = cron.parse_cron_schedule(limits["schedule"])
+    return [problem.code for problem in freshness.check_freshness(backups, now=now, **limits)]
 
 
 @pytest.mark.parametrize(
@@ -128,7 +131,7 @@ def codes(*backups: manifest.Manifest, now: float = NOW, **limits: Any) -> list[
     ],
 )
 def test_last_due(schedule: str, grace: float, due: str) -> None:
-    assert freshness.last_due(cron.parse(schedule), NOW, grace) == utc_seconds(due)
+    assert freshness.find_last_due_time(cron.parse_cron_schedule(schedule), NOW, grace) == parse_utc_time(due)
 
 
 @pytest.mark.parametrize(
@@ -144,7 +147,7 @@ def test_last_due(schedule: str, grace: float, due: str) -> None:
     ],
 )
 def test_a_scheduled_snapshot_started_when_it_surely_did(schedule: str, written: str, started: str | None) -> None:
-    assert freshness.scheduled_start(cron.parse(schedule), utc_seconds(written)) == started
+    assert freshness.find_scheduled_start(cron.parse_cron_schedule(schedule), parse_utc_time(written)) == started
 
 
 def test_late() -> None:
@@ -156,7 +159,9 @@ def test_late() -> None:
     assert codes(published("2026-11-22T11:10:00Z", mtime="2027-01-01T00:00:00Z"), **hourly) == []
     assert codes(published("2026-11-22T11:50:00Z", started="2026-11-22T10:00:00Z"), **hourly) == ["LATE"]
     assert codes(published("2026-11-22T11:50:00Z", started="2026-11-22T11:00:05Z", mtime=SAID.at), **hourly) == []
-    text = freshness.problems([published(SAID.at)], now=NOW, schedule=cron.parse("0 * * * *"), grace=60.0)[0].message
+    text = freshness.check_freshness(
+        [published(SAID.at)], now=NOW, schedule=cron.parse_cron_schedule("0 * * * *"), grace=60.0
+    )[0].message
     assert "2026-11-22T11:00:00Z" in text and "2026-11-22T00:00:00Z" in text and "within 60 s" in text
 
 
@@ -166,7 +171,7 @@ def test_stale_skewed_shrunk_and_absent() -> None:
     assert codes(last, max_age=3600.0) == [] and codes(last, max_age=3599.0) == ["STALE"]
     old = published("2026-11-22T11:59:00Z", started="2026-11-14T10:00:00Z")
     assert codes(old, max_age=259200.0) == ["STALE"] and codes(old, max_age=9 * 86400.0) == []
-    (told,) = freshness.problems([old], now=NOW, max_age=259200.0)
+    (told,) = freshness.check_freshness([old], now=NOW, max_age=259200.0)
     assert "taken 2026-11-14T10:00:00Z and stored 2026-11-22T11:59:00Z" in told.message
     assert "8.1 days old; 259200 s are allowed" in told.message
     assert codes(last, now=NOW - 3900) == [] and codes(last, now=NOW - 3901) == ["CLOCK_SKEW"]
@@ -221,12 +226,12 @@ SLICED = {"verdict": "ok", "partial": True, "digest": "d", "turns": 3, "slices":
 def test_slices_add_up_to_a_whole(said: list[dict[str, Any]], whole: bool) -> None:
     told = chain(("shipped", "a", {}), *(("verified", "a", {**SLICED, **one}) for one in said))
     before = "failed" if any("verdict" in one for one in said) else "unverified"
-    assert ledger_state.fold(told).backups["a"]["verdict"] == ("ok" if whole else before)
+    assert ledger_state.fold_events(told).backups["a"]["verdict"] == ("ok" if whole else before)
 
 
 def test_slices_of_what_was_there_before_do_not_count_for_what_was_brought_again() -> None:
     first, second = ("verified", "a", {**SLICED, "slice": 1}), ("verified", "a", {**SLICED, "slice": 3})
     told = chain(("shipped", "a", {}), first, ("shipped", "a", {}), second)
-    assert ledger_state.fold(told).backups["a"]["verdict"] == "unverified"
+    assert ledger_state.fold_events(told).backups["a"]["verdict"] == "unverified"
     other = chain(("shipped", "a", {}), first, ("verified", "b", {**SLICED, "slice": 3}))
-    assert ledger_state.fold(other).backups["a"]["verdict"] == "unverified"
+    assert ledger_state.fold_events(other).backups["a"]["verdict"] == "unverified"

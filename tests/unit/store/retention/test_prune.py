@@ -34,8 +34,11 @@ from many_backups import (
 )
 from store_runs import Killed, Result, gauges, metrics, module, pin, prune, unpublish, verify
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.supervisor import boot_id, start_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.supervisor import (
+    read_boot_id,
+    read_process_start_time,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -71,14 +74,14 @@ def here_ids(filler: Filler) -> list[str]:
 
 
 def events(filler: Filler, kind: str = "pruned") -> dict[str, Any]:
-    chain = ClusterStore.require(str(filler.path.parent)).ledger.trusted()
+    chain = ClusterStore.require(str(filler.path.parent)).ledger.require_intact()
     return {event.subject: event.data for event in chain.events if event.kind == kind}
 
 
 def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     ids = fill(filler, "ok", "failed", "ok", "", "ok", "ok")
     before = files(filler.path)
-    digest = store_of(filler).published(ids[0]).digest
+    digest = store_of(filler).require_manifest(ids[0]).digest
     planned = run(filler, check=True)
     assert files(filler.path) == before
     done = run(filler)
@@ -362,11 +365,13 @@ def test_the_lock_file_of_an_older_release_counts_while_its_run_lives(filler: Fi
     fill(filler, "ok", "ok", "ok")
     process = {
         "host": socket.gethostname(),
-        "boot_id": boot_id(),
+        "boot_id": read_boot_id(),
         "pid": os.getppid(),
-        "started": start_time(os.getppid()),
+        "started": read_process_start_time(os.getppid()),
     }
-    (filler.path / "lock").write_text(json.dumps({"run_id": "ship-7", "expires": utc_text(0), **process, **owner}))
+    (filler.path / "lock").write_text(
+        json.dumps({"run_id": "ship-7", "expires": format_utc_time(0), **process, **owner})
+    )
     assert run(filler, fails=held).get("error_code") == ("LOCKED" if held else None) and len(here(filler)) == 2 + held
 
 
@@ -534,7 +539,7 @@ def test_a_wreck_that_is_none_when_its_turn_comes_stays(filler: Filler, monkeypa
     path = filler.backups / ids[0] / "manifest.json"
     good = path.read_bytes()
     path.write_bytes(b"")
-    real = retention_policy.plan
+    real = retention_policy.plan_retention
 
     def plan(*given: Any, **named: Any) -> Any:
         made = real(*given, **named)
@@ -542,7 +547,7 @@ def test_a_wreck_that_is_none_when_its_turn_comes_stays(filler: Filler, monkeypa
         return made
 
     with monkeypatch.context() as patched:
-        patched.setattr(retention_policy, "plan", plan)
+        patched.setattr(retention_policy, "plan_retention", plan)
         error = refused(filler)
     assert error.error_code == "NOT_FAILED" and error.details["removed"] == ids[1:2]
     assert run(filler).removed == ids[:1]
@@ -719,7 +724,7 @@ def test_a_golden_copy_stays_if_its_release_is_taken_back_or_its_node_set_aside_
 def test_a_pin_ends_a_day_after_its_time(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     ids = fill(filler, "ok", "ok", "ok")
     end = int(time.time()) + 1000
-    pin(filler, ids[0], until=utc_text(end))
+    pin(filler, ids[0], until=format_utc_time(end))
     for late, expected in ((86400, []), (86401, ids[:1])):
         monkeypatch.setattr(time, "time", lambda late=late: end + late)
         assert run(filler).removed == expected
@@ -728,8 +733,8 @@ def test_a_pin_ends_a_day_after_its_time(filler: Filler, monkeypatch: pytest.Mon
 def test_ids_are_never_used_again(filler: Filler) -> None:
     ids = fill(filler, "ok", "ok", "ok", "ok")
     run(filler)
-    assert ids[0] in store_of(filler).seen_ids()
-    assert not ledger_state.fold(store_of(filler).ledger.trusted().events).backups.keys() & set(ids[:2])
+    assert ids[0] in store_of(filler).list_used_ids()
+    assert not ledger_state.fold_events(store_of(filler).ledger.require_intact().events).backups.keys() & set(ids[:2])
 
 
 @pytest.mark.parametrize("harm", [Path.unlink, lambda path: path.write_text("?"), partial(resealed, sealed_for=[])])
@@ -872,18 +877,18 @@ def test_the_last_backup_before_a_key_rotation_stays_for_a_node_that_had_left(fi
     filler.event("set_aside", "dr1", {}, filler.start)
     ids = fill(filler, *["ok"] * 6, sealed=(SEALED,))
     assert run(filler, check=True).removed == ids[:4]
-    done = run(filler, rotated_at=utc_text(filler.start + 2.5 * 3600))
+    done = run(filler, rotated_at=format_utc_time(filler.start + 2.5 * 3600))
     assert done.removed == [ids[0], *ids[2:4]] and reasons(done)[ids[1]] == ["LAST_PAIR"]
 
 
 def test_the_last_backup_before_a_key_rotation_stays_after_the_node_was_prepared_again(filler: Filler) -> None:
     filler.event("set_aside", "dr1", {}, filler.start)
     before = fill(filler, *["ok"] * 3, sealed=(SEALED,))
-    again = dataclasses.replace(SEALED, joined_at=utc_text(filler.start + 3.6 * 3600))
+    again = dataclasses.replace(SEALED, joined_at=format_utc_time(filler.start + 3.6 * 3600))
     as_member = dataclasses.replace(again, member=True)
-    after = fill(filler, "ok", sealed=(as_member,), snapshot_started=utc_text(filler.start + 3.7 * 3600))
+    after = fill(filler, "ok", sealed=(as_member,), snapshot_started=format_utc_time(filler.start + 3.7 * 3600))
     after += fill(filler, *["ok"] * 3, sealed=(again,))
-    done = run(filler, rotated_at=utc_text(filler.start + 3.5 * 3600))
+    done = run(filler, rotated_at=format_utc_time(filler.start + 3.5 * 3600))
     assert done.removed == [*before[:2], after[1]] and reasons(done)[before[2]] == ["LAST_PAIR"]
 
 

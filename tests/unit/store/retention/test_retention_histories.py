@@ -15,20 +15,27 @@ from typing import Callable, NamedTuple
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import worth_keeping
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import as_recorded
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import Entry
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import Pair
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import list_backups_to_keep
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
+    build_site_from_manifests,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import BackupEntry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
+    BackupNodePair,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_policy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import Room
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import Plan, Policy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
+    RetentionPlan,
+    RetentionPolicy,
+)
 
 HISTORIES = int(os.environ.get("HISTORIES", "20000"))
 CHUNKS = 8
 DAY = 86400.0
 SIZE = 10
-PINNED = (Problem("PINNED", "somebody wants it"),)
+PINNED = (DocumentProblem("PINNED", "somebody wants it"),)
 
 
 class Item(NamedTuple):
@@ -39,14 +46,14 @@ class Item(NamedTuple):
     verdict: str
     times: tuple[float, float]
     kind: str
-    holds: tuple[Problem, ...] = ()
+    holds: tuple[DocumentProblem, ...] = ()
     released: bool = False
 
 
 class Store:
     """A disk with space for ``capacity`` copies of equal size. ``time`` is right, the clock is off by ``wrong``."""
 
-    def __init__(self, policy: Policy, capacity: int = 1000) -> None:
+    def __init__(self, policy: RetentionPolicy, capacity: int = 1000) -> None:
         self.policy = policy
         self.capacity = capacity * SIZE
         self.copies: list[Item] = []
@@ -75,18 +82,21 @@ class Store:
             index %= len(self.copies)
             self.copies[index] = self.copies[index]._replace(**facts)  # type: ignore[arg-type]
 
-    def planned(self, copies: list[Item], policy: Policy, now: float) -> Plan:
+    def planned(self, copies: list[Item], policy: RetentionPolicy, now: float) -> RetentionPlan:
         entries = [
-            Entry(one.id, "", None, [], verdict=one.verdict, pairs=[Pair("dr1", one.kind, ())]) for one in copies
+            BackupEntry(one.id, "", None, [], verdict=one.verdict, pairs=[BackupNodePair("dr1", one.kind, ())])
+            for one in copies
         ]
-        needed = {one.name: PINNED for one in worth_keeping(as_recorded(entries))}
+        needed = {one.name: PINNED for one in list_backups_to_keep(build_site_from_manifests(entries))}
         items = []
         for one in copies:
             holds = PINNED if one.kind == "golden" and not (one.released or self.member) else one.holds
             items.append(
-                retention_policy.Item(one.id, one.verdict, Room(SIZE), one.times, holds, needed=needed.get(one.id, ()))
+                retention_policy.RetentionItem(
+                    one.id, one.verdict, DiskSpace(SIZE), one.times, holds, needed=needed.get(one.id, ())
+                )
             )
-        return retention_policy.plan(items, policy, now, Room(self.free))
+        return retention_policy.plan_retention(items, policy, now, DiskSpace(self.free))
 
     def bound(self) -> set[str]:
         """Ids of the copies that no rule may delete, computed independently of the product."""
@@ -108,7 +118,7 @@ class Store:
             pairs[sure] = min(pairs.get(sure, (9, 0, "")), (rank, -item.sequence, item.id))
         return bound | {found for _rank, _sequence, found in pairs.values()}
 
-    def purge(self, need: int = 0) -> Plan:
+    def purge(self, need: int = 0) -> RetentionPlan:
         """Compute a plan, check all guarantees, and delete the copies."""
         made = self.planned(self.copies, self.policy._replace(need=need), self.time + self.wrong)
         going = set(made.going)
@@ -195,9 +205,9 @@ SHORT = (
 DEPTH = 5
 
 
-def policies(random_: random.Random) -> Policy:
+def policies(random_: random.Random) -> RetentionPolicy:
     keep = random_.choice((1, 1, 2, 3))
-    return Policy(
+    return RetentionPolicy(
         keep=keep,
         max_copies=random_.choice((None, keep, keep + 1, keep + 3)),
         max_age=random_.choice((None, 1800.0, 5000.0, DAY, 30 * DAY)),
@@ -251,7 +261,7 @@ def test_all_short_histories(keep: int, max_copies: int | None, start: int) -> N
     Histories that lead to the same state are merged. At the end, each state is purged on a full disk, with and without
     a need for space.
     """
-    store = Store(Policy(keep=keep, max_copies=max_copies, max_age=5000.0, failed_grace=0.0))
+    store = Store(RetentionPolicy(keep=keep, max_copies=max_copies, max_age=5000.0, failed_grace=0.0))
     for _index in range(start):
         store.land()
     newest = [state_of(store)]

@@ -6,41 +6,43 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import Room
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
-    Item,
-    Plan,
-    Policy,
-    plan,
+    RetentionItem,
+    RetentionPlan,
+    RetentionPolicy,
+    plan_retention,
 )
 
 T0 = 1_800_000_000.0
 HOUR = 3600.0
 DAY = 86400.0
 FOREVER = 1e9
-ONE = Policy(keep=1, fresh_within=FOREVER)
+ONE = RetentionPolicy(keep=1, fresh_within=FOREVER)
 
 
-def copies(*verdicts: str, step: float = HOUR, files: int = 0) -> list[Item]:
+def copies(*verdicts: str, step: float = HOUR, files: int = 0) -> list[RetentionItem]:
     """One copy an hour, numbered from 1; a verdict may carry the size: ``ok:7``."""
     made = []
     for number, text in enumerate(verdicts, 1):
         verdict, _colon, size = text.partition(":")
         when = T0 + number * step
-        made.append(Item(f"b{number}", verdict, Room(int(size or 10), files), (when, when)))
+        made.append(RetentionItem(f"b{number}", verdict, DiskSpace(int(size or 10), files), (when, when)))
     return made
 
 
-def decide(items: list[Item], policy: Policy, now: float = T0 + DAY, free: int = 0, free_files: int = 99) -> Plan:
-    return plan(items, policy, now, Room(free, free_files))
+def decide(
+    items: list[RetentionItem], policy: RetentionPolicy, now: float = T0 + DAY, free: int = 0, free_files: int = 99
+) -> RetentionPlan:
+    return plan_retention(items, policy, now, DiskSpace(free, free_files))
 
 
-def went(made: Plan) -> dict[str, list[str]]:
+def went(made: RetentionPlan) -> dict[str, list[str]]:
     return {name: [reason.code for reason in made.reasons[name]] for name in made.going}
 
 
-def stayed(made: Plan) -> dict[str, list[str]]:
+def stayed(made: RetentionPlan) -> dict[str, list[str]]:
     return {name: [reason.code for reason in why] for name, why in made.reasons.items() if name not in made.going}
 
 
@@ -69,7 +71,7 @@ def test_age_rule() -> None:
     assert went_message(made, "b2") == "more than 7200 s older than the newest verified copy"
 
 
-def went_message(made: Plan, name: str) -> str:
+def went_message(made: RetentionPlan, name: str) -> str:
     return made.reasons[name][0].message
 
 
@@ -97,7 +99,7 @@ def test_failed_copies_wait_for_repair_and_then_go() -> None:
 
 @pytest.mark.parametrize("days", [0, 3, 30, 400])
 def test_nothing_grows_older_during_an_outage(days: int) -> None:
-    policy = Policy(keep=1, max_age=3 * HOUR, failed_grace=3 * HOUR)
+    policy = RetentionPolicy(keep=1, max_age=3 * HOUR, failed_grace=3 * HOUR)
     items = copies("failed", "ok", "ok", "ok")
     made = decide(items, policy, now=T0 + 4 * HOUR + days * DAY)
     assert went(made) == {}
@@ -109,7 +111,7 @@ def test_nothing_grows_older_during_an_outage(days: int) -> None:
 
 def test_frozen_is_said_when_a_policy_became_stricter_during_an_outage() -> None:
     items = copies("ok", "ok", "ok", "failed", "ok")
-    policy = Policy(keep=1, max_age=HOUR, failed_grace=0.0, max_copies=3)
+    policy = RetentionPolicy(keep=1, max_age=HOUR, failed_grace=0.0, max_copies=3)
     assert went(decide(items, policy, now=T0 + 5 * HOUR + 259_200)) == {"b1": ["COUNT", "AGE"], "b2": ["AGE"]}
     assert went(decide(items, policy, now=T0 + 5 * HOUR + 259_201)) == {"b1": ["COUNT"]}
 
@@ -117,11 +119,11 @@ def test_frozen_is_said_when_a_policy_became_stricter_during_an_outage() -> None
 # -- clocks ------------------------------------------------------------------------------------------------------------
 
 
-def steady(count: int = 40, step: float = DAY) -> list[Item]:
+def steady(count: int = 40, step: float = DAY) -> list[RetentionItem]:
     return copies(*["ok"] * count, step=step)
 
 
-MONTH = Policy(keep=3, max_age=30 * DAY)
+MONTH = RetentionPolicy(keep=3, max_age=30 * DAY)
 
 
 def test_a_slow_clock_without_a_second_witness_ages_nothing() -> None:
@@ -172,13 +174,17 @@ def test_inodes_are_made_free_as_bytes_are() -> None:
     assert went(made) == {} and made.missing == (1, 0)
     # A copy stays if deleting it would free nothing that is missing.
     bare = copies("ok:0", "ok", "ok", "ok")
-    assert list(went(decide([bare[0]._replace(size=Room(0, 9)), *bare[1:]], ONE._replace(need=10)))) == ["b2"]
+    assert list(went(decide([bare[0]._replace(size=DiskSpace(0, 9)), *bare[1:]], ONE._replace(need=10)))) == ["b2"]
     assert list(
-        went(decide([bare[0], bare[1]._replace(size=Room(10, 1)), *bare[2:]], ONE._replace(need_files=1), free_files=0))
+        went(
+            decide(
+                [bare[0], bare[1]._replace(size=DiskSpace(10, 1)), *bare[2:]], ONE._replace(need_files=1), free_files=0
+            )
+        )
     ) == ["b2"]
     # Small copies are spared if a later one alone frees enough.
     mixed = copies("ok", "ok", "ok", files=1)
-    mixed += [item._replace(id=f"c{item.id[1]}", size=Room(10, 50)) for item in copies("ok", "ok")]
+    mixed += [item._replace(id=f"c{item.id[1]}", size=DiskSpace(10, 50)) for item in copies("ok", "ok")]
     assert list(went(decide(mixed, ONE._replace(need_files=40), free_files=0))) == ["c1"]
     assert list(went(decide(mixed, ONE._replace(need_files=51), free_files=0))) == ["b1", "c1"]
     by_rule = decide(items, policy._replace(max_copies=3, need_files=5), free_files=0)
@@ -197,7 +203,7 @@ def test_next_expiry() -> None:
     now = T0 + 5 * HOUR
     policy = ONE._replace(max_age=DAY)
     assert decide(items, policy, now=now).next_expiry == now + DAY - 2 * HOUR
-    held = [items[0]._replace(holds=(Problem("PINNED", "x"),)), *items[1:]]
+    held = [items[0]._replace(holds=(DocumentProblem("PINNED", "x"),)), *items[1:]]
     assert decide(held, policy, now=now).next_expiry == now + DAY - HOUR
     assert decide(items, ONE, now=now).next_expiry is None
     assert decide(items, policy._replace(fresh_within=0.0), now=now).next_expiry is None

@@ -15,13 +15,13 @@ from hypothesis import strategies as st
 from many_backups import Filler
 from store_runs import module, prune
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import Room
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
-    Item,
-    Plan,
-    Policy,
-    plan,
+    RetentionItem,
+    RetentionPlan,
+    RetentionPolicy,
+    plan_retention,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import backup_size, value_checks
@@ -31,16 +31,18 @@ HOUR, DAY = 3600.0, 86400.0
 T0 = datetime(2025, 12, 29, tzinfo=timezone.utc).timestamp()
 
 
-def backups(*hours: float) -> list[Item]:
+def backups(*hours: float) -> list[RetentionItem]:
     """Return good backups that were taken so many hours after T0, and arrived in this order."""
-    return [Item(f"{n:08}", "ok", Room(10, 1), (T0 + hour * HOUR,) * 2) for n, hour in enumerate(hours)]
+    return [RetentionItem(f"{n:08}", "ok", DiskSpace(10, 1), (T0 + hour * HOUR,) * 2) for n, hour in enumerate(hours)]
 
 
-def decide(items: list[Item], now: float = 1e4, need: int = 0, **history: int) -> Plan:
-    return plan(items, Policy(keep=1, max_copies=1, need=need, keep_history=history), T0 + now * HOUR, Room())
+def decide(items: list[RetentionItem], now: float = 1e4, need: int = 0, **history: int) -> RetentionPlan:
+    return plan_retention(
+        items, RetentionPolicy(keep=1, max_copies=1, need=need, keep_history=history), T0 + now * HOUR, DiskSpace()
+    )
 
 
-def kept(made: Plan) -> list[float]:
+def kept(made: RetentionPlan) -> list[float]:
     """Return the hours of the backups that only the history keeps."""
     return [(one.times[0] - T0) / HOUR for one in made.items if made.reasons[one.id][0].code == "HISTORY"]
 
@@ -110,17 +112,17 @@ def test_the_history_makes_no_room_for_suspect_backups() -> None:
 COUNTS = st.dictionaries(st.sampled_from(["daily", "weekly", "monthly"]), st.integers(0, 6))
 TIMES = st.integers(0, 70 * 4).map(lambda quarter: T0 + quarter * DAY / 4)
 ITEMS = st.builds(
-    Item("", "", Room(), (0, 0))._replace,
+    RetentionItem("", "", DiskSpace(), (0, 0))._replace,
     id=st.integers(0, 99).map("{:08}".format),
     verdict=st.sampled_from(["ok", "ok", "ok", "unverified", "failed"]),
-    size=st.builds(Room, st.integers(0, 20), st.integers(0, 2)),
+    size=st.builds(DiskSpace, st.integers(0, 20), st.integers(0, 2)),
     times=st.tuples(TIMES, TIMES),
-    holds=st.sampled_from([(), (), (), (Problem("PINNED", ""),)]),
+    holds=st.sampled_from([(), (), (), (DocumentProblem("PINNED", ""),)]),
     suspect=st.sampled_from([False, False, False, True]),
     cluster=st.sampled_from("aab"),
 )
 POLICIES = st.builds(
-    Policy(keep=1)._replace,
+    RetentionPolicy(keep=1)._replace,
     keep=st.integers(1, 2),
     max_copies=st.none() | st.integers(2, 5),
     max_age=st.none() | st.sampled_from([DAY, 20 * DAY]),
@@ -132,9 +134,11 @@ POLICIES = st.builds(
 
 @settings(max_examples=200, phases=[Phase.generate])
 @given(st.lists(ITEMS, min_size=4, max_size=14, unique_by=lambda item: item.id), POLICIES, COUNTS, TIMES)
-def test_it_only_ever_keeps_more(items: list[Item], policy: Policy, counts: dict[str, int], now: float) -> None:
-    without = plan(items, policy, now, Room())
-    made = plan(items, policy._replace(keep_history=counts), now, Room())
+def test_it_only_ever_keeps_more(
+    items: list[RetentionItem], policy: RetentionPolicy, counts: dict[str, int], now: float
+) -> None:
+    without = plan_retention(items, policy, now, DiskSpace())
+    made = plan_retention(items, policy._replace(keep_history=counts), now, DiskSpace())
     assert set(made.going) <= set(without.going)
     assert all(
         one.verdict != "failed" and not one.suspect for one in without.going.values() if one.id not in made.going
@@ -147,24 +151,26 @@ def test_it_only_ever_keeps_more(items: list[Item], policy: Policy, counts: dict
 @pytest.mark.parametrize(("schedule", "step"), [("0 */6 * * *", 6), ("0 0 * * *", 24), ("0 0 * * 1", 168)])
 def test_daily_runs_keep_what_one_late_run_would_and_what_check_setup_expects(schedule: str, step: int) -> None:
     counts = {"daily": 10, "weekly": 6, "monthly": 4}
-    policy = Policy(keep=3, max_copies=8, keep_history=counts)
+    policy = RetentionPolicy(keep=3, max_copies=8, keep_history=counts)
     everything = backups(*range(0, 200 * 24, step))
-    stored: list[Item] = []
+    stored: list[RetentionItem] = []
     most = 0
     for item in everything:
-        going = plan([*stored, item], policy, item.times[0], Room()).going
+        going = plan_retention([*stored, item], policy, item.times[0], DiskSpace()).going
         stored = [one for one in [*stored, item] if one.id not in going]
         most = max(most, len(stored))
-    at_once = plan(everything, policy, everything[-1].times[0], Room()).going
+    at_once = plan_retention(everything, policy, everything[-1].times[0], DiskSpace()).going
     assert stored == [one for one in everything if one.id not in at_once]
     known = {"dsm_max_copies": 8, "dsm_keep_history": counts, "schedule": schedule}
-    assert most <= (backup_size.copies(known, datetime.fromtimestamp(T0, timezone.utc)) or 0) <= most + 3
+    assert (
+        most <= (backup_size.count_retained_backups(known, datetime.fromtimestamp(T0, timezone.utc)) or 0) <= most + 3
+    )
 
 
 @pytest.mark.parametrize("counts", [{"dayly": 7}, {"daily": -1}, {"daily": "7d"}, {"weekly": True}, {"monthly": 1.5}])
 def test_wrong_counts_are_refused(counts: dict[str, Any]) -> None:
-    assert [problem.code for problem in Policy(keep=1, keep_history=counts).problems()] == ["BAD_POLICY"]
-    assert [reason.hard for reason in value_checks.wrong("dsm_keep_history", counts)] == [True]
+    assert [problem.code for problem in RetentionPolicy(keep=1, keep_history=counts).problems()] == ["BAD_POLICY"]
+    assert [reason.hard for reason in value_checks.check_variable_value("dsm_keep_history", counts)] == [True]
 
 
 @pytest.fixture
