@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import watch_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import bandwidth, pem, secret_trimming
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import pem, secret_trimming
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import config_addresses
@@ -21,8 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.datab
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_config_rules, reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import member_responses
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import scenarios
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan, source_cleanup, source_clocks
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_cleanup, source_clocks
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _legacy_filters
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import observation_cache, stopwatch
@@ -30,7 +29,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory imp
     discovery,
     host_selection,
     inventory_filters,
-    known_sources,
     standby_nodes,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import command_checks, preflight
@@ -45,6 +43,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import (
     appliance_options,
     backup_size,
+    bandwidth,
     become,
     controller_files,
     duration_settings,
@@ -52,6 +51,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
     host_variables,
     retention_mistakes,
     role_options,
+    scenarios,
     setting_lookup,
     value_checks,
 )
@@ -64,6 +64,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import 
     watcher_config,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance import appliance_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import known_sources, ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import advice, layout_report, rejoin_failures
 
 #: Collection with the modules for AWX. Only playbook ``awx_setup`` needs it, so it is not a dependency.

@@ -15,7 +15,6 @@ from model.answers import described, reaches
 from model.world import Backup, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
     FileEntry,
     Manifest,
@@ -25,6 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
     build_backup_result,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 
 Data = Mapping[str, Any]
 

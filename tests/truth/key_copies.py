@@ -31,9 +31,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.rea
     ReadinessInput,
     StandbyHost,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 
 EXPECTED = {"golden": {True}, "proved": {True}, "impossible": {False}, "presumed": {True, False}}
 RELEASES = [f"5.{minor}.2031" for minor in range(4, 40)]

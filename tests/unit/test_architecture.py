@@ -41,25 +41,9 @@ def test_every_safety_rule_that_is_referred_to_is_on_the_page() -> None:
 
 PLUGINS = ROOT / "plugins"
 PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins."
-#: A folder may import from itself and from those after it.
+#: A folder may import from itself and from those after it on the page.
 FOLDERS = [
-    "plugin_utils",
-    *(
-        f"module_utils.{name}"
-        for name in [
-            "_setup",
-            "_ship",
-            "_readiness",
-            "_report",
-            "_plan",
-            "_lifecycle",
-            "_store",
-            "_sftp",
-            "_cluster",
-            "_api",
-            "_base",
-        ]
-    ),
+    path.replace("/", ".") for path in re.findall(r"^\| `plugins/(\w+_utils/_\w+)(?:/|\.py)` \|", PAGE, re.MULTILINE)
 ]
 #: modules of the standard library without input, output or clock
 HARMLESS = """
@@ -100,6 +84,16 @@ def test_imports_go_one_way() -> None:
     pairs = [(name, other) for name in UTILS for other in imports(name) & UTILS]
     assert len(pairs) > 1000
     assert [f"{name} imports {other}" for name, other in pairs if find_layer(other) < find_layer(name)] == []
+
+
+def test_module_utils_has_only_what_runs_on_hosts() -> None:
+    """That is what modules import, and the watcher, which role ``quorum_watch`` copies to its host."""
+    left = {*(FILES.keys() - UTILS), "module_utils._api.watch"}
+    reached = set()
+    while left:
+        reached |= left
+        left = {other for name in left for other in imports(name) & UTILS} - reached
+    assert reached & UTILS == {name for name in UTILS if name.startswith("module_utils.")}
 
 
 def test_files_that_decide_are_pure() -> None:

@@ -12,7 +12,7 @@ import typing as t
 
 from ...module_utils._api import canary_rules, watch_rules
 from ...module_utils._base import names
-from ...module_utils._base.parsers import bandwidth, durations
+from ...module_utils._base.parsers import durations
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
 from ...module_utils._lifecycle import backup_config_rules
@@ -23,9 +23,8 @@ from ...module_utils._plan.facts.backup_requests import (
     check_backup_request,
     parse_zoned_time,
 )
-from ...module_utils._readiness import scenarios
 from ...module_utils._store.retention import retention_history
-from . import entry_checks
+from . import bandwidth, entry_checks, scenarios
 
 Known = t.Mapping[str, t.Any]
 

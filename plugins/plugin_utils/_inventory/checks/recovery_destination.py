@@ -23,8 +23,8 @@ from ....module_utils._ship.recovery_places import (
     list_recovery_sources,
     read_scp_destination,
 )
-from ....module_utils._ship.ship_plan import read_source_location
 from ..._settings import value_checks
+from ..._shipping.ship_plan import read_source_location
 
 #: The variables that :func:`check_recovery_backup_settings` and :func:`check_recovery_destination` read
 VARIABLES = (BACKUP, AUDIT_BACKUP, SOURCES, "dsm_backup", "dsm_backup_exclude")

@@ -26,9 +26,9 @@ from ....module_utils._plan.site import Node, Site
 from ....module_utils._report.formatting import format_count
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
-from ....module_utils._ship.ship_plan import read_source_location
 from ..._output import summary
 from ..._settings import derived_variables, value_checks
+from ..._shipping.ship_plan import read_source_location
 from .. import connection_variables
 
 Known = t.Mapping[str, t.Any]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import bandwidth
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import bandwidth
 
 CLEAR = {
     "100Mbit/s": 12_500_000,

@@ -12,16 +12,13 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
-from .._base.names import format_known_hosts_name, normalise_names
-from .._base.reasons import Reason, Reasons
-from .._cluster.event_log import EventLog, list_node_aliases
-from .._cluster.log_records import (
-    FoldedLog,
-    JoinRecord,
-)
-from .._store.backups.suspects import IN_DOUBT
-from .buckets import bucket_settings
-from .screening.backup_owners import SourceOwnership, build_foreign_sources_reason
+from ...module_utils._base.names import format_known_hosts_name, normalise_names
+from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._cluster.event_log import EventLog, list_node_aliases
+from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
+from ...module_utils._ship.buckets import bucket_settings
+from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
+from ...module_utils._store.backups.suspects import IN_DOUBT
 
 Result = t.Mapping[str, t.Any]
 #: Notes of a shipment that begin with these codes are repeated in its summary.

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import format_reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 
 ONE = {"path": "backup_7.tar.gz", "size": 7, "mtime": 1700000000}
 TREE = [{"path": "n1/Data.db", "size": 8, "mtime": 1700000001}, {"path": "n2/Data.db", "size": 9, "mtime": 1700000002}]

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..reasons import Reason
+from ...module_utils._base.reasons import Reason
 
 VARIABLE = "dsm_bandwidth_limit"
 #: The rate of a value that cannot be read. Modules refuse it, whereas 0 would lift the limit.

@@ -13,7 +13,7 @@ from ...module_utils._base.names import normalise_name
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.log_records import FoldedLog
 from ...module_utils._ship.screening.backup_owners import FORMER, PRODUCTION, RECOVERY, list_recoveries
-from ...module_utils._ship.ship_plan import read_source_location
+from .ship_plan import read_source_location
 
 Result = t.Mapping[str, t.Any]
 

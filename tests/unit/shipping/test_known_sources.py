@@ -19,8 +19,8 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_backups
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import ship_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.known_sources import merge_sources
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.known_sources import merge_sources
 
 OLD, NEW, NEXT = "a" * 64, "b" * 64, "c" * 64
 RELEASES = {OLD: "5.4.1", NEW: "5.5.1", NEXT: "5.6.1"}

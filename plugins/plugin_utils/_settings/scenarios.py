@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._base.reasons import Reason, Reasons
-from .drill_record import SCENARIOS
+from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._readiness.drill_record import SCENARIOS
 
 
 def parse_scenario(given: t.Any) -> str:
