@@ -89,19 +89,23 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    YOUR_NAME,
+    is_name_placeholder,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
     format_utc_time,
     parse_utc_time,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.suspect_clearing import (
-    clear_suspect_backup,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import BackupEntry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.suspects import is_cleared_with
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
     open_chosen_store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -134,7 +138,7 @@ def annotate_backup(shell: ModuleContext) -> ModuleOutcome:
         raise Refused("who or why is empty.", "BAD_OPTION", "Set who to the name of the person, and why to the reason.")
     store = open_chosen_store(params)
     if params["state"] == "cleared":
-        cleared = clear_suspect_backup(store, params["id"], params["who"], params["why"], not shell.check_mode)
+        cleared = _clear_suspect_backup(store, params["id"], params["who"], params["why"], not shell.check_mode)
         pinned = store.entry(params["id"]).notes.pin is not None
         returns = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
         return ModuleOutcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **returns)
@@ -147,6 +151,26 @@ def annotate_backup(shell: ModuleContext) -> ModuleOutcome:
         cluster_id=store.identity.cluster_id,
         pinned=after.pin is not None,
     )
+
+
+def _clear_suspect_backup(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) -> list[str]:
+    """Clear a backup, and all that are like it. Returns the IDs of those that were suspect."""
+    if is_name_placeholder(who):
+        raise Refused(
+            f"who is {who}, which is no person.", "NAME_IS_PLACEHOLDER", f"Replace {YOUR_NAME} with your name."
+        )
+    store.require_manifest(backup_id)
+    named = store.entry(backup_id)
+    entries = store.entries()
+    if not named.suspect:
+        return []
+    newest = max(entry.id for entry in entries if entry.manifest)
+    store.ledger.append_all("", [("cleared", backup_id, {"by": who, "why": why, "up_to": newest})], write)
+    return [entry.id for entry in entries if entry.suspect and (entry.id == backup_id or _is_like(entry, named))]
+
+
+def _is_like(entry: BackupEntry, named: BackupEntry) -> bool:
+    return bool(named.record.get("suspect")) and is_cleared_with(entry.record, named.record, entry.id < named.id)
 
 
 def main() -> None:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 import typing as t
 from dataclasses import replace
@@ -15,14 +16,18 @@ from .._base.errors import Refused
 from .._base.filesystem import disk
 from .._base.output.playbook_commands import format_prepare_command
 from .._base.parsers import cron
+from .._base.parsers.json_documents import parse_utc_time
 from .._cluster.event_log import EventLog
 from .._store.backups import freshness
 from .._store.ledger import ledger_state
 from .._store.store import ClusterStore, read_store_identities
 from .._store.store_info import read_store_info
-from . import drill_files, recovery_kits
+from . import drill_files
 from .readiness_types import VERDICTS, ReadinessInput, StandbyHost
 from .readiness_verdict import judge_readiness
+
+#: The archive of a recovery kit only counts if it has a checksum file, which is written last.
+_KIT_CHECKSUM_FILE = re.compile(r"recovery-kit-(\d{4}-\d\d-\d\d)-[0-9a-f]+\.tar\.gz\.sha256")
 
 
 def build_readiness_reports(
@@ -64,7 +69,7 @@ def build_readiness_reports(
             },
             backups=read_store_info(root, store.identity.cluster_id, "", require=require)["backups"],
             drills=drill_files.read_drills(store),
-            recovery_kit=recovery_kits.find_newest_kit_time(store),
+            recovery_kit=_find_newest_kit_time(store),
             missing_directories=[path for path in recovery_directories if not os.path.isdir(path)],
             store_path=root,
             unwritable=disk.check_directory_writable(store.root),
@@ -98,3 +103,28 @@ def _build_unqueried_input(log: EventLog, seen: ReadinessInput) -> ReadinessInpu
     nodes = [StandbyHost(name, "dr", silence=silence) for name in prepared if name not in members]
     targets = ReadinessInput(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
     return replace(targets, standby=nodes, silence=silence, inventory=False)
+
+
+def _find_newest_kit_time(store: ClusterStore) -> float | None:
+    """Build time of the newest kit in seconds since the epoch; 0 if no kit is left, None if there never was one."""
+    directory = os.path.join(store.path, "recovery-kits")
+    try:
+        names = set(os.listdir(directory))
+    except FileNotFoundError:
+        return None
+    return max((_read_build_time(directory, name) for name in names if name[: -len(".sha256")] in names), default=0.0)
+
+
+def _read_build_time(directory: str, name: str) -> float:
+    """Return when a kit was built: the time of its file, or the day in its name if it was copied on another day."""
+    day = _parse_build_day(name)
+    written = os.lstat(os.path.join(directory, name)).st_mtime
+    return written if day <= written < day + 86400 else day
+
+
+def _parse_build_day(name: str) -> float:
+    found = _KIT_CHECKSUM_FILE.fullmatch(name)
+    try:
+        return parse_utc_time(f"{found[1]}T00:00:00Z") if found else 0.0
+    except ValueError:
+        return 0.0

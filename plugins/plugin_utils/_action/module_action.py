@@ -20,10 +20,12 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._base.errors import Refused
+from ...module_utils._base.filesystem import text_encoding
+from ...module_utils._base.parsers import pem
 from .._output import summary, transfer_progress
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
-from . import api_ca, controller_probe, observation_reuse
+from . import controller_probe, observation_reuse
 from .module_table import MODULES, ModuleKind
 from .observation_cache import ObservationCache
 from .stopwatch import Stopwatch
@@ -253,7 +255,7 @@ class ModuleAction(ActionBase):
         if arguments.get("ca_path") or self._handling.gets_api_ca:
             given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
             path = controller_files.find_controller_file(given, self._vars.get("ansible_inventory_sources") or ())
-            arguments.update(api_ca.build_ca_options(arguments, self._host, path, self._handling.gets_api_ca))
+            arguments.update(_build_ca_options(arguments, self._host, path, self._handling.gets_api_ca))
         result: Data = self._execute_module(
             module_name=f"kmsops.fortanix_dsm.{self._module}",
             module_args=arguments,
@@ -269,3 +271,26 @@ class ModuleAction(ActionBase):
 def _strip_ansible_keys(result: t.Mapping[str, t.Any]) -> Data:
     """Return what a module reported, without what Ansible adds."""
     return {key: value for key, value in result.items() if key not in _OF_ANSIBLE}
+
+
+def _build_ca_options(arguments: t.Mapping[str, t.Any], host: str, path: str, by_default: bool) -> dict[str, t.Any]:
+    """Return the options that replace ``ca_path`` with the contents of the file, or none if it is not needed.
+
+    :param path: the file on the controller
+    :param by_default: whether the module gets the file even if its task names no CA
+    """
+    named = arguments.get("ca_path")
+    is_named_elsewhere = bool(named) and named == path and host != "localhost"
+    is_default = by_default and not named and not arguments.get("ca_pem")
+    if not is_named_elsewhere and not is_default:
+        return {}
+    try:
+        with open(path, "rb") as handle:
+            data = handle.read()
+    except OSError:
+        return {}
+    try:
+        return {"ca_path": None, "ca_pem": pem.normalise_certificates(data)}
+    except ValueError:
+        # The module reports what is wrong with the file. For an empty one, it needs a line end to notice it.
+        return {"ca_path": None, "ca_pem": text_encoding.decode_text(data) or "\n"}

@@ -12,8 +12,9 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output import awx_launch
-from ...module_utils._base.output.command_lines import AnsibleCommand, split_at_commands
+from ...module_utils._base.output.command_lines import AnsibleCommand, Piece, drop_unsafe_variables, split_at_commands
 from ...module_utils._base.output.line_wrapping import wrap_summary_lines
+from ...module_utils._base.output.pasteable_commands import merge_variables
 from ...module_utils._base.output.playbook_commands import (
     THIS_RUN,
     format_command,
@@ -25,7 +26,9 @@ from ...module_utils._base.output.run_notes import MessagePart, RunNotes
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.reasons import describe_override
 from ...module_utils._base.settings import unreadable_variables
-from .remedy_commands import Line, insert_remedy_commands
+
+Line = t.List[Piece]
+_ADDING_UP = ("dsm_accept", "dsm_also_dead")
 
 BANNER = "SUMMARY " + "*" * 71
 #: Lines of one message that are repeated at most
@@ -146,7 +149,7 @@ class _SummaryBuilder:
         for message in messages:
             new = [text for text in message if text.strip() and text not in self.said]
             self.said.update(new[:LINES])
-            self.lines += insert_remedy_commands([self._shorten(text) for text in new[:LINES]], offers)
+            self.lines += _insert_remedy_commands([self._shorten(text) for text in new[:LINES]], offers)
             if new[LINES:]:
                 self.lines.append([f"{len(new) - LINES} more lines are in the output above."])
 
@@ -328,3 +331,50 @@ def _format_unreachable_hosts(run: RunNotes, failed: t.Collection[str]) -> t.Ite
             yield f"What to do: {describe_access_remedy(why, lost)}"
     if offline:
         yield "What to do: check the network of this controller first, because no host responds."
+
+
+def _insert_remedy_commands(refusal: t.Sequence[str], offers: t.Sequence[Offer]) -> list[Line]:
+    """Return the lines of a refusal, with a command after the words of each offer.
+
+    Alternatives get a command each. What a person has to confirm for different reasons goes into one command.
+    """
+    lines = [split_at_commands(text) for text in refusal]
+    distinct = list(dict.fromkeys(offers))
+    together = _select_combined_offers(distinct)
+    repetitions = [offer for offer in distinct if not offer.variables]
+    alternatives = [offer for offer in distinct if offer.variables and offer not in together]
+    for offer in (*alternatives, *repetitions[-1:]):
+        _insert_command(offer, lines)
+    if together:
+        variables: dict[str, t.Any] = {}
+        for offer in together:
+            variables = merge_variables(variables, dict(offer.variables))
+        lines.append(["With all these options:", AnsibleCommand(THIS_RUN, drop_unsafe_variables(variables))])
+    return lines
+
+
+def _select_combined_offers(offers: t.Sequence[Offer]) -> list[Offer]:
+    """Return the confirmations that go into one command, if there are several."""
+    together: list[Offer] = []
+    for offer in offers:
+        if offer.is_needed and not any(_contradict(offer, other) for other in together):
+            together.append(offer)
+    return together if len(together) > 1 else []
+
+
+def _contradict(one: Offer, other: Offer) -> bool:
+    values = dict(other.variables)
+    return any(name not in _ADDING_UP and values.get(name, value) != value for name, value in one.variables)
+
+
+def _insert_command(offer: Offer, lines: list[Line]) -> None:
+    """Put the command of an offer after its words. If the lines lack them, they get another line."""
+    command = AnsibleCommand(THIS_RUN, drop_unsafe_variables(dict(offer.variables)))
+    for line in lines:
+        for place, piece in enumerate(line):
+            if isinstance(piece, str) and offer.text in piece:
+                before, words, after = piece.partition(offer.text)
+                end = after[:1] if after.startswith((".", ",", ";")) else ""
+                line[place : place + 1] = [before + words + end, command._replace(end=end), after[len(end) :]]
+                return
+    lines.append([offer.text, command])

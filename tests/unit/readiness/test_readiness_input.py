@@ -21,7 +21,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
     drill_files,
     drill_record,
     readiness_input,
-    recovery_kits,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -120,15 +119,15 @@ def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path
 def test_a_recovery_kit_counts_with_its_checksum_and_by_the_day_in_its_name(tmp_path: Path) -> None:
     store = ClusterStore.require(str(tmp_path), cluster_id=filled(tmp_path, "one", True))
     before = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
-    assert recovery_kits.find_newest_kit_time(store) is None
+    assert readiness_input._find_newest_kit_time(store) is None
     directory = Path(store.path) / "recovery-kits"
     directory.mkdir()
-    assert recovery_kits.find_newest_kit_time(store) == 0
+    assert readiness_input._find_newest_kit_time(store) == 0
     for name in ("2026-12-01-aa.tar.gz", "2026-11-01-bb.tar.gz", "2026-13-01-cc.tar.gz", "2026-12-02-dd.tar.gz"):
         (directory / f"recovery-kit-{name}").touch()
         if "dd" not in name:
             (directory / f"recovery-kit-{name}.sha256").touch()
-    assert recovery_kits.find_newest_kit_time(store) == parse_utc_time("2026-12-01T00:00:00Z")
+    assert readiness_input._find_newest_kit_time(store) == parse_utc_time("2026-12-01T00:00:00Z")
     after = readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
     assert after[0]["backups"] == before[0]["backups"]
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 import collections
 import contextlib
 import os
+import pwd
 import re
 import stat
 import typing as t
@@ -20,7 +21,10 @@ from ..._base.errors import DsmError
 from ..._base.filesystem import small_files, text_encoding
 from ..._cluster.config import config_addresses, config_file, config_yaml
 from .. import backup_config_rules
-from . import config_trust
+
+#: The account with which the vendor's articles log in
+_VENDOR_ACCOUNT = "administrator"
+_HOME = re.compile(r"/home/([^/]+)/")
 
 #: Where ``config.yaml`` and the data of a cluster are searched
 CONFIG_ROOTS = ("/etc", "/home", "/root", "/opt/fortanix", "/srv", "/data")
@@ -86,7 +90,7 @@ def find_config_files(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
     """
     paths = (path for top in CONFIG_ROOTS for path in list_paths_below(top, _MOST_SEARCHED))
     others = [path for path in paths if _CONFIG.search(path) and path not in named]
-    trusted = [path for path in others if config_trust.is_trusted_place(path)]
+    trusted = [path for path in others if _is_trusted_place(path)]
     of_users = [path for path in others if path not in trusted and _PLAIN_PATH.fullmatch(path)]
     read = [_read_config_facts(path, is_named=True) for path in dict.fromkeys(named) if path]
     read += [_read_config_facts(path, is_named=False) for path in trusted[:_MOST_LISTED]]
@@ -100,7 +104,7 @@ def _read_config_facts(path: str, is_named: bool) -> dict[str, t.Any]:
         text = config_file.decode_config_text(path, file.data)
     except (OSError, DsmError):
         return {}
-    is_trusted = is_named or config_trust.is_owned_by_administrator(file.status)
+    is_trusted = is_named or _is_owned_by_administrator(file.status)
     return {"path": path, **_parse_config_facts(text)} if is_trusted and file.is_whole else {}
 
 
@@ -160,3 +164,43 @@ def read_file_system_types() -> dict[str, str]:
     mounts = (line.split() for line in read_file_start("/proc/mounts").splitlines())
     hidden = re.compile(r"/(proc|sys|dev|run|snap|var/lib/(kubelet|docker|containerd|containers))(/|$)")
     return {words[1]: words[2] for words in mounts if len(words) > 2 and not hidden.match(words[1])}
+
+
+def _is_trusted_place(path: str) -> bool:
+    """Whether a path is outside the homes of ordinary users, and it and its directories belong to administrators.
+
+    What a ``config.yaml`` says is used as root, and gets into the inventory.
+    """
+    home = _HOME.match(path)
+    if home and home[1] not in _list_administrators():
+        return False
+    try:
+        entry = os.lstat(path)
+        directories = [os.stat(directory) for directory in _list_parent_directories(path)]
+    except OSError:
+        return False
+    return entry.st_uid in _list_administrator_uids() and all(map(_is_owned_by_administrator, directories))
+
+
+def _is_owned_by_administrator(status: os.stat_result) -> bool:
+    """Whether an administrator owns a file or a directory, and not everybody may write it."""
+    return status.st_uid in _list_administrator_uids() and not status.st_mode & stat.S_IWOTH
+
+
+def _list_parent_directories(path: str) -> list[str]:
+    """Return the directories of a path, without the root."""
+    parts = path.split("/")
+    return ["/".join(parts[:depth]) for depth in range(2, len(parts))]
+
+
+def _list_administrators() -> set[str]:
+    """Return the vendor's account, and the one with which this run has logged in."""
+    return {_VENDOR_ACCOUNT, os.environ.get("SUDO_USER") or os.environ.get("USER") or "root"}
+
+
+def _list_administrator_uids() -> set[int]:
+    found = {0, os.geteuid()}
+    for name in _list_administrators():
+        with contextlib.suppress(KeyError):
+            found.add(pwd.getpwnam(name).pw_uid)
+    return found

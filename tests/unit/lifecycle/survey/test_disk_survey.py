@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Unreadable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import small_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_file import ConfigFile
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import config_trust, disk_survey
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import disk_survey
 
 CONFIG = "backup:\n  scp:\n    server_ip: 192.0.2.50\n    path: /backups\n"
 
@@ -24,7 +24,7 @@ def config(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The path of a ``config.yaml`` that the survey finds, in directories of administrators."""
     monkeypatch.setattr(disk_survey, "CONFIG_ROOTS", (str(tmp_path),))
     monkeypatch.setattr(disk_survey, "LOGIN_SCRIPTS", (str(tmp_path),))
-    monkeypatch.setattr(config_trust, "_list_parent_directories", lambda _path: [str(tmp_path)])
+    monkeypatch.setattr(disk_survey, "_list_parent_directories", lambda _path: [str(tmp_path)])
     return tmp_path / "config.yaml"
 
 
@@ -91,5 +91,5 @@ def test_only_homes_of_administrators_count(
     with monkeypatch.context() as patch:
         patch.setattr(os, "stat", lambda _path: status)
         patch.setattr(os, "lstat", lambda _path: status)
-        found = config_trust.is_trusted_place(f"/home/{user}/config.yaml")
+        found = disk_survey._is_trusted_place(f"/home/{user}/config.yaml")
     assert found is is_trusted
