@@ -164,6 +164,7 @@ Other refusals and errors:
   SERVICE_UNREACHABLE: Check the redirection. If the store does not reach DSM as clients do, set `dsm_client_host`.
   SOURCE_CHANGED: Repeat the run.
   SOURCE_HASH: Repeat the run. If it fails again, the delivery is damaged, so take a new backup.
+  SSH_UNREACHABLE: Check the name, the route and the firewall. If the delivery host is lost in a disaster, carry on with `fail_over`.
   STORE_FULL: Run `prune_backups`, or enlarge the file system.
   STORE_NOT_WRITABLE: Check the disk of the store and its mount options.
   TRUNCATED: Check the disk of the delivery host, and take a new backup.
