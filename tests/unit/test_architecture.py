@@ -15,9 +15,13 @@ PAGE, SAFETY = ((ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8") for n
 
 
 def test_every_path_of_the_page_exists() -> None:
-    paths = [path for path in re.findall(r"`([^`\s]+/[^`\s]*)`", PAGE) if not path.startswith("_")]
+    """A path begins in one of the usual folders. A bare name is that of a file anywhere below them."""
+    tops = [ROOT, *ROOT.glob("plugins/*_utils"), ROOT / "roles/carry_out/tasks"]
+    paths = re.findall(r"`([^`\s]+/[^`\s]*)`", PAGE)
     assert len(paths) > 10
-    assert [path for path in paths if not (ROOT / path).exists()] == []
+    assert [path for path in paths if not any((top / path).exists() for top in tops)] == []
+    files = {path.name for top in (*tops[1:], ROOT / "tests/model") for path in top.rglob("*")}
+    assert set(re.findall(r"`(\w+\.(?:py|yml))`", PAGE)) - files == set()
 
 
 def test_no_more_lines_run_as_root_than_the_page_says(capsys) -> None:
