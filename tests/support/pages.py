@@ -9,6 +9,7 @@ from typing import Any
 
 import changelog
 import code_table
+import playbook_table
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance_guesses, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import DerivedDefault, SameAs
@@ -27,6 +28,7 @@ def generated() -> dict[Path, str]:
         ROOT / "docs/variables.md": _after_mark("docs/variables.md", _variable_tables()),
         ROOT / "docs/appliance.md": _after_mark("docs/appliance.md", _guess_tables()),
         code_table.PAGE: code_table.page(),
+        playbook_table.PAGE: playbook_table.write_page(),
         ROOT / "roles/recovery_kit/files/disaster-runbook.md": (ROOT / "docs/disaster-runbook.md").read_text("utf-8"),
         ROOT / "changelogs/changelog.yaml": changelog.as_yaml((ROOT / "CHANGELOG.md").read_text("utf-8")),
     }

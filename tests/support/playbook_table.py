@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the table of playbooks, and makes the text of docs/playbooks.md."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import SUBJECTS
+
+ROOT = Path(__file__).resolve().parents[2]
+TABLE = ROOT / "docs" / "playbooks.yml"
+PAGE = ROOT / "docs" / "playbooks.md"
+
+#: The heading of docs/variables.md under which each variable stands
+HEADING_OF = {variable.name: heading for heading, rows in SUBJECTS.items() for variable in rows}
+
+_HEAD = """\
+<!--
+SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+{licence}: GPL-3.0-or-later
+Written by `make pages` from docs/playbooks.yml.
+-->
+# Playbooks
+
+Run a playbook by its full name. With `--check --diff`, it shows what it would do.
+Check mode may update a test value in DSM, the canary, and changes nothing else.
+
+```console
+ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=oor-dsm1 --check --diff
+```
+"""
+_COMMON = """
+## What playbooks have in common
+
+Besides the changes in its entry, a playbook that changes something may add to the event log of the store, keep records
+in `/var/lib/kmsops` on the nodes, and update the canary.
+One that changes the members of production also updates the quorum watcher.
+[Safety](safety.md) says what is checked before a wipe, and when a copy of the database is kept.
+The *control host* is `dsm_control_host`, by default the controller.
+
+These variables describe the site, and the entries do not repeat them: {variables}.
+"""
+
+
+def read_table() -> dict[str, Any]:
+    """Return the contents of docs/playbooks.yml."""
+    return dict(yaml.safe_load(TABLE.read_text("utf-8")))
+
+
+def expand_headings(names: list[str]) -> set[str]:
+    """Return the variables of a list, in which a heading of docs/variables.md stands for all under it."""
+    under_headings = {variable.name for name in names for variable in SUBJECTS.get(name, ())}
+    return under_headings | set(names) - set(SUBJECTS)
+
+
+def write_page() -> str:
+    """Return the text of docs/playbooks.md."""
+    table = read_table()
+    lines = [_HEAD.format(licence="SPDX-License-Identifier"), "| subject | playbooks |", "|---|---|"]
+    for heading, entries in table["sections"].items():
+        links = ", ".join(f"[`{name}`](#{name})" for name in entries)
+        lines.append(f"| {heading} | {links} |")
+    lines.append(_COMMON.format(variables=_link_variables(table["common_variables"])).rstrip())
+    for heading, entries in table["sections"].items():
+        lines += ["", f"## {heading}"]
+        for name, entry in entries.items():
+            lines += ["", f"### `{name}`", "", *_describe_playbook(entry)]
+    return "\n".join(lines) + "\n"
+
+
+def _describe_playbook(entry: dict[str, Any]) -> list[str]:
+    lines = [entry["does"], ""]
+    if entry["changes"]:
+        lines += ["| where | what it changes |", "|---|---|"]
+        lines += [f"| {hosts} | {change} |" for hosts, change in entry["changes"].items()]
+    else:
+        lines.append("It changes nothing.")
+    if entry["variables"]:
+        lines += ["", f"Variables: {_link_variables(entry['variables'])}."]
+    return lines
+
+
+def _link_variables(names: list[str]) -> str:
+    links = []
+    for name in names:
+        anchor = re.sub(r"[^\w -]", "", HEADING_OF.get(name, name).lower()).replace(" ", "-")
+        link = f"(variables.md#{anchor})"
+        links.append(f"all under [{name}]{link}" if name in SUBJECTS else f"[`{name}`]{link}")
+    return ", ".join(links)
