@@ -217,3 +217,139 @@ releases:
           tag of its base.'
         - A bucket with an ``http://`` endpoint gets a warning.
     release_date: '2026-12-30'
+  0.4.0:
+    changes:
+      breaking_changes:
+        - '**First**, finish every failover, and pause pruning. Set ``dsm_target_data_loss``: a failover may give up that
+          much without a question, and the default is three days.'
+        - '**On the controller**, runs no longer use sudo. Give the inventory, the reports, the kits and the key for evidence
+          to the account that runs the playbooks. If your own command or task needs root there, give its step or task ``become:
+          true``, or put ``sudo`` into the command.'
+        - '**After the upgrade**, run ``ship_backups``, which updates the timers, and ``replicate_backups``, which pins last
+          backups. Then resume pruning, run ``check_setup``, and rehearse. Copies of databases that 0.3.0 has kept no longer
+          expire: review them with ``cluster_status``.'
+        - '**If other people run your second store**, replace the first store''s SSH key and bucket credentials after ``ship_backups``
+          and ``replicate_backups``. Until those have run, the key of the second store can read all files of the first.'
+        - Private Python files have moved. ``quorum_watch`` and ``ship_backups`` bring the copies on hosts up to date at their
+          next run, and the old copies go on working until then.
+      bugfixes:
+        - After a backup fails to decrypt, the last one of the node's own release is tried before the golden one. One that
+          turns out damaged is marked and passed over.
+        - A damaged event log does not block a failover. If nothing can be restored, the summary says so.
+        - A copy of a database that may be the only one stays until you delete it. So do such a staged backup, and the newest
+          backup of a replaced cluster.
+        - The copy of a database takes snapshots once, and always has the latest commit log.
+        - '``ship_backups`` and its timer read every known source, and store each delivery once, under its own cluster. A
+          silent former site is a warning. Two sources with one directory no longer block ``fail_back``.'
+        - '``replicate_backups`` pins last backups in the other store, and fetches them again if they were pruned there.'
+        - A bucket server that refuses ``If-Match`` is read, and a busy metadata service is asked again. Refusals name an
+          endpoint that ends with the bucket, and a missing role in Azure.
+        - An isolated node hears VRRP, so it leaves the virtual address to a production of equal or higher priority. The nodes
+          of a recovery agree on theirs.
+        - The login that confirms the isolation is a new one, whatever ``ControlPath`` is set. Lifting also removes rules
+          that were saved in ``/etc``, and reading them takes no lock of iptables.
+        - 'Task files may use ``include_tasks: file=NAME``, and a removed module is refused with a reason.'
+        - '``declare_production`` ends while the node behind the service name restarts. ``cluster_remove`` reads a member
+          without addresses.'
+        - '``any_errors_fatal`` does not end a run at a lost host.'
+        - Without SGX, ``escrow_parts`` works with secrets alone, and a closed ``dsm_secrets_content`` is named before anything
+          changes.
+        - The recovery kit accepts the comments that ``discover`` writes. ``discover`` repeats an attempt that has timed out,
+          and never takes it for an answer.
+        - '``prepare_dr_node --check`` works with a new store. ``check_setup`` finds the virtual address by the service name,
+          and sees that a new store is read-only.'
+        - A failed preparation and ``cluster_status`` say that the DR node is still a member, and how to finish. Module ``health_info``
+          marks such a node as ``guest``.
+        - '``ship_backups`` leads on to the failover while production is silent. It and ``report_readiness`` name DSM''s backup
+          job if backups are old and none waits.'
+        - A remedy stands before the command that overrides a check or gives a host up. One refusal names all hosts, and the
+          next stage of a move keeps what was accepted.
+        - A member that was installed again gets the command that lets it join. At home, ``report_readiness`` asks for the
+          former ``dsm_backup``, which ``discover`` keeps as a comment.
+        - A refusal says if accepting it wipes a host. A restore on a host of a former production no longer asks in turn to
+          start its other nodes and to switch them off.
+      major_changes:
+        - '``fail_over`` with ``dsm_open_service`` stops at the gate with ``NEWER_BACKUP``, which you can always accept, if:
+          - a newer backup was not tried, is suspect, is only in the other store, or should decrypt on another DR node; -
+          a replaced cluster has made a newer backup, or has made one beside production and has no last backup; - the newer
+          backups are damaged, lost or do not decrypt, and the gap is beyond ``dsm_target_data_loss``; - its backup was chosen
+          by ID, another has come since, and the command does not repeat that ID; - 0.3.0 has restored a chosen backup, and
+          the command does not repeat that choice; - nothing tells how old the data on the node is, as after a restore by
+          hand that no run has begun.'
+        - In the same cases, a repeated ``fail_over`` stops, and so does a ``declare_production`` that would end the isolation
+          of a recovery.
+        - '``fail_over`` without ``dsm_backup_id`` stops with ``BACKUP_WAS_CHOSEN`` if an unfinished failover on another DR
+          node was asked for ``before:``.'
+        - '``fail_over`` stops with ``NEWER_RECOVERY`` if another recovery has the same backup, and nothing shows that it
+          is still isolated.'
+        - '``fail_over`` and ``rehearse`` stop with ``NODE_IN_USE`` if another run or a person wipes the node after its restore.'
+        - A restore into the cluster of an earlier run first copies its database, and stops if it cannot (``NO_SPACE``, ``NOT_KEPT``).
+        - A wipe stops with ``NO_SPACE`` if its copy would leave less than 16 % of the disk free.
+        - The copy to the DR node and a replication follow no symbolic link inside the staging directory or the store. Mount
+          the disk there instead.
+        - '``rehearse`` fails with ``NEWER_BACKUP`` if it falls back to a backup that is more than ``dsm_target_data_loss``
+          older than the newest one.'
+        - '``rehearse`` fails if a server of HAProxy cannot be enabled, a name server cannot store a change, or several zones
+          in Route 53 fit the step.'
+        - '``report_readiness`` fails at the first backup that may be from after an upgrade, until a DR node has that release.'
+        - '``report_readiness`` fails after a failed login to ``dsm_recovery_backup`` (``DELIVERY_FAILED``), and if the TTL
+          of the service name takes the recovery time beyond its target.'
+        - '``ship_backups`` stores a backup from ``dsm_former_sources`` that is newer than all of production''s, and fails
+          with ``SHARED_DIRECTORY`` if no shipment has seen that cluster run. Accepting ``SOURCE_SKIPPED`` does not cover
+          that.'
+        - '``prune_backups`` and ``clean_sources`` stop at an option ``-e`` that Ansible has split at a blank, and at a mistyped
+          name of a variable that keeps backups.'
+        - '``prune_backups`` reads the backups that it relies on, also with ``--check``, and fails with ``CORRUPT`` if one
+          is damaged.'
+        - '``check_setup`` fails where ``configure_backup``, ``test_dr_node`` or ``prepare_dr_node`` would refuse. ``test_dr_node``
+          fails if a read times out twice. These runs do more, or do it in another order:'
+        - '``rehearse`` and ``check_setup`` log in to ``dsm_recovery_backup`` once, write a test file and remove it.'
+        - With ``nsupdate``, ``rehearse`` changes the TTL of the service name by one second and puts it back, so the serial
+          number of the zone grows.
+        - '``haproxy`` enables the new servers before it disables the old ones, so that no backend is left empty.'
+        - '``verify_backups`` passes over a damaged backup of which the store has an intact copy.'
+        - '``rate_limit`` holds for buckets from the first byte, and counts the event log and the bundles of a replication.'
+        - '``ship_backups``, ``report_readiness``, ``discover``, a verification that fails, and a run that fails in a step
+          look at the whole site, and print its next step. Runs print other things:'
+        - Messages, reports and guides say redirect, approved by, stored, decrypts and "can be overridden". Long times are
+          in days.
+        - The copy of the backup is a step of its own in what a run prints, and a long transfer shows its bytes and the time
+          left.
+        - A run that waits for the network team does not say "failed". Its exit code stays. A recovery whose keys nobody has
+          checked has the result ``failed`` in its record.
+        - With a stdout callback that does not build on ``default``, such as ``ansible.posix.json``, messages and the summary
+          go to standard error.
+      minor_changes:
+        - '``make practice`` opens a shell on a simulated site, in which the commands of the manual run as printed. It has
+          seven exercises, and also runs a single command, to test your own playbooks in CI. ``make demo`` plays one of the
+          exercises.'
+        - The stdout callback ``kmsops.fortanix_dsm.steps`` shows the plan, each step with its time, and the summary. Recovery
+          kits use it, and ``discover`` sets it up if no ``ansible.cfg`` is in use.
+        - Every variable and option that takes seconds also takes ``30d``, ``2h`` or ``90m``. Such options of roles have the
+          type ``raw`` for that. Unclear forms such as ``1M`` are refused. ``prune_backups`` and ``clean_sources`` also refuse
+          an age such as ``6m``, which may mean months.
+        - '``dsm_keep_history`` keeps daily, weekly and monthly backups after they have expired. ``list_backups`` says why
+          each stays, and ``check_setup`` counts them in the size of the store.'
+        - '``dsm_bandwidth_limit``, such as ``100Mbit/s``, limits shipping and replication, also from buckets and in timers.
+          The copy to the DR node is never limited.'
+        - The page of readiness lists what a failover needs, and when each last worked or that no run can try it. Module ``report_readiness``
+          returns that as ``report.needs``.
+        - '``cluster_status`` and the report of a recovery name who began and who approved a failover, and when.'
+        - '``discover`` tries pipelining, and writes it with the Python of each host. ``check_setup`` names hosts that lack
+          them. A failover also needs fewer module calls.'
+        - '``haproxy`` takes a list of backends, names others that have the nodes, and warns of reloads and old processes.
+          ``route53`` has the setting ``hosted_zone_id``.'
+        - '``test_dr_node`` and ``rehearse`` warn if ``dsm_isolation_allow`` has production or its delivery host.'
+        - Module ``restore`` has the option ``keep_copy`` and the result ``kept``. Module ``drill`` has the step ``compare``.
+        - A reference of all playbooks says what each does, what it changes, and which variables it takes.
+        - A guide to a copy that root cannot delete, with rclone and S3 object lock.
+        - '``make rehearsal`` runs its playbooks from an account without sudo, and serves clients before the cluster grows.
+          Saved sites of the lab have to be made again.'
+      release_summary: A failover asks before it gives clients old data, a copy that may be the only one is never deleted,
+        and the controller needs no sudo. The first command of a summary is the next step, and anybody can practise the disaster
+        on a simulated site.
+      security_fixes:
+        - The key of a second store reads only the store, once ``ship_backups`` and ``replicate_backups`` have run. The store's
+          temporary key on the DR node uses only the staging directory.
+        - '``SECURITY.md`` lists each login, and the guide confines the account ``dsmbackup``.'
+    release_date: '2026-12-31'
