@@ -36,7 +36,7 @@
     - name: Find the next step of the site
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
-        tasks_from: outlook.yml
+        tasks_from: find_next_step.yml
         rolespec_validate: false
       when: __dsm_store | length > 0 and inventory_hostname == ansible_play_hosts | first
       vars:

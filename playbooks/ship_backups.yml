@@ -37,7 +37,7 @@
     - name: Find the next step of the site
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
-        tasks_from: outlook.yml
+        tasks_from: find_next_step.yml
         rolespec_validate: false
       vars:
         __carry_out_looks: []
@@ -73,5 +73,5 @@
           when: backup_ship_backups is not defined or __dsm_outlook.next_step | length > 0
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
-            tasks_from: outlook.yml
+            tasks_from: find_next_step.yml
             rolespec_validate: false

@@ -24,6 +24,6 @@
         - name: Find the next step of the site
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
-            tasks_from: outlook.yml
+            tasks_from: find_next_step.yml
             rolespec_validate: false
           when: backup_verify_verdicts is not defined

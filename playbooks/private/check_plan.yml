@@ -12,7 +12,7 @@
 - name: Try what the steps need, and plan again
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
-    tasks_from: try.yml
+    tasks_from: run_probes.yml
     rolespec_validate: false
   when: carry_out_plan.tries | length > 0 and inventory_hostname | kmsops.fortanix_dsm._reported_cluster | length == 0
 

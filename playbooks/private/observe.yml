@@ -38,26 +38,10 @@
       ansible.builtin.meta: end_host
       when: inventory_hostname not in __dsm_asking
 
-    - name: Read the settings
-      ansible.builtin.import_role:
-        name: kmsops.fortanix_dsm.carry_out
-        tasks_from: settings.yml
-        rolespec_validate: false
-
     - name: Ask the API endpoints, while the store reads its own files
       ansible.builtin.import_role:
         name: kmsops.fortanix_dsm.carry_out
-        tasks_from: ask_api.yml
+        tasks_from: ask_api_and_store.yml
         rolespec_validate: false
-      when: inventory_hostname == __dsm_api_host
-      vars:
-        __carry_out_ask: {reuse: 60}
-
-    - name: Read the store
-      ansible.builtin.import_role:
-        name: kmsops.fortanix_dsm.carry_out
-        tasks_from: ask_store.yml
-        rolespec_validate: false
-      when: inventory_hostname == __dsm_store
       vars:
         __carry_out_ask: {reuse: 60}

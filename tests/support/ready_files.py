@@ -115,8 +115,8 @@ def _play(task: dict[str, Any]) -> dict[str, Any]:
 
 
 def _redirection() -> dict[str, Any]:
-    task = _task("redirect_by_tasks.yml", "Run the task file")
-    task["ansible.builtin.import_tasks"] = str(ROLE / "tasks" / task["ansible.builtin.import_tasks"])
+    task = _task("redirect/redirect_by_tasks.yml", "Run the task file")
+    task["ansible.builtin.import_tasks"] = str(ROLE / "tasks" / "redirect" / task["ansible.builtin.import_tasks"])
     task["vars"]["__carry_out_site_step"] = "{{ __carry_out_steps_of_service[0] }}"
     return task
 

@@ -37,7 +37,7 @@ from .task_results import (
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
 #: The file that copies a backup, and the variable of the loop in which it includes the rest of its round
-COPY_FILE, LATER_FILE = "copy_first", "__carry_out_later_part"
+COPY_FILE, LATER_FILE = "copy_backup", "__carry_out_later_part"
 #: On a terminal, the first line takes its place.
 _PLACEHOLDER = "Asking the hosts ..."
 #: So many characters show that a message repeats another one. It may leave out the remedy at the end.

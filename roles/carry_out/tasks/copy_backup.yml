@@ -3,7 +3,7 @@
 ---
 # Copies the backup that the plan restores to its host, then carries out the first step of that plan.
 - name: Record the phase
-  ansible.builtin.import_tasks: record_phase.yml
+  ansible.builtin.import_tasks: record/record_phase.yml
   vars:
     __carry_out_phase: copy
   when: not __carry_out_begins_with_copy

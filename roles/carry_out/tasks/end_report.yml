@@ -3,7 +3,7 @@
 ---
 # Needs carry_out_problem, which may be empty.
 - name: Record the result
-  ansible.builtin.import_tasks: report.yml
+  ansible.builtin.import_tasks: record/begin_or_end_report.yml
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
@@ -12,7 +12,7 @@
 
 # Clients do not wait for a page: a run that lets them in writes it afterwards.
 - name: Write the page of the drill or recovery
-  ansible.builtin.include_tasks: page.yml
+  ansible.builtin.include_tasks: record/write_report_page.yml
   when:
     - carry_out_reported.drill.ended | default('', true) | length > 0
     - carry_out_goal.goal != 'open'

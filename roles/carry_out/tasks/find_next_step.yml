@@ -6,4 +6,4 @@
   ansible.builtin.import_tasks: settings.yml
 
 - name: Find the next step of the site
-  ansible.builtin.import_tasks: advise.yml
+  ansible.builtin.import_tasks: observe/outlook.yml

@@ -2,6 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Observes, plans, and carries out the first step of the plan, until nothing is missing. The goal status only observes and plans.
+#
+#   observe/   asks the nodes, the API and the store
+#   probe/     tries what a later step needs
+#   steps/     one file for each kind of step
+#   isolate/   the ways to isolate a node
+#   redirect/  the ways to redirect clients
+#   record/    the event log, reports, and notes on hosts
+#
+# An include names its file from this folder, and an import from the folder of its own file: Ansible finds them there
+# without a search through all parents. Files for tasks_from lie in this folder, because ansible-core 2.16.3 drops
+# the folder from that option.
+
 # Read once, and here, because a delegated task sees the connection variables of its delegate.
 - name: Read the role options
   ansible.builtin.set_fact:
@@ -36,19 +48,19 @@
 # Results of nodes from the last minute count, unless a cluster was changed since.
 - name: Ask all hosts that this may be about, and plan the steps to the goal
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
-  loop: [ask_hosts, ask_api, ask_store, plan]
+  loop: [observe/ask_hosts, observe/ask_api, observe/ask_store, plan]
   loop_control:
     loop_var: __carry_out_part
   vars:
     __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: 60}
 
 - name: Try what later steps need, and plan again
-  ansible.builtin.include_tasks: try.yml
+  ansible.builtin.include_tasks: run_probes.yml
   when: carry_out_plan.tries | length > 0
 
 # A rehearsal that may not begin is recorded with all reasons.
 - name: Begin the record of the rehearsal
-  ansible.builtin.include_tasks: report.yml
+  ansible.builtin.include_tasks: record/begin_or_end_report.yml
   when:
     - __carry_out_cleans_up
     - not (carry_out_goal.ended | default(false))
@@ -116,24 +128,24 @@
 
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
-      ansible.builtin.include_tasks: next.yml
+      ansible.builtin.include_tasks: next_round.yml
       when: carry_out_plan.steps | length > 0
   rescue:
     - name: Record the failure
       # A rehearsal ends when the host is clean again.
       ansible.builtin.include_tasks:
-        file: "{{ __carry_out_cleans_up | ternary('record_phase', 'end_report') }}.yml"
+        file: "{{ __carry_out_cleans_up | ternary('record/record_phase', 'end_report') }}.yml"
       when: __carry_out_report | length > 0
       vars:
         carry_out_problem: "{{ __carry_out_failure }}"
 
     - name: Record the time of a run that has failed after the check of the keys
-      ansible.builtin.include_tasks: record_time.yml
+      ansible.builtin.include_tasks: record/record_run_time.yml
       when: carry_out_goal.goal == 'open'
 
     # A rehearsal cleans up first.
     - name: Find out what the failure has left
-      ansible.builtin.include_tasks: advise.yml
+      ansible.builtin.include_tasks: observe/outlook.yml
       when: not __carry_out_cleans_up or carry_out_goal.ended | default(false)
       vars:
         __carry_out_has_changed: true
@@ -143,7 +155,7 @@
         msg: "{{ __carry_out_failure }}"
   always:
     - name: Write the page of a recovery that has no record of served clients
-      ansible.builtin.include_tasks: page.yml
+      ansible.builtin.include_tasks: record/write_report_page.yml
       when:
         - carry_out_goal.goal == 'open'
         - (carry_out_reported.drill | default({})).ended | default('', true) | length > 0

@@ -11,5 +11,5 @@
     __carry_out_after: "{{ carry_out_plan.round.after }}"
 
 - name: Try what the new plan needs
-  ansible.builtin.include_tasks: try.yml
+  ansible.builtin.include_tasks: run_probes.yml
   when: carry_out_plan.tries | length > 0

@@ -27,7 +27,7 @@
          else 'The delivery to dsm_recovery_backup is untried, because its task has failed. check_setup finds mistakes in that variable.' }}
 
 - name: Write the page again
-  ansible.builtin.include_tasks: page.yml
+  ansible.builtin.include_tasks: record/write_report_page.yml
   vars:
     __carry_out_document: "{{ __carry_out_delivery.drill }}"
   when: __carry_out_delivery.drill | default({}) | length > 0

@@ -25,7 +25,7 @@
         __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._task_file_problems(__carry_out_inventories) }}"
 
     - name: Say which steps no rehearsal can try
-      ansible.builtin.include_tasks: redirect_findings.yml
+      ansible.builtin.include_tasks: redirect/redirect_findings.yml
       vars:
         __carry_out_found_now: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._untried_steps(__carry_out_inventories) }}"
 
@@ -66,7 +66,7 @@
   register: carry_out_reported
 
 - name: Write the page again
-  ansible.builtin.import_tasks: page.yml
+  ansible.builtin.import_tasks: record/write_report_page.yml
   vars:
     __carry_out_document: "{{ carry_out_reported.drill }}"
 

@@ -83,8 +83,8 @@ __carry_out_not_recorded: >-
   {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
   on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
 # The call that begins the report then begins that phase, too.
-__carry_out_begins_with_copy: "{{ ['report', 'copy_first'] is subset(carry_out_plan.round.files) }}"
-# What record_phase.yml writes, unless it records a failure
+__carry_out_begins_with_copy: "{{ ['record/begin_or_end_report', 'copy_backup'] is subset(carry_out_plan.round.files) }}"
+# What record/record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
 # The cluster that a plan takes waiting deliveries for, if two share their directory
 __carry_out_delivering: >-

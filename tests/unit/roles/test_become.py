@@ -23,6 +23,7 @@ MANAGED = (
     *("store", "member", "watcher", "source", "outsider", "_node", "step.host", "firewall.host", "inventory_hostname"),
     *("__backup_ship_host", "__discover_other", "__discover_tried", "__recovery_kit_host"),
 )
+READY_FILES = ("/haproxy.yml", "/nsupdate.yml", "/route53.yml")
 
 
 def flatten(entries: list[Task], outer: Task) -> Iterator[Task]:
@@ -50,7 +51,7 @@ def read_files() -> dict[str, list[Task]]:
 def list_tasks(folder: str = "") -> Iterator[tuple[str, Task]]:
     for path, entries in read_files().items():
         # The ready task files get this from their include.
-        outer = {"vars": {"ansible_become": None}} if "/redirect/" in path else {}
+        outer = {"vars": {"ansible_become": None}} if path.endswith(READY_FILES) else {}
         if path.startswith(folder):
             yield from ((f"{path}: {task['name']}", task) for task in flatten(entries, outer))
 

@@ -46,7 +46,7 @@ def wrong_reads(value: Any, delegated: bool) -> list[str]:
     return found + inner
 
 
-FILES = sorted((ROOT / "playbooks").rglob("*.yml")) + sorted((ROOT / "roles").glob("*/*/*.yml"))
+FILES = sorted((ROOT / "playbooks").rglob("*.yml")) + sorted((ROOT / "roles").glob("*/*/**/*.yml"))
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,7 @@ from ..steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
 from .node_lists import list_firewalls_to_renew
 from .run_facts import ObservedRun
 
-#: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
+#: The tasks of each are in ``roles/carry_out/tasks/probe/try_NAME.yml``.
 ProbeName = t.Literal["firewall", "join", "copies", "canary", "secrets", "service"]
 
 

@@ -31,7 +31,7 @@ class TaskFiles(t.TypedDict):
 class TaskRound(TaskFiles):
     """The result ``round`` of module ``plan``."""
 
-    #: what ``copy_first.yml`` goes on with
+    #: what ``copy_backup.yml`` goes on with
     then: TaskFiles
     #: the option ``after`` for the plan that ends the round
     after: Data
@@ -75,11 +75,11 @@ def plan_next_round(
     run: ObservedRun, planned: Plan, chores: PendingChores, after: AfterOptions, last: StepPosition
 ) -> TaskRound:
     """Return what comes next: tries, else a refusal, else the first step, else the chores that are left."""
-    if tries := [f"try_{name}" for name in next_observation.list_due_probes(run, planned)]:
+    if tries := [f"probe/try_{name}" for name in next_observation.list_due_probes(run, planned)]:
         return TaskRound(title="Try what later steps need", files=[*tries, "plan"], then=_NOTHING, after=after.tries)
     first = _list_chore_files(chores) if run.goal.done else _list_record_files(run, planned)
     if chores.clients_have_come:
-        first = ["served", *first]
+        first = ["record/record_clients_served", *first]
     if planned.refusals:
         return TaskRound(title="Stop before the next step", files=[*first, "refuse"], then=_NOTHING, after={})
     if planned.steps:
@@ -93,7 +93,7 @@ def _plan_step_round(
     """Return the first step. If the backup has to be copied before it, the two share the round and its one plan."""
     step = planned.steps[0]
     is_last_phase = step.kind is RESTORE and all(later.kind is not CHECK_KEYS for later in planned.steps)
-    ending = ["end_unchecked"] if is_last_phase and run.goal.is_failover else []
+    ending = ["record/end_without_key_check"] if is_last_phase and run.goal.is_failover else []
     files = [
         f"steps/{step.kind.name}",
         *ending,
@@ -111,7 +111,7 @@ def _plan_step_round(
     second = position.following(len(planned.steps))
     return TaskRound(
         title=position.title(copy.summary),
-        files=[*first, "copy_first"],
+        files=[*first, "copy_backup"],
         then=TaskFiles(title=second.title(step.summary(run.site)), files=files),
         after={**after.step, "position": list(second), "copied": _read_backup_id(run, copy)},
     )
@@ -143,7 +143,7 @@ def recovery_serves_clients(run: ObservedRun, planned: Plan) -> bool:
 
 
 def _list_chore_files(chores: PendingChores) -> list[str]:
-    is_due = {"watcher": chores.watcher_is_behind, "news": chores.has_news}
+    is_due = {"record/update_watcher": chores.watcher_is_behind, "show_plan_changes": chores.has_news}
     return [file for file, due in is_due.items() if due]
 
 
@@ -152,12 +152,12 @@ def _list_record_files(run: ObservedRun, planned: Plan) -> list[str]:
     kinds = {step.kind for step in planned.steps}
     cleans_up = run.goal.kind == "rehearse" and not run.goal.keep_cluster
     is_due = {
-        "report": bool(kinds & {RESTORE, CHECK_KEYS}) and not cleans_up,
-        "request": RESTORE in kinds and bool(run.host()["requested"]),
+        "record/begin_or_end_report": bool(kinds & {RESTORE, CHECK_KEYS}) and not cleans_up,
+        "record/note_requested_backup": RESTORE in kinds and bool(run.host()["requested"]),
     }
     return [file for file, due in is_due.items() if due]
 
 
 def _list_observation_files(ask: next_observation.NextObservation) -> list[str]:
     is_asked = {"ask_hosts": bool(ask["hosts"]), "ask_api": ask["api"], "ask_store": ask["store"]}
-    return [file for file, asked in is_asked.items() if asked]
+    return [f"observe/{file}" for file, asked in is_asked.items() if asked]

@@ -36,7 +36,7 @@ class StepNodes(t.TypedDict):
 
 
 class FirewallArguments(t.TypedDict):
-    """What ``firewall.yml`` needs."""
+    """What ``isolate_by_firewall.yml`` needs."""
 
     host: str
     address: str

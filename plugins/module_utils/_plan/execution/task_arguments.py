@@ -281,7 +281,7 @@ def _choose_catalogue_entry(run: ObservedRun, host: str, backup: Backup) -> Data
 
 
 def _read_staged_note(run: ObservedRun, host: str) -> Data:
-    """Return what ``copy_first.yml`` has noted on a host, or nothing."""
+    """Return what ``copy_backup.yml`` has noted on a host, or nothing."""
     return dict(run.report(host).get("staged") or {})
 
 

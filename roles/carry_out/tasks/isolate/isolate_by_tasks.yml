@@ -5,7 +5,7 @@
 - name: Change the isolation with the tasks of the site
   block:
     - name: Run the task file
-      ansible.builtin.import_tasks: site_tasks.yml
+      ansible.builtin.import_tasks: ../run_site_task_file.yml
       vars:
         __carry_out_site_step: {tasks: "{{ __carry_out_isolation_file }}"}
         dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks, {'state': __carry_out_isolation_state}) }}"  # noqa: var-naming

@@ -4,7 +4,7 @@
 # Gives the summary the state of the site and its next step. Nothing here fails a run.
 - name: Look at the site once more
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
-  loop: "{{ __carry_out_looks | default(['ask_hosts', 'ask_api', 'ask_store']) }}"
+  loop: "{{ __carry_out_looks | default(['observe/ask_hosts', 'observe/ask_api', 'observe/ask_store']) }}"
   loop_control:
     loop_var: __carry_out_part
   vars:

@@ -3,7 +3,7 @@
 ---
 # Another controller may have isolated these hosts, or a node may have been added to the inventory since.
 - name: Let this run and the other nodes through the isolation
-  ansible.builtin.include_tasks: firewall.yml
+  ansible.builtin.include_tasks: isolate/isolate_by_firewall.yml
   loop: "{{ carry_out_plan.around.firewalls }}"
   loop_control:
     loop_var: __carry_out_firewall

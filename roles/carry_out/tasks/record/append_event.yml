@@ -9,7 +9,7 @@
     fingerprint: "{{ carry_out_plan.log.fingerprint | default(omit) }}"
     state: appended
     brief: true
-    # For ask_store.yml, which follows a restore
+    # For observe/ask_store.yml, which follows a restore
     catalogue: "{{ __carry_out_event.kind == 'restored' }}"
     kind: "{{ __carry_out_event.kind }}"
     subject: "{{ __carry_out_event.subject | default(__carry_out_step.node) }}"

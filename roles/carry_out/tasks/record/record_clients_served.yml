@@ -33,6 +33,6 @@
       when: awx_workflow_job_id is defined
 
     - name: Write the page of the recovery
-      ansible.builtin.import_tasks: page.yml
+      ansible.builtin.import_tasks: write_report_page.yml
       vars:
         __carry_out_document: "{{ __carry_out_served.drill }}"

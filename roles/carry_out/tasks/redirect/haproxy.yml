@@ -74,7 +74,7 @@
       register: __carry_out_disabled
 
     - name: Say what the switch of HAProxy leaves open
-      ansible.builtin.include_tasks: ../redirect_findings.yml
+      ansible.builtin.include_tasks: redirect_findings.yml
       vars:
         __carry_out_found_now: "{{ __carry_out_switch.findings }}"
 

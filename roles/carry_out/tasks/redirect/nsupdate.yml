@@ -80,7 +80,7 @@
           when: __carry_out_dns_trial.rc | default(1) != 0
 
         - name: Say what the trial of dynamic DNS leaves open
-          ansible.builtin.include_tasks: ../redirect_findings.yml
+          ansible.builtin.include_tasks: redirect_findings.yml
           vars:
             __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._nsupdate_findings(dsm_step) }}"
 

@@ -5,7 +5,7 @@
 - name: Redirect clients
   block:
     - name: Run the task file
-      ansible.builtin.import_tasks: site_tasks.yml
+      ansible.builtin.import_tasks: ../run_site_task_file.yml
       vars:
         dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) }}"  # noqa: var-naming
   rescue:

@@ -55,7 +55,7 @@
         __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._route53_problem(dsm_step, __carry_out_zones) }}"
 
     - name: Say what Route 53 leaves open
-      ansible.builtin.include_tasks: ../redirect_findings.yml
+      ansible.builtin.include_tasks: redirect_findings.yml
       vars:
         __carry_out_found_now: >-
           {{ __carry_out_found.results | kmsops.fortanix_dsm._route53_findings(dsm_step, __carry_out_zones, __carry_out_steps_of_service) }}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the evidence that the old production is stopped
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
 
@@ -17,7 +17,7 @@
   when: not __carry_out_step.declares
 
 - name: Record who accepted the cluster
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.accepted }}"
 
@@ -28,5 +28,5 @@
   delegate_to: "{{ __carry_out_step.host }}"
 
 - name: Add the approval to the record of a recovery that clients use already
-  ansible.builtin.include_tasks: ../served.yml
+  ansible.builtin.include_tasks: record/record_clients_served.yml
   when: carry_out_plan.progress.served

@@ -4,7 +4,7 @@
 - name: Add the node with the task files that redirect clients
   block:
     - name: Run each task file
-      ansible.builtin.include_tasks: ../site_tasks.yml
+      ansible.builtin.include_tasks: run_site_task_file.yml
       loop: "{{ range(__carry_out_automatic_steps | length) | list }}"
       loop_control:
         loop_var: __carry_out_number

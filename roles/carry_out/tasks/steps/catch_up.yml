@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record what the store has missed
-  ansible.builtin.include_tasks: ../record.yml
+  ansible.builtin.include_tasks: record/append_event.yml
   loop: "{{ __carry_out_step.events }}"
   loop_control:
     loop_var: __carry_out_event

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record_phase.yml
+  ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: start
 
@@ -17,7 +17,7 @@
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
 
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record_phase.yml
+  ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: prove
 
@@ -40,10 +40,10 @@
   when: carry_out_proof.sequence is defined
   block:
     - name: Note the proof on the node
-      ansible.builtin.import_tasks: ../note.yml
+      ansible.builtin.import_tasks: ../record/note_restore.yml
 
     - name: Record the result of the canary check
-      ansible.builtin.import_tasks: ../record.yml
+      ansible.builtin.import_tasks: ../record/append_event.yml
       vars:
         __carry_out_event:
           kind: proved
@@ -53,7 +53,7 @@
   when: __carry_out_step.too_old | length > 0
   block:
     - name: Record the phase
-      ansible.builtin.import_tasks: ../record_phase.yml
+      ansible.builtin.import_tasks: ../record/record_phase.yml
       vars:
         __carry_out_phase: compare
 

@@ -19,4 +19,4 @@
   delay: 5
 
 - name: Read the value as clients do
-  ansible.builtin.import_tasks: ../read_service.yml
+  ansible.builtin.import_tasks: ../redirect/read_canary_as_client.yml

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record_phase.yml
+  ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: create
 
@@ -25,7 +25,7 @@
   register: carry_out_created
 
 - name: Record the new cluster
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event:
       kind: trial_created

@@ -22,19 +22,19 @@
 
 # Each way that the inventory sets
 - name: Isolate the host with the command of the site
-  ansible.builtin.include_tasks: ../isolation_command.yml
+  ansible.builtin.include_tasks: isolate/isolate_by_command.yml
   vars:
     __carry_out_isolating: {variable: dsm_isolate_argv, task: Isolate the host from clients and from production}
   when: "'dsm_isolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | length > 0"
 
 - name: Isolate the host with the tasks of the site
-  ansible.builtin.include_tasks: ../isolation_tasks.yml
+  ansible.builtin.include_tasks: isolate/isolate_by_tasks.yml
   vars:
     __carry_out_isolation_state: present
   when: __carry_out_isolation_file | length > 0
 
 - name: Isolate the host with its own firewall
-  ansible.builtin.include_tasks: ../firewall.yml
+  ansible.builtin.include_tasks: isolate/isolate_by_firewall.yml
   vars:
     __carry_out_firewall: "{{ __carry_out_step.firewall }}"
     # A recovery does not wait until these names are resolved.

@@ -28,7 +28,7 @@
   when: __carry_out_step.name == 'join'
 
 - name: Record the new member
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event:
       # A node that joins only to be prepared as a DR node leaves again.

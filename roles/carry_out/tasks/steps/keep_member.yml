@@ -8,6 +8,6 @@
   delegate_to: "{{ __carry_out_step.member }}"
 
 - name: Record the member
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: {kind: expanded}

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Lift the isolation with the command of the site
-  ansible.builtin.include_tasks: ../isolation_command.yml
+  ansible.builtin.include_tasks: isolate/isolate_by_command.yml
   vars:
     __carry_out_isolating: {variable: dsm_unisolate_argv, task: Lift the isolation of the host}
   # If no way is set, a person has done that.
   when: "'dsm_unisolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | length > 0"
 
 - name: Lift the isolation with the tasks of the site
-  ansible.builtin.include_tasks: ../isolation_tasks.yml
+  ansible.builtin.include_tasks: isolate/isolate_by_tasks.yml
   vars:
     __carry_out_isolation_state: absent
   when: __carry_out_isolation_file | length > 0

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record production and its members
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event:
       kind: observed_members

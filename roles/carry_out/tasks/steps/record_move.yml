@@ -2,6 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the state of the move
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.moving }}"

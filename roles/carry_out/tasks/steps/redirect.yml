@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the evidence that the old production is stopped
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
 
@@ -13,7 +13,7 @@
 
 # The loop has the kinds of the steps, because Ansible would show a step with its secrets.
 - name: Redirect clients
-  ansible.builtin.include_tasks: "../redirect_by_{{ __carry_out_kind }}.yml"
+  ansible.builtin.include_tasks: "redirect/redirect_by_{{ __carry_out_kind }}.yml"
   loop: "{{ __carry_out_steps_of_service | map('kmsops.fortanix_dsm._kind_of_step') | list }}"
   loop_control:
     loop_var: __carry_out_kind
@@ -44,7 +44,7 @@
 - name: Check that the service name points to the cluster
   block:
     - name: Read the canary as clients do
-      ansible.builtin.import_tasks: ../read_service.yml
+      ansible.builtin.import_tasks: ../redirect/read_canary_as_client.yml
   rescue:
     - name: Fail because people have not redirected clients yet
       kmsops.fortanix_dsm.refuse:
@@ -113,5 +113,5 @@
       asked-to-redirect: null
 
 - name: Record that clients have followed the move
-  ansible.builtin.include_tasks: record_move.yml
+  ansible.builtin.include_tasks: steps/record_move.yml
   when: __carry_out_step.moving | length > 0

@@ -20,7 +20,7 @@
 
 # Recorded immediately. If production is lost before the node is wiped, this entry allows the node to be used anyway.
 - name: Record the removal
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event:
       kind: removed

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record_phase.yml
+  ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: clean up
 
 - name: Record that a recovery is given up
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.before }}"
 
@@ -32,7 +32,7 @@
   delay: 10
 
 - name: Record that the host is empty
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.after }}"
 

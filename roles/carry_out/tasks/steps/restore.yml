@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record_phase.yml
+  ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: restore
 
 - name: Note on the node whether a person chose the backup
-  ansible.builtin.import_tasks: ../note.yml
+  ansible.builtin.import_tasks: ../record/note_restore.yml
 
 - name: Restore the backup (at most 2 h for each command)
   kmsops.fortanix_dsm.restore:
@@ -42,7 +42,7 @@
 
 # Recorded immediately. From now on this cluster may hold the only copy of the data, even if the canary check fails.
 - name: Record the restored backup
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event:
       kind: restored

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record_phase.yml
+  ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: verify
 
