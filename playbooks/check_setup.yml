@@ -32,7 +32,7 @@
         __dsm_plan_is_not_followed: true
       block:
         - name: Run their preflight checks
-          ansible.builtin.include_tasks: private/check_next_playbooks.yml
+          ansible.builtin.include_tasks: private/tasks/check_next_playbooks.yml
 
         - name: Save that these checks have ended
           ansible.builtin.set_fact:

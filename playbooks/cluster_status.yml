@@ -21,36 +21,8 @@
   vars_files: [vars/hosts.yml]
   run_once: true
   tasks:
-    - name: Plan what clients need to use production
-      kmsops.fortanix_dsm.plan:
-        goal: status
-      failed_when: false
-      vars:
-        __dsm_just_observed: true
-      register: __dsm_planned
-
-    - name: Compare that with the event log and the inventory
-      ansible.builtin.set_fact:
-        __dsm_advice: >-
-          {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._advice(
-               __dsm_planned.state | default({}), __dsm_dr_nodes, __dsm_spare_nodes) }}
-      # An inventory may have the controller as 127.0.0.1.
-      delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
-      delegate_facts: true
-
-    - name: Show who serves clients
-      kmsops.fortanix_dsm.show:
-        standing: "{{ __dsm_planned.standing | default([]) }}"
-
-    - name: Show which hosts are production
-      kmsops.fortanix_dsm.show:
-        warning: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
-      when: hostvars.localhost.__dsm_advice.told | length > 0
-
-    - name: Show the copies of wiped databases
-      kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_planned.state.kept }}"
-      when: __dsm_planned.state.kept | default([]) | length > 0
+    - name: Show which cluster is production, and who serves clients
+      ansible.builtin.import_tasks: private/tasks/show_production.yml
 
 # With localhost, the run goes on to the status even if all other hosts fail here.
 - name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
@@ -61,27 +33,8 @@
   vars_files: [vars/hosts.yml]
   ignore_unreachable: true
   tasks:
-    - name: Show the state of the node
-      when: inventory_hostname in __dsm_standby
-      block:
-        - name: Plan what each playbook would do with the node
-          kmsops.fortanix_dsm.plan:
-            goal: status
-            host: "{{ inventory_hostname }}"
-            backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
-            accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
-          vars:
-            __dsm_just_observed: true
-          register: node_state_planned
-
-        - name: Show what the node is used for
-          kmsops.fortanix_dsm.show:
-            msg: "{{ node_state_planned.state.lines | first }}"
-
-        - name: Show details of what each playbook would do with a DR node
-          kmsops.fortanix_dsm.show:
-            details: "{{ ['On ' ~ inventory_hostname ~ ':'] + node_state_planned.state.lines[1:] }}"
-          when: __dsm_dr_nodes_group in group_names
+    - name: Show the state of each DR node and spare node
+      ansible.builtin.import_tasks: private/tasks/show_standby_node.yml
 
     - name: Show whether production could be recovered now
       when: __dsm_store_group in group_names

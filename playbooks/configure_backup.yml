@@ -20,21 +20,8 @@
         name: kmsops.fortanix_dsm.backup_config
         tasks_from: look.yml
 
-    - name: Fail if the files cannot be changed
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ __dsm_config_problems }}"
-      when: __dsm_config_problems | length > 0
-      run_once: true
-      vars:
-        __dsm_config_problems: >-
-          {{ ansible_play_hosts_all | map('extract', hostvars, 'backup_config_look')
-             | kmsops.fortanix_dsm.dsm_config_problems(ansible_play_hosts_all, 'dsm_config_path' | kmsops.fortanix_dsm._setting) }}
-
-    - name: Select the node whose file is applied
-      ansible.builtin.set_fact:
-        __dsm_config_first: >-
-          {{ ansible_play_hosts_all | map('extract', hostvars, 'backup_config_look')
-             | kmsops.fortanix_dsm.dsm_config_first(ansible_play_hosts_all) }}
+    - name: Compare the files, and select the node whose file is applied
+      ansible.builtin.import_tasks: private/tasks/compare_config_files.yml
 
 - name: Configure the backups of production
   hosts: "{{ __dsm_nodes_group }}"
@@ -58,13 +45,4 @@
         - backup_config_look.config is defined
 
     - name: Show what comes next
-      kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_is_first_day | ternary(__dsm_on_the_first_day, __dsm_later) }}"
-      vars:
-        __dsm_is_first_day: "{{ hostvars.localhost.__dsm_production.generation | default(0) | kmsops.fortanix_dsm._from_host == 0 }}"
-        __dsm_on_the_first_day: >-
-          Next: test the DR node, unless it is prepared: ansible-playbook -i inventory kmsops.fortanix_dsm.test_dr_node -e dsm_confirm=HOST
-        __dsm_later: >-
-          Next: see what is left until production is protected: ansible-playbook -i inventory kmsops.fortanix_dsm.report_readiness
-      run_once: true
-      when: not ansible_check_mode
+      ansible.builtin.import_tasks: private/tasks/show_step_after_backup_config.yml

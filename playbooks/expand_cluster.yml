@@ -48,11 +48,4 @@
   vars_files: [vars/hosts.yml]
   tasks:
     - name: Fail if the cluster is too small because nodes could not join
-      ansible.builtin.fail:
-        msg: "{{ __dsm_shortfall | join('\n') }}"
-      when: __dsm_shortfall | length > 0
-      run_once: true
-      vars:
-        __dsm_shortfall: >-
-          {{ ansible_play_hosts_all | kmsops.fortanix_dsm.dsm_expansion_shortfall(
-               hostvars, expand_cluster_target | default(3) | int) }}
+      ansible.builtin.import_tasks: private/tasks/check_cluster_size.yml

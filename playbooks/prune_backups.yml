@@ -16,11 +16,7 @@
   vars_files: [vars/hosts.yml]
   tasks:
     - name: Stop if a slip in the settings would delete too much
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ __dsm_slips }}"
-      vars:
-        __dsm_slips: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._retention_slips }}"
-      when: __dsm_slips | length > 0
+      ansible.builtin.import_tasks: private/tasks/check_retention_settings.yml
 
     - name: Apply the retention policy to the stored backups
       ansible.builtin.include_role:

@@ -15,23 +15,8 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    # Denied and expired approvals look the same in a workflow, but not in the API. Skipped without the credential.
     - name: Ask AWX what became of each step
-      ansible.builtin.uri:
-        url: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST') }}{{ __dsm_awx_api }}v2/workflow_jobs/{{ awx_workflow_job_id }}/workflow_nodes/?page_size=100"
-        headers: {Authorization: "Bearer {{ lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') }}"}
-        http_agent: kmsops.fortanix_dsm
-        validate_certs: "{{ lookup('ansible.builtin.env', 'CONTROLLER_VERIFY_SSL') | default('true', true) | bool }}"
-      when:
-        - awx_workflow_job_id is defined
-        - lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') | length > 0
-      check_mode: false
-      failed_when: false
-      no_log: true
-      vars:
-        # The modules of AWX read it, too: Automation Platform has the API of AWX below /api/controller/.
-        __dsm_awx_api: "{{ lookup('ansible.builtin.env', 'CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX') | default('/api/', true) }}"
-      register: __dsm_answer
+      ansible.builtin.import_tasks: private/tasks/read_awx_workflow.yml
 
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:

@@ -23,29 +23,8 @@
   vars:
     __dsm_former: "{{ __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._former_cluster }}"
   tasks:
-    # If its nodes are destroyed, these are its last backups.
     - name: Ship what the former production has delivered
-      when: __dsm_former | length > 0
-      block:
-        - name: Pull, store and verify its waiting backups
-          ansible.builtin.include_role:
-            name: kmsops.fortanix_dsm.backup_ship
-          vars:
-            backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default(__dsm_deliveries, true) }}"
-            backup_ship_cluster_id: "{{ __dsm_event_log.cluster_id }}"
-            backup_ship_now: false
-            __backup_ship_silent_cluster: "{{ __dsm_former }}"
-
-        - name: Show the result of that shipment
-          kmsops.fortanix_dsm.show:
-            answer: "The store now has these backups of the former production, too: {{ __dsm_new_backups | join(', ') }}."
-          vars:
-            __dsm_new_backups: "{{ backup_ship_backups | rejectattr('already') | selectattr('published') | map(attribute='id') | list }}"
-          when: __dsm_new_backups | length > 0
-      rescue:
-        - name: Show why its waiting backups were not shipped
-          kmsops.fortanix_dsm.show:
-            msg: "Backups of the former production may still wait at its delivery host: {{ ansible_failed_result.msg | default('') }}"
+      ansible.builtin.import_tasks: private/tasks/ship_former_backups.yml
 
     - name: Take, ship and pin a last backup
       ansible.builtin.include_role:

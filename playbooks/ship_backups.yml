@@ -25,35 +25,13 @@
         backup_store_sources: "{{ __dsm_known_sources | kmsops.fortanix_dsm._sources_in_use(__dsm_event_log.folded | default({})) }}"
         __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
-    - name: Plan the steps until the store has all backups
-      kmsops.fortanix_dsm.plan:
-        goal: ship
-        store: "{{ inventory_hostname }}"
-        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
-      vars:
-        __dsm_just_observed: true
-      register: __dsm_planned
-
-    - name: Find the next step of the site
-      ansible.builtin.include_role:
-        name: kmsops.fortanix_dsm.carry_out
-        tasks_from: find_next_step.yml
-        rolespec_validate: false
-      vars:
-        __carry_out_looks: []
+    - name: Plan the shipment, and find the next step of the site
+      ansible.builtin.import_tasks: private/tasks/plan_shipment.yml
 
     - name: Ship new backups
       block:
-        - name: Stop if a check has failed
-          kmsops.fortanix_dsm.refuse:
-            reasons: "{{ __dsm_planned.refusals }}"
-            accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
-          when: __dsm_planned.refusals | length > 0
-
-        - name: Show the steps
-          kmsops.fortanix_dsm.show:
-            plan: "{{ __dsm_planned.lines }}"
-          when: ansible_check_mode and __dsm_planned.steps | length > 0
+        - name: Stop if the plan is refused, and show it in check mode
+          ansible.builtin.import_tasks: private/tasks/check_shipment_plan.yml
 
         - name: Pull, store and verify new backups
           ansible.builtin.include_role:

@@ -35,56 +35,8 @@
             name: kmsops.fortanix_dsm.carry_out
             rolespec_validate: false
       rescue:
-        - name: Save why the test failed
-          ansible.builtin.set_fact:
-            __dsm_test_problem: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
+        - name: Save why the test failed, and wipe the node
+          ansible.builtin.import_tasks: private/tasks/clean_up_failed_test.yml
 
-        - name: Clean up after the failure
-          when: carry_out_plan.done | default([]) | length > 0 or carry_out_created is defined
-          block:
-            - name: Wipe the node and lift its isolation
-              ansible.builtin.include_role:
-                name: kmsops.fortanix_dsm.carry_out
-                rolespec_validate: false
-          rescue:
-            - name: Save that the node stays isolated
-              ansible.builtin.set_fact:
-                __dsm_test_problem: >-
-                  {{ __dsm_test_problem }}
-                  ISOLATION_STAYS: {{ inventory_hostname }} stays isolated, because it could not be wiped:
-                  {{ ansible_failed_result.msg | default(ansible_failed_task.name) }} When that is repaired, run test_dr_node again, which
-                  cleans up first.
-
-    - name: Fail if the test failed
-      ansible.builtin.fail:
-        msg: "{{ ([__dsm_test_problem] + carry_out_blocked | default([])) | join('\n') }}"
-      when: __dsm_test_problem is defined
-
-    - name: Report
-      when: not ansible_check_mode
-      vars:
-        __dsm_findings: "{{ carry_out_blocked | default([]) + __dsm_appliance_report.summary }}"
-      block:
-        - name: Compare the answers with the guesses
-          ansible.builtin.set_fact:
-            __dsm_appliance_report: >-
-              {{ carry_out_inspected | kmsops.fortanix_dsm._appliance_tested(
-                   inventory_hostname, hostvars[inventory_hostname], carry_out_created.seconds) }}
-
-        - name: Write the answers to a file
-          ansible.builtin.import_tasks: private/write_answers.yml
-
-        - name: Fail if a guess does not hold
-          ansible.builtin.fail:
-            msg: "{{ ([__dsm_verdict] + __dsm_findings + __dsm_appliance_report.to_paste + __dsm_answers_told) | join('\n') }}"
-          when: not __dsm_appliance_report.holds
-          vars:
-            __dsm_verdict: >-
-              APPLIANCE_DIFFERS: {{ inventory_hostname }} was reset, and production was not touched. What to do: correct what differs, then
-              run this again.
-
-        - name: Show the result
-          kmsops.fortanix_dsm.show:
-            answer: >-
-              {{ ['Passed on ' ~ inventory_hostname ~ ': create and reset work, and the node is empty again.']
-                 + __dsm_findings + __dsm_answers_told }}
+    - name: Report the failure, or compare the answers with the guesses
+      ansible.builtin.import_tasks: private/tasks/report_node_test.yml

@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 
 import pytest
+from playbook_files import read_with_imports
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, FOR_USERS
 
@@ -58,8 +59,8 @@ def test_the_page_lists_each_with_the_mark_that_ansible_doc_shows(
 def test_each_role_is_used_by_the_playbooks_that_the_page_names() -> None:
     for role, _purpose, playbooks in rows("Roles"):
         for playbook in names(playbooks):
-            text = (ROOT / "playbooks" / f"{playbook}.yml").read_text(encoding="utf-8")
-            assert f"kmsops.fortanix_dsm.{names(role)[0]}\n" in text, (role, playbook)
+            text = repr(read_with_imports(ROOT / "playbooks" / f"{playbook}.yml"))
+            assert f"'name': 'kmsops.fortanix_dsm.{names(role)[0]}'" in text, (role, playbook)
 
 
 def test_the_deprecated_filters_are_those_that_nothing_calls() -> None:

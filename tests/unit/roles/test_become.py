@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-import yaml
+from playbook_files import read_with_imports
 from playbook_site import ROOT
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.become import uses_become
@@ -45,7 +45,7 @@ def flatten(entries: list[Task], outer: Task) -> Iterator[Task]:
 def read_files() -> dict[str, list[Task]]:
     patterns = ("playbooks/**/*.yml", "roles/*/tasks/**/*.yml", "roles/*/handlers/*.yml", "awx/project/*.yml")
     paths = [path for pattern in patterns for path in ROOT.glob(pattern) if path.parent.name != "vars"]
-    return {str(path.relative_to(ROOT)): yaml.load(path.read_text("utf-8"), yaml.CSafeLoader) for path in paths}
+    return {str(path.relative_to(ROOT)): read_with_imports(path) for path in paths}
 
 
 def list_tasks(folder: str = "") -> Iterator[tuple[str, Task]]:

@@ -8,12 +8,12 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-import yaml
 from module_docs import COLLECTION, ROOT, action_groups, documents
+from playbook_files import read_with_imports
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_table import MODULES, ModuleKind
 
-FILES = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/private/*.yml")]
+FILES = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/private/**/*.yml")]
 INNER = ("tasks", "pre_tasks", "post_tasks", "block", "rescue", "always")
 
 
@@ -26,7 +26,7 @@ def flattened(entries: list[dict[str, Any]], ignores_unreachable: bool = False) 
             yield from flattened(task.get(key) or [], task["ignore_unreachable"])
 
 
-TASKS = [task for path in FILES for task in flattened(yaml.safe_load(path.read_text("utf-8")))]
+TASKS = [task for path in FILES for task in flattened(read_with_imports(path))]
 
 
 def tasks_of(module: str) -> list[dict[str, Any]]:

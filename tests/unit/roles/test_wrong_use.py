@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 import yaml
 from local_playbook import ANSIBLE_PLAYBOOK
+from playbook_files import read_with_imports
 
 ROOT = Path(__file__).resolve().parents[3]
 FIRST = "check_inventory.yml"
@@ -63,13 +64,13 @@ def groups_of(plays: list[Any]) -> set[str]:
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.stem)
 def test_wrong_use_groups_that_a_playbook_runs_on_are_looked_at_first(path: Path) -> None:
-    first, *others = yaml.safe_load(path.read_text(encoding="utf-8"))
+    first, *others = plays = read_with_imports(path)
     assert first["ansible.builtin.import_playbook"] == FIRST
     others = [play for play in others if "hosts" in play]
     run_on = groups_of([{"hosts": play["hosts"]} for play in others])
     needed = groups_of([first["vars"]["dsm_needed_groups"]])
     optional = {"spare_nodes", *OPTIONAL.get(path.stem, ())}
-    assert "dsm_if_outdated" in first["vars"] or "__dsm_production" not in path.read_text(encoding="utf-8")
+    assert "dsm_if_outdated" in first["vars"] or "__dsm_production" not in json.dumps(plays)
     assert run_on - optional <= needed and needed <= groups_of(others)
     # --limit must not exclude the hosts of the last play.
     assert groups_of([first["vars"]]) >= groups_of([others[-1]["hosts"]]) - optional

@@ -1,0 +1,20 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# The name contains the time, because a new AWX installation numbers its jobs from 1 again.
+- name: Name the run by the AWX job and the person who started it
+  ansible.builtin.set_fact:
+    dsm_run_id: >-
+      {{ ['awx', awx_job_id | default(tower_job_id | default('')),
+          awx_user_name | default(tower_user_name | default(awx_schedule_name | default('schedule'))),
+          now(utc=true, fmt='%Y%m%dT%H%M%SZ')] | join('-') | regex_replace('[^A-Za-z0-9@._-]+', '_') }}
+  when:
+    - awx_job_id is defined or tower_job_id is defined
+    - "'dsm_run_id' | kmsops.fortanix_dsm._setting | string | length == 0"
+  run_once: true
+  tags: always
+
+- name: Prepare the check of SSH host keys in AWX
+  ansible.builtin.include_tasks: host_keys_of_job.yml
+  when: awx_job_id is defined or tower_job_id is defined
+  run_once: true

@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Fail if the inventory is incomplete or has production nodes among the DR nodes
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __dsm_inventory_problems }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  when: __dsm_inventory_problems | length > 0
+  run_once: true
+  register: __dsm_inventory_checked
+  vars:
+    __dsm_inventory_problems: >-
+      {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(
+           'dsm_needed_groups' | kmsops.fortanix_dsm._setting,
+           host=__dsm_named_dr_host,
+           in_play=ansible_play_hosts_all,
+           limit=ansible_limit | default(''),
+           runs_on='dsm_runs_on' | kmsops.fortanix_dsm._setting,
+           matched=query('ansible.builtin.inventory_hostnames',
+                         'dsm_runs_on' | kmsops.fortanix_dsm._setting | default(['localhost', 'all'], true) | join(',')),
+           production=__dsm_nodes_group,
+           hostvars=hostvars,
+           variables='dsm_needed_variables' | kmsops.fortanix_dsm._setting,
+           set_aside=[__dsm_dr_nodes_group, __dsm_spare_nodes_group]) }}
+
+- name: Fail if the selected tags leave nothing to do
+  ansible.builtin.fail:
+    msg: >-
+      TAGS_LEAVE_NOTHING: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done. What to do: omit
+      --tags and --skip-tags (in AWX the job tags).
+  when: __dsm_inventory_checked is not defined
+  run_once: true
+  tags: always

@@ -1,0 +1,18 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Fail if it is not clear which hosts the move is about
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __dsm_checks | selectattr('refuse') | list }}"
+  when: __dsm_checks | selectattr('refuse') | list | length > 0
+  run_once: true
+  vars:
+    __dsm_checks:
+      - refuse: "{{ __dsm_destination.unknown | length > 0 or __dsm_destination.hosts | length == 0 }}"
+        code: HOST_UNKNOWN
+        message: "the inventory has no host {{ __dsm_destination.unknown | join(', ') | default('to move to', true) }}"
+        remedy: name hosts or groups, as in -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
+      - refuse: "{{ ansible_limit | default('', true) | length > 0 }}"
+        code: HOST_NOT_IN_LIMIT
+        message: a move changes the hosts of both sites, also those that --limit excludes
+        remedy: omit --limit

@@ -1,0 +1,95 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Sets the fact __dsm_production of localhost. The play defines __dsm_compared.
+- name: Read the event log of the store
+  kmsops.fortanix_dsm.ledger:
+    store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
+    cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
+    events: false
+    brief: true
+    catalogue: "{{ __dsm_needs_backups | default(false) }}"
+  delegate_to: "{{ __dsm_store | default('localhost', true) }}"
+  when: __dsm_store | length > 0
+  run_once: true
+  failed_when: false
+  ignore_unreachable: true
+  # Required with run_once. Otherwise an unreachable host ends the play.
+  ignore_errors: true
+  vars:
+    __dsm_skip_if_silent: true
+    ansible_ssh_timeout: 10
+  register: __dsm_event_log
+
+# A replaced production that has power again is a second cluster, and clients may still know its addresses.
+- name: Check whether another cluster runs beside production
+  kmsops.fortanix_dsm.health_info:
+    endpoints: "{{ __dsm_compared.clusters | map('combine', {'host': 'dsm_service_name' | kmsops.fortanix_dsm._setting}) | list }}"
+    ca_path: >-
+      {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
+         | default(omit, true) }}
+    timeout: 3
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_api_host) }}"
+  delegate_to: "{{ __dsm_api_host }}"
+  become: "{{ __dsm_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  when:
+    - dsm_if_outdated == 'report'
+    - __dsm_compared.clusters | length > 0
+  run_once: true
+  failed_when: false
+  ignore_unreachable: true
+  vars:
+    ansible_become: null
+    __dsm_skip_if_silent: true
+  ignore_errors: true
+  register: __dsm_health
+
+- name: Read which cluster the hosts outside of production hold
+  kmsops.fortanix_dsm.cluster_info:
+    timeout: 10
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__dsm_outsider) }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_outsider) }}"
+  delegate_to: "{{ __dsm_outsider }}"
+  loop: "{{ __dsm_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
+  loop_control:
+    loop_var: __dsm_endpoint
+    label: "{{ __dsm_endpoint.name }}"
+  run_once: true
+  failed_when: false
+  ignore_unreachable: true
+  ignore_errors: true
+  vars:
+    __dsm_skip_if_silent: true
+    ansible_ssh_timeout: 5
+    __dsm_outsider: "{{ (__dsm_endpoint.name in groups.all) | ternary(__dsm_endpoint.name, __dsm_endpoint.address) }}"
+  register: __dsm_identities
+
+- name: Compare the event log with the inventory
+  ansible.builtin.set_fact:
+    __dsm_production: "{{ __dsm_compared }}"
+  run_once: true
+  # An inventory may have the controller as 127.0.0.1.
+  delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
+  delegate_facts: true
+
+- name: Fail if the inventory has a production that was replaced
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm._from_host }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  when: hostvars.localhost.__dsm_production.reasons | length > 0
+  run_once: true
+
+- name: Show which hosts are production
+  kmsops.fortanix_dsm.show:
+    warning: "{{ __dsm_is_urgent | ternary(__dsm_told, []) }}"
+    msg: "{{ __dsm_is_urgent | ternary([], __dsm_told) }}"
+  vars:
+    __dsm_told: "{{ hostvars.localhost.__dsm_production.told | kmsops.fortanix_dsm._from_host }}"
+    __dsm_is_urgent: "{{ hostvars.localhost.__dsm_production.urgent | kmsops.fortanix_dsm._from_host | length > 0 }}"
+  when:
+    - hostvars.localhost.__dsm_production.told | length > 0
+    - not (__dsm_tells_production | default(false))
+  run_once: true

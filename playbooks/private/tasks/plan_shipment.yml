@@ -1,0 +1,19 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Plan the steps until the store has all backups
+  kmsops.fortanix_dsm.plan:
+    goal: ship
+    store: "{{ inventory_hostname }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+  vars:
+    __dsm_just_observed: true
+  register: __dsm_planned
+
+- name: Find the next step of the site
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.carry_out
+    tasks_from: find_next_step.yml
+    rolespec_validate: false
+  vars:
+    __carry_out_looks: []

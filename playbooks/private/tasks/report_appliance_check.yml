@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Report
+  run_once: true
+  block:
+    - name: Compare the answers with the guesses
+      ansible.builtin.set_fact:
+        __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._appliance_read(ansible_play_hosts_all) }}"
+
+    - name: Fail if no appliance has answered
+      ansible.builtin.fail:
+        msg: >-
+          NO_APPLIANCE: no host that has sdkms-cluster was read. {{ __dsm_appliance_report.unread | join('; ') }}
+          What to do: name a member of the cluster and the DR node, and add --become.
+      when: not __dsm_appliance_report.has_nodes
+
+    - name: Write the answers to a file
+      ansible.builtin.import_tasks: write_answers.yml
+
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        answer: "{{ __dsm_appliance_report.summary }}"
+
+    - name: Show the settings
+      kmsops.fortanix_dsm.show:
+        msg: "{{ __dsm_appliance_report.to_paste + __dsm_answers_told }}"

@@ -1,0 +1,12 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Sign the events and the report of this run, also if it failed
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.evidence
+  vars:
+    evidence_store: "{{ __dsm_store }}"
+    evidence_checksums: "{{ (carry_out_page | default({})).checksums | default({}) }}"
+  when:
+    - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
+    - not ansible_check_mode
