@@ -1,6 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The steps, in order, with their files in this folder. This role runs them itself. Playbook ship_backups first asks the
+# planner (plugins/module_utils/_plan/goals/) what speaks against them. Its plan lacks those in brackets.
+#
+#   step            does                                     module            file
+#   record_members  label the nodes of production            generation_label  main.yml
+#   (back_up)       start a backup, with backup_ship_now     backup_run        now.yml
+#   (hash)          compute checksums on the delivery hosts  source_hash       hash.yml
+#   ship            pull new backups into the store          backup_ship       main.yml
+#   verify          verify every byte of them                backup_verify     main.yml, then role backup_verify
+
 - name: Fail if the limit on bandwidth is not clear
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_ship_limit_problems }}"

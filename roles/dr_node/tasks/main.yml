@@ -1,6 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
+# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
+#
+#   step            does                                     module          file
+#   record_members  record production in the store           ledger          steps/record_members.yml
+#   join_as_guest   join the node to production              cluster_join    steps/join_as_guest.yml, then role join_node
+#   back_up         take, ship and verify the golden backup  backup_run      steps/back_up.yml, then role backup_ship
+#   remove          remove the node from the cluster         cluster_remove  steps/remove.yml
+#   reset           wipe the node                            cluster_reset   steps/reset.yml
+
 - name: Join the node, take a golden backup, remove and wipe the node
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out

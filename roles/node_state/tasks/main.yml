@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Has no steps: for the goal status, role carry_out only observes and plans.
 - name: Ask all hosts, and plan what each playbook would do with the node
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out

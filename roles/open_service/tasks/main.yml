@@ -1,6 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
+# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
+# If playbook fail_over finds nothing restored, the steps of role dr_restore come first.
+#
+#   step            does                                module         file
+#   accept          record the cluster as production    ledger         steps/accept.yml
+#   lift_isolation  lift the isolation                  node_firewall  steps/lift_isolation.yml
+#   redirect        run dsm_open_service_steps          -              steps/redirect.yml
+#   enable_backups  enable backups, and take the first  backup_config  steps/enable_backups.yml, then role backup_config
+
 - name: Redirect clients, record the acceptance and enable backups
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out

@@ -1,6 +1,19 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
+# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
+# The copy is no step of the planner: it comes with the restore.
+#
+#   step            does                                  module          file
+#   (copy)          copy the backup to the node           backup_ship     copy_backup.yml
+#   isolate         isolate the node                      node_firewall   steps/isolate.yml
+#   create          create a new cluster on it            cluster_create  steps/create.yml
+#   restore         restore the backup                    restore         steps/restore.yml
+#   check_keys      check that production's keys decrypt  canary          steps/check_keys.yml
+#   reset           wipe the node                         cluster_reset   steps/reset.yml
+#   lift_isolation  lift the isolation                    node_firewall   steps/lift_isolation.yml
+
 - name: Rehearse the recovery, and clean up
   block:
     - name: Restore on the isolated node, check the canary keys and wipe the node

@@ -1,6 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
+# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
+#
+#   step    does                    module          file
+#   remove  remove the broken node  cluster_remove  steps/remove.yml
+#   join    join the new node       cluster_join    steps/join.yml, then role join_node
+
 - name: Remove the broken node and join the new one
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
