@@ -246,7 +246,7 @@ payload: venv ## Print the files that run as root on DSM nodes, with their lines
 
 ##@ Generated files
 
-pages: venv ## Write the tables of variables, codes and guesses, changelogs/changelog.yaml, and the runbook of the recovery kit
+pages: venv ## Write the reference of playbooks, variables, codes and guesses, changelogs/changelog.yaml, and the runbook of the recovery kit
 	@PYTHONPATH=build/collections $(BIN)/python tests/support/pages.py
 
 outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference

@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import SUBJECTS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import SUBJECTS
 
 ROOT = Path(__file__).resolve().parents[2]
 TABLE = ROOT / "docs" / "playbooks.yml"
