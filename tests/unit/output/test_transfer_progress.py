@@ -21,9 +21,9 @@ ROOT = Path(__file__).resolve().parents[3]
 #: Says each line of its input, as a transfer does
 MODULE = """
 import sys
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import follow
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import build_progress_logger
 for line in sys.stdin:
-    follow("backup_ship")(line.strip())
+    build_progress_logger("backup_ship")(line.strip())
 """
 
 

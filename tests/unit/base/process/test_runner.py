@@ -260,7 +260,7 @@ CALLER = """
 import os, pathlib, sys, time
 sys.path.insert(0, {tests!r})
 import conftest
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Operations
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import DetachedOperations
 sleep, POLL = time.sleep, 0.0625
 
 def noting(seconds):
@@ -269,7 +269,8 @@ def noting(seconds):
     sleep(seconds)
 
 time.sleep = noting
-Operations({directory!r}, "run-1", poll=POLL).start_or_attach("create", {argv!r}, timeout=60, secrets={secrets!r})
+operations = DetachedOperations({directory!r}, "run-1", poll=POLL)
+operations.start_or_attach("create", {argv!r}, timeout=60, secrets={secrets!r})
 """
 
 

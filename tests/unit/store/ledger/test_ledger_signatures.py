@@ -243,9 +243,11 @@ def test_a_run_that_is_killed_while_it_writes_leaves_no_signature(site: Site) ->
     killed = f"""import os, sys
 sys.path.insert(0, {str(SCRIPT.parents[3] / "tests")!r})
 import conftest
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import evidence, store
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures
 os.replace = lambda *_paths: os.kill(os.getpid(), 9)
-evidence.keep(store.ClusterStore.require({str(site.root / "store")!r}), {said!r}, "U1NIU0lH", True)"""
+cluster = store.ClusterStore.require({str(site.root / "store")!r})
+ledger_signatures.write_signature(cluster, {said!r}, "U1NIU0lH", True)"""
     assert subprocess.run([sys.executable, "-c", killed], check=False).returncode == -9
     assert site.audit() == before
     site.run("dr2")
