@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Reports what read_appliance.yml has read on all hosts of the play.
 - name: Report
   run_once: true
   block:
