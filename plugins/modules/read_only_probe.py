@@ -192,7 +192,7 @@ def run_probe_phase(shell: ModuleContext) -> ModuleOutcome:
     if params["phase"] == "clean":
         report = probe_rules.format_deleted_objects(done.before, shell.check_mode)
     else:
-        report = probe_rules.format_probe_report(done.rows, glass)
+        report = probe_rules.format_read_only_report(done.rows, glass)
     return ModuleOutcome(
         done.changed,
         {"objects": done.before},

@@ -256,7 +256,7 @@ def count_probe_results(rows: Sequence[Mapping[str, Any]]) -> dict[str, int]:
     return {result: results.count(result) for result in RESULTS}
 
 
-def format_probe_report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[str]:
+def format_read_only_report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[str]:
     """Formats the rows as a table, differences from the article first, and the logins without SAML (``glass``)."""
     cells: list[tuple[str, str, str, str]] = []
     ordered = sorted(rows, key=lambda row: RESULTS.index(row["result"]))

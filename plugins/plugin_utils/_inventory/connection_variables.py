@@ -23,10 +23,10 @@ def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
     :param known: its variables, with the results of ``try_connections.yml``
     """
     found: dict[str, t.Any] = {}
-    python = _find_result(known.get("__discover_pythons"), host)
+    python = _find_host_result(known.get("__discover_pythons"), host)
     if python.get("rc") == 0 and python["stdout"].startswith("/"):
         found[PYTHON] = python["stdout"].strip()
-    pipelined = _find_result(known.get("__discover_pipelining"), host)
+    pipelined = _find_host_result(known.get("__discover_pipelining"), host)
     # A command that has not run as root says nothing about sudo.
     if pipelined.get("rc") == 0 and pipelined["stdout"].strip() == "0":
         found[PIPELINING] = True
@@ -58,6 +58,6 @@ def _list_missing_variables(host: str, known: Result) -> t.Iterator[str]:
         yield f"{PYTHON}: {proposed[PYTHON]}"
 
 
-def _find_result(loop: Result | None, host: str) -> Result:
+def _find_host_result(loop: Result | None, host: str) -> Result:
     results = (loop or {}).get("results") or ()
     return next((result for result in results if result["__discover_tried"] == host), {})

@@ -18,7 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rul
     build_settings_cleanup,
     classify_global_quorum,
     fill_in_facts,
-    format_probe_report,
+    format_read_only_report,
     is_probe_object,
     judge_probe_attempt,
     list_password_only_users,
@@ -174,6 +174,6 @@ def test_what_differs_comes_first_in_the_report() -> None:
         {"id": str(number), "operation": "x " * 60, "who": "user", "result": result, "reason": "because " * 20}
         for number, result in enumerate(["not_probed", "as_documented", "stricter", "laxer"])
     ]
-    lines = format_probe_report(rows, {"known": True, "users": []})
+    lines = format_read_only_report(rows, {"known": True, "users": []})
     assert [line.split()[0] for line in lines if line[:1].strip()][:5] == ["RESULT", "LAXER", "STRICTER", "as", "not"]
     assert (max(map(len, lines)) <= 88 and lines[-1].startswith("NO USER")) or "NO USER" in lines[-2]

@@ -172,7 +172,7 @@ def _build_move_event(run: ObservedRun, move: Move | None) -> Data:
     return {"kind": "observed_members", "subject": production[:16], "data": data}
 
 
-def _build_derivation_arguments(run: ObservedRun, step: Step) -> Data:
+def _build_derived_config_arguments(run: ObservedRun, step: Step) -> Data:
     """Return where the config.yaml of a recovery is written, and which address takes the place of which."""
     configs = run.site.nodes[step.host].configs
     old = configs.find_address_to_replace(run.site.nodes[step.source].configs.of_node)
@@ -471,7 +471,7 @@ _OF_KIND: dict[StepKind, t.Callable[[ObservedRun, Step], Data]] = {
     RESET: _build_wipe_arguments,
     ISOLATE: _build_isolation_arguments,
     LIFT_ISOLATION: _build_lifting_arguments,
-    DERIVE_CONFIG: _build_derivation_arguments,
+    DERIVE_CONFIG: _build_derived_config_arguments,
     CREATE: _build_recovery_arguments,
     RESTORE: _build_recovery_arguments,
     CHECK_KEYS: _build_key_check_arguments,

@@ -37,7 +37,7 @@ def prepare_dr_node(goal: Goal, site: Site) -> Step | None:
         return Step(JOIN_AS_GUEST, goal.host, cluster=production.name)
     if production and _is_a_guest(node, production):
         return _plan_guest_step(goal, production, backup, site)
-    if step := _plan_clean_up(goal, site):
+    if step := _plan_node_clean_up(goal, site):
         return step
     if production and production.lists_wiped(node):
         return Step(REMOVE, node=node.name, cluster=production.name)
@@ -104,7 +104,7 @@ def rehearse_restore(goal: Goal, site: Site) -> Step | None:
     What an earlier run has left is wiped first. Going on with it would measure only a part of the recovery time.
     """
     if goal.rehearsal_ended:
-        return None if goal.keep_cluster else _plan_clean_up(goal, site)
+        return None if goal.keep_cluster else _plan_node_clean_up(goal, site)
     cluster = site.cluster_on(goal.host)
     if not cluster:
         return (
@@ -128,7 +128,7 @@ def try_dr_node(goal: Goal, site: Site) -> Step | None:
     has_ended = goal.rehearsal_ended or goal.did(INSPECT)
     if has_ended:
         was_just_wiped = not node.cluster and goal.did(INSPECT) and goal.did(RESET, since=(INSPECT,))
-        return Step(INSPECT, goal.host) if was_just_wiped else _plan_clean_up(goal, site)
+        return Step(INSPECT, goal.host) if was_just_wiped else _plan_node_clean_up(goal, site)
     if not node.cluster:
         return (
             plan_config_copy(goal.host, site)
@@ -140,7 +140,7 @@ def try_dr_node(goal: Goal, site: Site) -> Step | None:
     return Step(RESET, goal.host, cluster=node.cluster)
 
 
-def _plan_clean_up(goal: Goal, site: Site) -> Step | None:
+def _plan_node_clean_up(goal: Goal, site: Site) -> Step | None:
     """Return the wipe of the host, and after that the lifting of its isolation."""
     node = site.nodes[goal.host]
     if node.cluster:

@@ -57,7 +57,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         steps=[] if goal.kind == "move" else plan_wording.format_numbered_steps(planned, site) or ["Nothing to do."],
         notes=[note for note in planned.notes if note not in left_out],
         restore_notes=list(planned.restore_notes),
-        ending=(answer or _format_result(goal, site)) if is_a_result and is_about_clients else [],
+        ending=(answer or _format_goal_result(goal, site)) if is_a_result and is_about_clients else [],
         following=_suggest_next_command(goal, site, planned, bool(answer))
         if is_reached
         else _suggest_after_check_mode(run, planned),
@@ -87,7 +87,7 @@ def _format_state_during_step(goal: Goal, planned: Plan) -> list[str]:
 # -- the result --------------------------------------------------------------------------------------------------------
 
 
-def _format_result(goal: Goal, site: Site) -> list[str]:
+def _format_goal_result(goal: Goal, site: Site) -> list[str]:
     cluster = _find_goal_recovery(goal, site)
     if goal.kind == "abort":
         return [f"{goal.host or 'The site'} has no recovery now, and no host that responds has a rehearsal."]

@@ -99,7 +99,7 @@ def read_unshipped_backups(result: Result, log: EventLog, known: NodeIdentities)
     :param result: of ``backup_ship`` in check mode, which also fails if there is no delivery yet
     """
     listing = result.get("details") or result
-    left = [_read_waiting(entry) for entry in listing.get("waiting") or ()]
+    left = [_read_unshipped_delivery(entry) for entry in listing.get("waiting") or ()]
     if not listing.get("at_sources") and not left:
         # The host has responded if the store doubts whose backups it has.
         return () if result.get("error_code") == "SHARED_DIRECTORY" else None
@@ -124,7 +124,7 @@ def read_unshipped_backups(result: Result, log: EventLog, known: NodeIdentities)
     return (*found, *left)
 
 
-def _read_waiting(entry: Result) -> Backup:
+def _read_unshipped_delivery(entry: Result) -> Backup:
     """Return a delivery that shipping refuses, or has seen at a source that is silent now."""
     return Backup(
         number=0,
