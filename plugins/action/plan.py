@@ -66,8 +66,8 @@ class ActionModule(ActionBase):
                 parse_accepted_codes(params["accept"]), read_utc_date()
             ) + list_codes_accepted_by_name(settings)
             params.update(accept=accepted, seen=observations)
-            shell = ModuleContext(params, self._task.check_mode)
-            result.update(build_module_result(plan.run_planner(shell), shell))
+            context = ModuleContext(params, self._task.check_mode)
+            result.update(build_module_result(plan.run_planner(context), context))
             if known.get("__dsm_plan_is_not_followed"):
                 result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):

@@ -70,8 +70,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.sur
 )
 
 
-def survey_appliance(shell: module.ModuleContext) -> module.ModuleOutcome:
-    return module.ModuleOutcome(False, answers=ApplianceSurvey(shell).collect_answers())
+def survey_appliance(context: module.ModuleContext) -> module.ModuleOutcome:
+    return module.ModuleOutcome(False, answers=ApplianceSurvey(context).collect_answers())
 
 
 def main() -> None:

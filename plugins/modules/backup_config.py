@@ -237,9 +237,9 @@ OPERATION = "apply-config"
 Blocks = t.Dict[str, t.Optional[t.Dict[str, t.Any]]]
 
 
-def configure_backups(shell: module.ModuleContext) -> module.ModuleOutcome:
+def configure_backups(context: module.ModuleContext) -> module.ModuleOutcome:
     """Edit the file and apply it. A note that it must be applied is written first, so that the next run can resume."""
-    params = shell.params
+    params = context.params
     config = ConfigFile(params["path"], params["state_dir"])
     old = config.read()
     now, wanted, new, emptied = _plan_config_edit(old, params)
@@ -262,13 +262,13 @@ def configure_backups(shell: module.ModuleContext) -> module.ModuleOutcome:
     ends_applied = params["apply"] or not pending
     before = _build_redacted_state(now, None, config.mode, not pending)
     after = _build_redacted_state(wanted, now, 0o600 if rewrite else config.mode, ends_applied)
-    if not shell.check_mode:
+    if not context.check_mode:
         if apply:
             config.note_pending(again=text_changes)
         if rewrite:
             config.replace(old, new)
         if apply:
-            _apply_config(shell, argv, _list_secrets(now) + _list_secrets(wanted), config.pending_since())
+            _apply_config(context, argv, _list_secrets(now) + _list_secrets(wanted), config.pending_since())
             config.note_applied()
     has_previous = text_changes or os.path.exists(config.previous)
     return module.ModuleOutcome(
@@ -295,15 +295,15 @@ def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Reas
         return [], errors.list_error_reasons(error)
 
 
-def _apply_config(shell: module.ModuleContext, argv: list[str], hidden: list[str], since: str) -> None:
+def _apply_config(context: module.ModuleContext, argv: list[str], hidden: list[str], since: str) -> None:
     """Run the command. A run that started before the file was written is awaited first, and does not count."""
-    timeout = shell.params["timeout"]
-    earlier = shell.operations.status(OPERATION)
+    timeout = context.params["timeout"]
+    earlier = context.operations.status(OPERATION)
     if earlier is not None and earlier.started_at < since:
         if earlier.running:
-            shell.operations.start_or_attach(OPERATION, argv, timeout=timeout, secrets=hidden)
-        shell.operations.forget(OPERATION)
-    done = shell.operations.start_or_attach(OPERATION, argv, timeout=timeout, secrets=hidden)
+            context.operations.start_or_attach(OPERATION, argv, timeout=timeout, secrets=hidden)
+        context.operations.forget(OPERATION)
+    done = context.operations.start_or_attach(OPERATION, argv, timeout=timeout, secrets=hidden)
     if done.rc != 0:
         raise errors.CommandFailed(
             f"The file is written, but applying it ended with exit code {done.rc}.",

@@ -225,9 +225,9 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def read_backup_catalogue(shell: ModuleContext) -> ModuleOutcome:
+def read_backup_catalogue(context: ModuleContext) -> ModuleOutcome:
     """Read the catalogue."""
-    params = shell.params
+    params = context.params
     if params["brief"]:
         return ModuleOutcome(False, **read_packed_store_info(params["store"], **read_cluster_options(params)))
     found = read_store_info(

@@ -79,13 +79,13 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def store_backup_part(shell: ModuleContext) -> ModuleOutcome:
+def store_backup_part(context: ModuleContext) -> ModuleOutcome:
     """Store the bundle."""
-    params = shell.params
+    params = context.params
     store = open_chosen_store(params)
     fingerprint = params["fingerprint"] or store.identity.generations[-1].fingerprint
     before, after = store_bundle_file(
-        store, params["part"], params["src"], fingerprint, params["run_id"], not shell.check_mode
+        store, params["part"], params["src"], fingerprint, params["run_id"], not context.check_mode
     )
     left = None if before is None else {"part": before.part, "sha256": before.sha256}
     right = {"part": after.part, "sha256": after.sha256}

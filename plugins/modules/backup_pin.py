@@ -124,9 +124,9 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def annotate_backup(shell: ModuleContext) -> ModuleOutcome:
+def annotate_backup(context: ModuleContext) -> ModuleOutcome:
     """Pin, unpin, release or annotate the backup."""
-    params = shell.params
+    params = context.params
     if params["until"] is not None:
         try:
             parse_utc_time(params["until"])
@@ -138,12 +138,12 @@ def annotate_backup(shell: ModuleContext) -> ModuleOutcome:
         raise Refused("who or why is empty.", "BAD_OPTION", "Set who to the name of the person, and why to the reason.")
     store = open_chosen_store(params)
     if params["state"] == "cleared":
-        cleared = _clear_suspect_backup(store, params["id"], params["who"], params["why"], not shell.check_mode)
+        cleared = _clear_suspect_backup(store, params["id"], params["who"], params["why"], not context.check_mode)
         pinned = store.entry(params["id"]).notes.pin is not None
         returns = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
         return ModuleOutcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **returns)
     annotation = Annotation(params["who"], format_utc_time(time.time()), params["why"], params["until"])
-    before, after = store.annotate_backup(params["id"], params["state"], annotation, not shell.check_mode)
+    before, after = store.annotate_backup(params["id"], params["state"], annotation, not context.check_mode)
     return ModuleOutcome(
         after is not before,
         before=before.as_dict(),

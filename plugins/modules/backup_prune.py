@@ -270,9 +270,9 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def prune_backups(shell: ModuleContext) -> ModuleOutcome:
+def prune_backups(context: ModuleContext) -> ModuleOutcome:
     """Remove the backups that the retention policy does not keep."""
-    params = shell.params
+    params = context.params
     policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     remedy = "Correct it. keep is the number of verified copies that are always kept: use 1 or more, preferably 3."
     wrong = convert_to_reasons(policy.problems(), remedy) + check_rotation_time(policy.rotated_at)
@@ -280,9 +280,9 @@ def prune_backups(shell: ModuleContext) -> ModuleOutcome:
         raise Refused("This retention policy is refused; nothing was removed.", wrong[0].code, reasons=wrong)
     metrics.require_metrics_path(params["metrics"])
     store = open_chosen_store(params)
-    run = PruneRun(store, policy, list_reasons_to_keep, params["run_id"], not shell.check_mode)
+    run = PruneRun(store, policy, list_reasons_to_keep, params["run_id"], not context.check_mode)
     results = run.run(params["accept"])
-    if not shell.check_mode:
+    if not context.check_mode:
         with run.guarded("the metrics"):
             metrics.record_retention_policy(store, run.policy)
             if params["metrics"]:
@@ -297,7 +297,7 @@ def prune_backups(shell: ModuleContext) -> ModuleOutcome:
         )
         error.changed = any(run.before.values())
         raise error
-    summary = f"{'Would delete' if shell.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
+    summary = f"{'Would delete' if context.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
     if lost_history:
         summary += f" The store is too small for the history, which loses {len(lost_history)} of them."
     results.update(summary=summary, cluster_id=store.identity.cluster_id)

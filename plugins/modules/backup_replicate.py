@@ -230,11 +230,11 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def run_replication(shell: ModuleContext) -> ModuleOutcome:
+def run_replication(context: ModuleContext) -> ModuleOutcome:
     """Replicate backups from the other store, or repair damaged ones."""
-    before, after, returns = replicate_store(shell.params, not shell.check_mode)
+    before, after, returns = replicate_store(context.params, not context.check_mode)
     for note in returns["notes"]:
-        shell.warn(note)
+        context.warn(note)
     return ModuleOutcome(before != after, before=before, after=after, **returns)
 
 

@@ -720,31 +720,31 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def run_shipping(shell: ModuleContext) -> ModuleOutcome:
+def run_shipping(context: ModuleContext) -> ModuleOutcome:
     """Ship backups to the store, or copy one to a node."""
-    if shell.params["state"] == "staged":
-        changed, returns = stage_backup(shell.params, not shell.check_mode)
+    if context.params["state"] == "staged":
+        changed, returns = stage_backup(context.params, not context.check_mode)
         there = {"staged": returns["staged"]["directory"]}
         return ModuleOutcome(changed, before={"staged": None} if changed else there, after=there, **returns)
-    for warning in bucket_settings.list_tls_warnings(shell.params["sources"]):
-        shell.warn(warning)
-    if shell.params["state"] == "listed":
-        return ModuleOutcome(False, **list_source_deliveries(shell.params))
-    changed, returns = ship_backups(shell.params, not shell.check_mode, _build_cluster_identifier(shell))
+    for warning in bucket_settings.list_tls_warnings(context.params["sources"]):
+        context.warn(warning)
+    if context.params["state"] == "listed":
+        return ModuleOutcome(False, **list_source_deliveries(context.params))
+    changed, returns = ship_backups(context.params, not context.check_mode, _build_cluster_identifier(context))
     for note in returns["notes"]:
-        shell.warn(note)
+        context.warn(note)
     had = [item["id"] for item in returns["backups"] if item["already"]]
     has = [item["id"] for item in returns["backups"]]
     return ModuleOutcome(changed, before={"published": had}, after={"published": has}, **returns)
 
 
-def _build_cluster_identifier(shell: ModuleContext) -> t.Callable[[str], str] | None:
+def _build_cluster_identifier(context: ModuleContext) -> t.Callable[[str], str] | None:
     """Return a function that asks the operator's command which cluster a backup belongs to."""
-    argv = shell.params["identify_argv"]
+    argv = context.params["identify_argv"]
     if not argv:
         return None
     fill_argv_template(argv, {"path": "/"}, required=("path",), name="identify_argv")
-    return lambda path: shell.runner.run(fill_argv_template(argv, {"path": path}), timeout=3600, reading=True).stdout
+    return lambda path: context.runner.run(fill_argv_template(argv, {"path": path}), timeout=3600, reading=True).stdout
 
 
 def main() -> None:

@@ -164,9 +164,9 @@ def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) ->
     )
 
 
-def build_backup_table(shell: ModuleContext) -> ModuleOutcome:
+def build_backup_table(context: ModuleContext) -> ModuleOutcome:
     """Make the table."""
-    params = shell.params
+    params = context.params
     policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     if (policy.max_age or 0) <= 0:
         policy = policy._replace(max_age=None)

@@ -268,15 +268,15 @@ def build_verification_request(params: dict[str, t.Any]) -> VerifyOptions:
     return VerifyOptions(turn=turn, turns=turns, schedule=schedule, **same)
 
 
-def run_verification(shell: ModuleContext) -> ModuleOutcome:
+def run_verification(context: ModuleContext) -> ModuleOutcome:
     """Verify the chosen backups."""
-    params = shell.params
+    params = context.params
     request = build_verification_request(params)
     require_metrics_path(params["metrics"])
     store = open_chosen_store(params)
-    run = Verification(store, request, not shell.check_mode)
+    run = Verification(store, request, not context.check_mode)
     run.run()
-    if params["metrics"] and not shell.check_mode:
+    if params["metrics"] and not context.check_mode:
         write_store_metrics(store, params["metrics"], list_reasons_to_keep)
     return ModuleOutcome(
         False, cluster_id=store.identity.cluster_id, **run.results(params["accept"], params["report_only"])

@@ -212,21 +212,21 @@ MODULE_RULES = {
 }
 
 
-def run_canary_session(shell: ModuleContext) -> ModuleOutcome:
+def run_canary_session(context: ModuleContext) -> ModuleOutcome:
     """Log in, do what ``state`` says, and always log out."""
-    params = shell.params
+    params = context.params
     refuse_unless_accepted(_check_options(params), (), "The cluster was not queried.")
     api = ApiClient(ApiEndpoint(**params["endpoint"]), params["ca_path"], params["timeout"], params["ca_pem"])
     api.log_in(params["api_key"], params["user"], params["password"], params["account_id"])
     try:
-        return _apply_canary_state(shell, api)
+        return _apply_canary_state(context, api)
     finally:
         api.log_out()
 
 
-def _apply_canary_state(shell: ModuleContext, api: ApiClient) -> ModuleOutcome:
-    params = shell.params
-    state = shell.params["state"]
+def _apply_canary_state(context: ModuleContext, api: ApiClient) -> ModuleOutcome:
+    params = context.params
+    state = context.params["state"]
     keys = CanaryKeys(api, params["name"])
     keys.find_keys(proving=state == "proved")
     before = _build_diff_state(keys)
@@ -235,7 +235,7 @@ def _apply_canary_state(shell: ModuleContext, api: ApiClient) -> ModuleOutcome:
     lacking = []
     if state == "proved":
         proofs = keys.prove(params["minimum_sequence"], params["expected"])
-    elif shell.check_mode:
+    elif context.check_mode:
         lacking = _list_missing_permissions(api, params["api_key"])
     else:
         keys.create_missing(params["group_id"], params["run_id"])
@@ -243,7 +243,7 @@ def _apply_canary_state(shell: ModuleContext, api: ApiClient) -> ModuleOutcome:
             keys.write()
     known = keys.marker
     after = _build_diff_state(keys)
-    if shell.check_mode and changed:
+    if context.check_mode and changed:
         after["keys"] = {kind: kid or "(new)" for kind, kid in keys.ids.items()}
         if state == "written":
             known = None
@@ -258,7 +258,7 @@ def _apply_canary_state(shell: ModuleContext, api: ApiClient) -> ModuleOutcome:
         keys=dict(keys.ids),
         proofs=proofs,
         lacking_permissions=lacking,
-        objects=keys.count() if state == "proved" or shell.check_mode else None,
+        objects=keys.count() if state == "proved" or context.check_mode else None,
         **_build_marker_results(known, params["reference_time"]),
     )
 

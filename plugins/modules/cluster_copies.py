@@ -160,9 +160,9 @@ def read_keyspaces(reader: ClusterReader, cluster: ClusterReading) -> tuple[dict
     return keyspaces or None, [why for why in problems if why]
 
 
-def read_cluster_and_keyspaces(shell: module.ModuleContext) -> tuple[ClusterReading, dict[str, t.Any] | None, str]:
+def read_cluster_and_keyspaces(context: module.ModuleContext) -> tuple[ClusterReading, dict[str, t.Any] | None, str]:
     """Return the cluster, its keyspaces, and why some are unknown. They are read again while an answer is missing."""
-    reader = build_cluster_reader(shell)
+    reader = build_cluster_reader(context)
     for _attempt in range(ATTEMPTS):
         try:
             cluster = reader.read()
@@ -175,7 +175,7 @@ def read_cluster_and_keyspaces(shell: module.ModuleContext) -> tuple[ClusterRead
 
 
 def build_repair_commands(
-    shell: module.ModuleContext, cluster: ClusterReading, keyspaces: t.Collection[str]
+    context: module.ModuleContext, cluster: ClusterReading, keyspaces: t.Collection[str]
 ) -> list[list[str]]:
     """Return the commands that repair all token ranges. Each node repairs its own, so none may be missing."""
     pods = list_database_pods(cluster)
@@ -187,27 +187,27 @@ def build_repair_commands(
             "REPAIR_FAILED",
             "Run the playbook cluster_status. When all nodes are healthy, run this again.",
         )
-    kubectl = ["kubectl", f"--kubeconfig={shell.params['kubeconfig']}"]
+    kubectl = ["kubectl", f"--kubeconfig={context.params['kubeconfig']}"]
     return [
-        [*kubectl, *pod_roles.build_nodetool_arguments(own[0], shell.appliance), "repair", "-full", "-pr", keyspace]
+        [*kubectl, *pod_roles.build_nodetool_arguments(own[0], context.appliance), "repair", "-full", "-pr", keyspace]
         for keyspace in keyspaces
         for own in pods.values()
     ]
 
 
 def run_commands_in_order(
-    shell: module.ModuleContext, operation: str, steps: t.Sequence[tuple[str, list[str]]], code: str
+    context: module.ModuleContext, operation: str, steps: t.Sequence[tuple[str, list[str]]], code: str
 ) -> None:
     """Run named commands in order, from the one that still runs. Ended runs do not count: copies may have changed."""
     commands = [runner.hash_command(argv) for _name, argv in steps]
-    earlier = shell.operations.status(operation)
+    earlier = context.operations.status(operation)
     note = (earlier.note if earlier is not None and earlier.running else None) or {}
     for done in range(note["done"] if note.get("commands") == commands else 0, len(steps)):
         name, argv = steps[done]
-        ended = shell.operations.start_or_attach(
+        ended = context.operations.start_or_attach(
             operation,
             argv,
-            timeout=shell.params["timeout"],
+            timeout=context.params["timeout"],
             report_within=0.0,
             excludes=("repair", "replicate"),
             note={"commands": commands, "done": done},
@@ -229,9 +229,9 @@ def run_commands_in_order(
             )
 
 
-def run_replication_steps(shell: module.ModuleContext) -> None:
+def run_replication_steps(context: module.ModuleContext) -> None:
     """Run the operator's steps. All placeholders are checked before the first one starts."""
-    params = shell.params
+    params = context.params
     values = {key: str(params[key]) for key in ("node", "datacenter", "copies") if params[key] is not None}
     steps = [
         (
@@ -240,31 +240,33 @@ def run_replication_steps(shell: module.ModuleContext) -> None:
         )
         for step in params["steps"]
     ]
-    if steps and not shell.check_mode:
-        run_commands_in_order(shell, "replicate", steps, "REPLICATION_FAILED")
+    if steps and not context.check_mode:
+        run_commands_in_order(context, "replicate", steps, "REPLICATION_FAILED")
 
 
-def update_and_read_replicas(shell: module.ModuleContext) -> module.ModuleOutcome:
-    kubeconfig = shell.params["kubeconfig"]
-    wanted = shell.params["repair"]
-    run_replication_steps(shell)
-    cluster, keyspaces, problem = read_cluster_and_keyspaces(shell)
-    commands = build_repair_commands(shell, cluster, keyspaces or ()) if wanted else []
-    repairs = wanted and not shell.check_mode
+def update_and_read_replicas(context: module.ModuleContext) -> module.ModuleOutcome:
+    kubeconfig = context.params["kubeconfig"]
+    wanted = context.params["repair"]
+    run_replication_steps(context)
+    cluster, keyspaces, problem = read_cluster_and_keyspaces(context)
+    commands = build_repair_commands(context, cluster, keyspaces or ()) if wanted else []
+    repairs = wanted and not context.check_mode
     if repairs:
         run_commands_in_order(
-            shell, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED"
+            context, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED"
         )
-        cluster, keyspaces, problem = read_cluster_and_keyspaces(shell)
+        cluster, keyspaces, problem = read_cluster_and_keyspaces(context)
     if problem:
-        shell.warn(f"It is not known which nodes have copies of the data: {problem}")
+        context.warn(f"It is not known which nodes have copies of the data: {problem}")
     datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
     copies = {
         "cluster": read_cluster_fingerprint(kubeconfig),
         "datacenters": datacenters if cluster.ring_known else None,
         "keyspaces": keyspaces,
     }
-    return module.ModuleOutcome(wanted or bool(shell.params["steps"]), copies=copies, repaired=repairs, problem=problem)
+    return module.ModuleOutcome(
+        wanted or bool(context.params["steps"]), copies=copies, repaired=repairs, problem=problem
+    )
 
 
 def main() -> None:

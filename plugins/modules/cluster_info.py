@@ -284,65 +284,65 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.sur
 )
 
 
-def read_node_state(shell: module.ModuleContext) -> module.ModuleOutcome:
-    host = shell.read_host_identity()
-    config = shell.params["config_path"]
-    secrets = shell.params["secrets_path"]
-    reader = _cluster.build_cluster_reader(shell, shell.params["timeout"])
-    api = _cluster.build_local_api_client(shell.params, host.addresses)
+def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
+    host = context.read_host_identity()
+    config = context.params["config_path"]
+    secrets = context.params["secrets_path"]
+    reader = _cluster.build_cluster_reader(context, context.params["timeout"])
+    api = _cluster.build_local_api_client(context.params, host.addresses)
     with ThreadPoolExecutor(3) as pool:
         # The API and the control plane are queried in parallel, because each may respond late or not at all.
         health = pool.submit(api.run_health_checks) if api is not None else None
         version = pool.submit(_cluster.read_dsm_version, api) if api is not None else None
-        printed = pool.submit(_read_release_from_command, shell.runner, shell.params["version_argv"])
+        printed = pool.submit(_read_release_from_command, context.runner, context.params["version_argv"])
         me = NodeIdentity(host.name, tuple(host.addresses))
-        membership, why, cluster = reader.read_own_membership(me, shell.params["state_paths"], api)
+        membership, why, cluster = reader.read_own_membership(me, context.params["state_paths"], api)
         described = None
         unfit = []
         if cluster is not None:
-            unfit = appliance_mismatch.check_pod_settings(cluster, shell.appliance)
+            unfit = appliance_mismatch.check_pod_settings(cluster, context.appliance)
             described = _cluster.build_cluster_result(reader.with_replication(cluster, host.name))
         if cluster is not None and described is not None and health is not None and version is not None:
             described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
             described["version"], described["server_mode"] = version.result()
             is_connected = any(answer.connected for answer in health.result().values())
             unfit += appliance_mismatch.check_api_port(
-                cluster.member(*me.names), shell.params["api_port"], is_connected
+                cluster.member(*me.names), context.params["api_port"], is_connected
             )
         # The API of a host that is no member may be that of another one, behind a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
-    copies = kept_copies.list_kept_copies(shell.appliance.kept_path)
-    firewall = firewall_state.read_isolation_state(shell.runner)
+    copies = kept_copies.list_kept_copies(context.appliance.kept_path)
+    firewall = firewall_state.read_isolation_state(context.runner)
     return module.ModuleOutcome(
         False,
         host=host.as_dict(),
         membership=membership,
         membership_why=why,
-        fingerprint=local_node.read_cluster_fingerprint(shell.params["kubeconfig"]),
+        fingerprint=local_node.read_cluster_fingerprint(context.params["kubeconfig"]),
         cluster=described,
         marker=local_node.read_creation_marker(),
         restore=local_node.read_last_restore(),
         requested=local_node.read_requested_backup(),
         staged=local_node.read_staged_backup(),
-        joining=_is_joining(shell, membership),
+        joining=_is_joining(context, membership),
         isolated=bool(firewall or local_node.select_paths_with_files([local_node.ISOLATED_MARKER])),
         firewall=firewall,
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
-        free=read_free_space(shell.params["staging"]),
+        free=read_free_space(context.params["staging"]),
         kept_copies=[dict(copy._asdict(), expired=copy.has_expired(time.time())) for copy in copies],
         store_keys=leftover_secrets.list_store_key_files(),
         plain_secrets=secrets if secrets and leftover_secrets.has_plain_secrets(secrets) else None,
         misfits=[reason.as_dict() for reason in unfit],
-        state_files=local_node.flatten_cluster_files(local_node.find_cluster_files(shell.params["state_paths"])),
-        **(_read_config_results(shell, config, membership) if config else {}),
+        state_files=local_node.flatten_cluster_files(local_node.find_cluster_files(context.params["state_paths"])),
+        **(_read_config_results(context, config, membership) if config else {}),
     )
 
 
-def _is_joining(shell: module.ModuleContext, membership: str) -> bool:
+def _is_joining(context: module.ModuleContext, membership: str) -> bool:
     """Return whether a join runs on this host, or has succeeded after the task that began it was interrupted."""
     try:
-        join = shell.operations.status("join")
+        join = context.operations.status("join")
     except PermissionError:
         return False
     if join is None:
@@ -350,10 +350,10 @@ def _is_joining(shell: module.ModuleContext, membership: str) -> bool:
     return join.running or (join.has_succeeded_unreported and membership == MEMBER)
 
 
-def _read_config_results(shell: module.ModuleContext, config: str, membership: str) -> dict[str, t.Any]:
+def _read_config_results(context: module.ModuleContext, config: str, membership: str) -> dict[str, t.Any]:
     """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
     state_dir = os.path.dirname(local_node.CREATION_MARKER)
-    for_recovery = shell.appliance.config_of_recovery
+    for_recovery = context.appliance.config_of_recovery
     found = backup_schedule.read_backup_config_state(config, state_dir)
     if found is None and for_recovery and membership == NONE:
         found = backup_schedule.read_backup_config_state(for_recovery, state_dir)
@@ -363,8 +363,8 @@ def _read_config_results(shell: module.ModuleContext, config: str, membership: s
         "path": path,
         "is_own": bool(for_recovery),
         "readable": text is not None,
-        "addresses": config_addresses.list_distinct_addresses(text or "") if shell.appliance.virtual_address else [],
-        "recovery_address": shell.appliance.recovery_address if shell.appliance.derives_config else "",
+        "addresses": config_addresses.list_distinct_addresses(text or "") if context.appliance.virtual_address else [],
+        "recovery_address": context.appliance.recovery_address if context.appliance.derives_config else "",
         "of_recovery": _build_outline_result(text) if for_recovery else [],
         "of_node": _build_outline_result(_read_config_text(config)),
     }

@@ -112,12 +112,12 @@ def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
 
 
 def require_safe_removal(
-    shell: module.ModuleContext, cluster: ClusterReading, target: Member, host: module.LocalHostIdentity
+    context: module.ModuleContext, cluster: ClusterReading, target: Member, host: module.LocalHostIdentity
 ) -> list[Reason]:
     """Return the accepted reasons against the removal. Raises Refused if there are others."""
-    params = shell.params
+    params = context.params
     observations = peer_results.require_peer_results(params)
-    reasons = shell.check_confirmed_host(host)
+    reasons = context.check_confirmed_host(host)
     reasons += site_commands.check_argv_characters([params["node"], *params["extra_args"]])
     reasons += membership_guards.check_removal(
         cluster,
@@ -130,13 +130,13 @@ def require_safe_removal(
     return errors.refuse_unless_accepted(reasons, params["accept"], f"{target.name} was not removed.")
 
 
-def list_former_nodes(shell: module.ModuleContext) -> list[frozenset[str]]:
+def list_former_nodes(context: module.ModuleContext) -> list[frozenset[str]]:
     """Return the names and addresses of each known former member, from this host, its peers and the event log."""
-    observations = peer_results.read_peer_results(shell.params["testimony"]) or peer_results.PeerResults()
+    observations = peer_results.read_peer_results(context.params["testimony"]) or peer_results.PeerResults()
     log = observations.log
     recorded: list[tuple[str, NodeRecord]] = [(member["name"], member) for member in log.newest_members]
     recorded += [*log.joins.items(), *log.removals.items()]
-    former = _cluster.list_nodes_removed_here(shell.operations)
+    former = _cluster.list_nodes_removed_here(context.operations)
     for report in observations.reports:
         former += [party.names for party in report.listed]
     for name, entry in recorded:
@@ -146,22 +146,22 @@ def list_former_nodes(shell: module.ModuleContext) -> list[frozenset[str]]:
 
 
 def run_remove_command(
-    shell: module.ModuleContext, reader: _cluster.ClusterReader, name: str, target: Member
+    context: module.ModuleContext, reader: _cluster.ClusterReader, name: str, target: Member
 ) -> ClusterReading:
     """Run the vendor's command, or attach to it. Return the cluster once the node has left Kubernetes and the ring."""
-    params = shell.params
-    removed = [*map(sorted, _cluster.list_nodes_removed_here(shell.operations)), sorted(target.known_as)]
+    params = context.params
+    removed = [*map(sorted, _cluster.list_nodes_removed_here(context.operations)), sorted(target.known_as)]
     is_down = not (target.ring.up if target.ring else target.ready)
-    earlier = shell.operations.status("remove")
+    earlier = context.operations.status("remove")
     if earlier and earlier.running:
         # A removal that still runs is attached to with its own arguments, although the node has gone down meanwhile.
         is_down = bool((earlier.note or {}).get("is_down"))
     note = {"nodes": removed, "is_down": is_down}
-    settings = [*shell.appliance.remove_args, *(shell.appliance.remove_dead_args if is_down else ())]
+    settings = [*context.appliance.remove_args, *(context.appliance.remove_dead_args if is_down else ())]
     ended = vendor_command.run_vendor_command(
-        shell,
+        context,
         vendor_command.build_remove_command(
-            name, [*vendor_command.fill_placeholders(shell, settings), *params["extra_args"]]
+            name, [*vendor_command.fill_placeholders(context, settings), *params["extra_args"]]
         ),
         note=note,
     )
@@ -182,17 +182,17 @@ def run_remove_command(
         raise vendor_command.build_command_error(
             "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
         ) from None
-    vendor_command.warn_of_exit_code(shell, "remove", ended, f"{name} was removed")
+    vendor_command.warn_of_exit_code(context, "remove", ended, f"{name} was removed")
     cluster: ClusterReading = seen["cluster"]
     return cluster
 
 
-def remove_node(shell: module.ModuleContext) -> module.ModuleOutcome:
-    params = shell.params
-    host = shell.read_host_identity()
-    reader = _cluster.build_cluster_reader(shell)
+def remove_node(context: module.ModuleContext) -> module.ModuleOutcome:
+    params = context.params
+    host = context.read_host_identity()
+    reader = _cluster.build_cluster_reader(context)
     cluster = reader.read(prefer_node=host.name)
-    former = list_former_nodes(shell)
+    former = list_former_nodes(context)
     target = _cluster.find_named_node(cluster, params["node"], former)
     before = build_diff_state(cluster)
     if target is None and cluster.ring_known:
@@ -208,14 +208,14 @@ def remove_node(shell: module.ModuleContext) -> module.ModuleOutcome:
             "RING_UNKNOWN",
             f"{REPEAT} {membership_guards.IF_NODETOOL_FAILS}",
         )
-    status = shell.operations.status("remove")
+    status = context.operations.status("remove")
     under_way = status is not None and status.running
-    accepted = [] if under_way else require_safe_removal(shell, cluster, target, host)
+    accepted = [] if under_way else require_safe_removal(context, cluster, target, host)
     name = target.name if target.in_kubernetes else normalise_name(params["node"])
     after = {"nodes": [known for known in before["nodes"] if known != target.name]}
-    if not shell.check_mode:
-        shell.require_confirmed_host()
-        cluster = run_remove_command(shell, reader, name, target)
+    if not context.check_mode:
+        context.require_confirmed_host()
+        cluster = run_remove_command(context, reader, name, target)
         after = build_diff_state(cluster)
     return module.ModuleOutcome(
         True,

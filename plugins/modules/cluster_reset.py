@@ -161,21 +161,21 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.gua
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards.common import ResetCase
 
 
-def list_state_and_markers(shell: module.ModuleContext) -> dict[str, list[str]]:
+def list_state_and_markers(context: module.ModuleContext) -> dict[str, list[str]]:
     """Return the cluster state and the markers that exist on this node."""
     markers = (local_node.CREATION_MARKER, local_node.OPENED_MARKER)
     return {
-        "state": list(local_node.find_cluster_files(shell.params["state_paths"])),
+        "state": list(local_node.find_cluster_files(context.params["state_paths"])),
         "markers": local_node.select_paths_with_files(markers),
     }
 
 
-def read_reset_case(shell: module.ModuleContext, host: module.LocalHostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
+def read_reset_case(context: module.ModuleContext, host: module.LocalHostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
     """Return the facts about this node, and its pods."""
-    params = shell.params
+    params = context.params
     observations = require_peer_results(params)
     me = NodeIdentity(host.name, tuple(host.addresses), observations.log.find_last_join(host.name).get("host_id"))
-    reader = _cluster.build_cluster_reader(shell)
+    reader = _cluster.build_cluster_reader(context)
     api = _cluster.build_local_api_client(params, host.addresses)
     standing, why, cluster = reader.read_own_membership(me, params["state_paths"], api)
     members = cluster.members if cluster else ()
@@ -199,23 +199,26 @@ def read_reset_case(shell: module.ModuleContext, host: module.LocalHostIdentity)
     return case, tuple(member.pods) if member else ()
 
 
-def require_safe_reset(shell: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Reason]:
+def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Reason]:
     """Return the accepted reasons against the reset. Raises Refused if there are others."""
-    params = shell.params
-    reasons = shell.check_confirmed_host(host)
+    params = context.params
+    reasons = context.check_confirmed_host(host)
     reasons += membership_guards.check_reset(params["because"], case)
     reasons += site_commands.check_argv_characters(params["extra_args"])
-    reasons += vendor_command.check_conflicting_operations(shell, "reset")
+    reasons += vendor_command.check_conflicting_operations(context, "reset")
     return errors.refuse_unless_accepted(
         reasons, params["accept"], f"{host.name} was not reset.", because=params["because"]
     )
 
 
-def run_reset_command(shell: module.ModuleContext, note: dict[str, str]) -> None:
+def run_reset_command(context: module.ModuleContext, note: dict[str, str]) -> None:
     """Run the vendor's command, or attach to it, and check that no cluster state is left."""
-    arguments = [*vendor_command.fill_placeholders(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
-    ended = vendor_command.run_vendor_command(shell, vendor_command.build_reset_command(arguments), note=note)
-    left = local_node.find_cluster_files(shell.params["state_paths"])
+    arguments = [
+        *vendor_command.fill_placeholders(context, context.appliance.reset_args),
+        *context.params["extra_args"],
+    ]
+    ended = vendor_command.run_vendor_command(context, vendor_command.build_reset_command(arguments), note=note)
+    left = local_node.find_cluster_files(context.params["state_paths"])
     if left:
         found = f"but data remains in {', '.join(left)} ({', '.join(local_node.flatten_cluster_files(left))})"
         remedy = (
@@ -224,61 +227,61 @@ def run_reset_command(shell: module.ModuleContext, note: dict[str, str]) -> None
             f"{vendor_command.format_settings_hint('reset_args')}"
         )
         raise vendor_command.build_command_error("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
-    vendor_command.warn_of_exit_code(shell, "reset", ended, "this node is clean")
+    vendor_command.warn_of_exit_code(context, "reset", ended, "this node is clean")
 
 
-def copy_and_wipe_node(shell: module.ModuleContext, keeping: DatabaseKeeper, under_way: bool) -> list[Reason]:
+def copy_and_wipe_node(context: module.ModuleContext, keeper: DatabaseKeeper, under_way: bool) -> list[Reason]:
     """Check the node, keep its database and reset it, or attach to such a reset. Return the accepted reasons."""
-    host = shell.read_host_identity()
+    host = context.read_host_identity()
     accepted = []
     if under_way:
-        keeping.resume()
+        keeper.resume()
     else:
-        case, pods = read_reset_case(shell, host)
-        accepted = require_safe_reset(shell, host, case)
-        shell.require_confirmed_host()
-        accepted += keeping.copy_before_reset(case, pods)
-    if not shell.check_mode:
-        shell.require_confirmed_host()
-        run_reset_command(shell, keeping.note())
+        case, pods = read_reset_case(context, host)
+        accepted = require_safe_reset(context, host, case)
+        context.require_confirmed_host()
+        accepted += keeper.copy_before_reset(case, pods)
+    if not context.check_mode:
+        context.require_confirmed_host()
+        run_reset_command(context, keeper.note())
         local_node.remove_markers()
         for name in vendor_command.EXCLUDES["reset"]:
-            shell.operations.forget(name)
-        keeping.verify_after_reset(host.name)
+            context.operations.forget(name)
+        keeper.verify_after_reset(host.name)
     return accepted
 
 
-def reset_node(shell: module.ModuleContext) -> module.ModuleOutcome:
-    params = shell.params
+def reset_node(context: module.ModuleContext) -> module.ModuleOutcome:
+    params = context.params
     if params["keep_days"] < 0:
         message = "keep_days (dsm_keep_wiped_days) is negative, so nothing was done."
         raise errors.Refused(message, "BAD_ARGUMENTS", "Set it to a number of days, or to 0 for no copy.")
-    before = list_state_and_markers(shell)
-    under_way = bool(shell.operations.running("reset"))
+    before = list_state_and_markers(context)
+    under_way = bool(context.operations.running("reset"))
     clean: dict[str, list[str]] = {"state": [], "markers": []}
-    keeping = DatabaseKeeper(shell)
+    keeper = DatabaseKeeper(context)
     has_nothing_to_wipe = not before["state"] and not under_way
-    if has_nothing_to_wipe and not vendor_command.check_conflicting_operations(shell, "reset"):
-        changed = bool(before["markers"] or keeping.list_expired())
-        if changed and not shell.check_mode:
-            shell.require_confirmed_host()
+    if has_nothing_to_wipe and not vendor_command.check_conflicting_operations(context, "reset"):
+        changed = bool(before["markers"] or keeper.list_expired())
+        if changed and not context.check_mode:
+            context.require_confirmed_host()
             local_node.remove_markers()
-        keeping.delete_expired()
+        keeper.delete_expired()
         return module.ModuleOutcome(
-            changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeping.build_result()
+            changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeper.build_result()
         )
     observations = require_peer_results(params)
-    with keeping.report_copies_on_error():
-        accepted = copy_and_wipe_node(shell, keeping, under_way)
+    with keeper.report_copies_on_error():
+        accepted = copy_and_wipe_node(context, keeper, under_way)
     return module.ModuleOutcome(
         True,
         before,
-        clean if shell.check_mode else list_state_and_markers(shell),
+        clean if context.check_mode else list_state_and_markers(context),
         state="clean",
         because=params["because"],
         witnesses=sorted(report.host for report in observations.reports),
         accepted=[reason.as_dict() for reason in accepted],
-        **keeping.build_result(),
+        **keeper.build_result(),
     )
 
 

@@ -91,17 +91,17 @@ API_HEALTH_CHECKS = {"api_up": "plain", "health_quorum": "quorum", "health_all":
 CHOICES = ["member_ready", "ring_normal", "node_absent", "node_object", *API_HEALTH_CHECKS]
 
 
-def evaluate_condition(shell: module.ModuleContext, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
+def evaluate_condition(context: module.ModuleContext, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
     """Check once whether the condition is met. Return this, and the observed state.
 
     :param former: names and addresses of each possible former node; a node that is found is added
     """
-    condition = shell.params["condition"]
+    condition = context.params["condition"]
     if condition not in API_HEALTH_CHECKS:
-        return evaluate_cluster_condition(shell, condition, former)
-    api = _cluster.build_local_api_client(shell.params, shell.read_host_identity().addresses)
+        return evaluate_cluster_condition(context, condition, former)
+    api = _cluster.build_local_api_client(context.params, context.read_host_identity().addresses)
     if api is None and condition == "started":
-        return evaluate_cluster_condition(shell, "ring_normal", former)
+        return evaluate_cluster_condition(context, "ring_normal", former)
     if api is None:
         raise errors.Refused(
             "The API cannot be queried without a CA to verify it.",
@@ -114,11 +114,11 @@ def evaluate_condition(shell: module.ModuleContext, former: list[frozenset[str]]
 
 
 def evaluate_cluster_condition(
-    shell: module.ModuleContext, condition: str, former: list[frozenset[str]]
+    context: module.ModuleContext, condition: str, former: list[frozenset[str]]
 ) -> tuple[bool, t.Any]:
     """Return whether a condition about Kubernetes and the database ring is met, and the observed state."""
-    node = shell.params["node"]
-    reader = _cluster.build_cluster_reader(shell)
+    node = context.params["node"]
+    reader = _cluster.build_cluster_reader(context)
     if condition == "node_object":
         found = _cluster.find_named_node(cluster_model.ClusterReading(tuple(reader.nodes()), False), node)
         return found is not None, {"nodes": [found.name] if found else []}
@@ -134,7 +134,9 @@ def evaluate_cluster_condition(
         gone = member is None and cluster.ring_known
         if gone:
             reasons = _cluster.check_unknown_node_name(cluster, node, former)
-            errors.refuse_unless_accepted(reasons, shell.params["accept"], "Cannot confirm that this node was removed.")
+            errors.refuse_unless_accepted(
+                reasons, context.params["accept"], "Cannot confirm that this node was removed."
+            )
         return gone, seen
     return member is not None and topology.is_member_healthy(member), seen
 
@@ -144,36 +146,36 @@ def read_ring_states(members: t.Iterable[cluster_model.Member | None]) -> dict[s
     return {member.name: member.ring.code if member.ring else None for member in members if member}
 
 
-def warn_of_missing_copies(shell: module.ModuleContext) -> None:
+def warn_of_missing_copies(context: module.ModuleContext) -> None:
     """Warn if some nodes do not hold all data. After a restore or a join, all nodes may respond nevertheless."""
-    reader = _cluster.build_cluster_reader(shell, timeout=20)
+    reader = _cluster.build_cluster_reader(context, timeout=20)
     try:
         found = replication.check_full_replication(reader.with_replication(reader.read()))
     except errors.DsmError:
         return  # The condition concerns the API only, and the host that checks it may have no access to Kubernetes.
     if found:
-        shell.warn(f"{found[0]}: {found[1]} What to do: {replication.REMEDIES[found[0]]}.")
+        context.warn(f"{found[0]}: {found[1]} What to do: {replication.REMEDIES[found[0]]}.")
 
 
-def wait_for_condition(shell: module.ModuleContext) -> module.ModuleOutcome:
-    former = _cluster.list_nodes_removed_here(shell.operations)
-    if shell.check_mode:
+def wait_for_condition(context: module.ModuleContext) -> module.ModuleOutcome:
+    former = _cluster.list_nodes_removed_here(context.operations)
+    if context.check_mode:
         try:
-            met, seen = evaluate_condition(shell, former)
+            met, seen = evaluate_condition(context, former)
         except (_cluster.ClusterUnavailable, errors.Unreadable) as error:
             met = False
             seen = {"error_code": error.code, "message": error.message}
         return module.ModuleOutcome(False, met=met, elapsed=0.0, last_state=seen)
-    what = " ".join(filter(None, [shell.params["condition"], shell.params["node"]]))
+    what = " ".join(filter(None, [context.params["condition"], context.params["node"]]))
     elapsed, seen = _cluster.poll_until_met(
-        lambda: evaluate_condition(shell, former),
-        shell.params["timeout"],
-        shell.params["interval"],
+        lambda: evaluate_condition(context, former),
+        context.params["timeout"],
+        context.params["interval"],
         what,
         "See last_state for what is missing.",
     )
-    if shell.params["condition"] in ("health_all", "health_quorum"):
-        warn_of_missing_copies(shell)
+    if context.params["condition"] in ("health_all", "health_quorum"):
+        warn_of_missing_copies(context)
     return module.ModuleOutcome(False, met=True, elapsed=elapsed, last_state=seen)
 
 

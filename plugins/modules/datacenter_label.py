@@ -71,17 +71,17 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import relabelling
 
 
-def label_datacenters(shell: module.ModuleContext) -> module.ModuleOutcome:
-    reader = _cluster.build_cluster_reader(shell, shell.params["timeout"])
-    given = shell.params["labels"]
+def label_datacenters(context: module.ModuleContext) -> module.ModuleOutcome:
+    reader = _cluster.build_cluster_reader(context, context.params["timeout"])
+    given = context.params["labels"]
     wanted = {str(node): "" if datacenter is None else str(datacenter) for node, datacenter in given.items()}
     cluster = reader.read()
     plan = topology.plan_labels(cluster, wanted)
     accepted = errors.refuse_unless_accepted(
-        plan.reasons, shell.params["accept"], "The data centres were not labelled.", labels=wanted
+        plan.reasons, context.params["accept"], "The data centres were not labelled.", labels=wanted
     )
     after = plan.after
-    if not shell.check_mode:
+    if not context.check_mode:
         for node, datacenter in plan.change.items():
             reader.label(node, cluster_model.DATACENTER_LABEL, datacenter, overwrite=node in plan.overwrite)
         if plan.change:
@@ -90,7 +90,7 @@ def label_datacenters(shell: module.ModuleContext) -> module.ModuleOutcome:
             after = {member.name: member.datacenter for member in known}
     late = topology.list_mislabelled_nodes(cluster)
     if late:
-        shell.warn(
+        context.warn(
             f"LABELLED_LATE: the database of {', '.join(late)} had already started in another data centre. It does not "
             f"start again unless {relabelling.IGNORE_DC} is set. Before the node restarts, see {relabelling.ARTICLE}"
         )

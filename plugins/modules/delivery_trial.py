@@ -167,15 +167,15 @@ def run_delivery_tries(params: Params, store: ClusterStore | None) -> list[Deliv
     return [one._replace(at=format_utc_time(time.time()), by=playbook) for one in tries]
 
 
-def run_delivery_trial(shell: ModuleContext) -> ModuleOutcome:
-    store = find_store(shell.params)
-    tries = [] if shell.check_mode else run_delivery_tries(shell.params, store)
+def run_delivery_trial(context: ModuleContext) -> ModuleOutcome:
+    store = find_store(context.params)
+    tries = [] if context.check_mode else run_delivery_tries(context.params, store)
     failed = [Reason(one.code, one.message, one.remedy_with_retry) for one in tries if one.result == FAILED]
     drill: dict[str, t.Any] = {}
     try:
-        drill = record_tries(store, shell.params["drill"], tries) if store else {}
+        drill = record_tries(store, context.params["drill"], tries) if store else {}
     except (OSError, DsmError) as error:
-        shell.warn(f"The try of dsm_recovery_backup is not recorded, so readiness does not know it: {error}")
+        context.warn(f"The try of dsm_recovery_backup is not recorded, so readiness does not know it: {error}")
     return ModuleOutcome(
         False,
         reasons=[reason.as_dict() for reason in failed],

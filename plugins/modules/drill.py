@@ -242,9 +242,9 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def update_drill_record(shell: ModuleContext) -> ModuleOutcome:
+def update_drill_record(context: ModuleContext) -> ModuleOutcome:
     """Update the record of the drill."""
-    params = shell.params
+    params = context.params
     now = time.time()
     store = open_chosen_store(params)
     name = drill_files.build_file_name(params["id"])
@@ -294,7 +294,7 @@ def update_drill_record(shell: ModuleContext) -> ModuleOutcome:
         found["log"] = _read_event_log_head(store)
     if params["state"] == "served" and not found.get("approved"):
         found = drill_record.add_approval(found, store.ledger.chain().events)
-    if not shell.check_mode:
+    if not context.check_mode:
         drill_files.write_drill(store, found)
     return ModuleOutcome(False, drill=found)
 

@@ -144,21 +144,21 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def read_or_sign_evidence(shell: ModuleContext) -> ModuleOutcome:
+def read_or_sign_evidence(context: ModuleContext) -> ModuleOutcome:
     """Read, sign or keep the evidence."""
-    params = shell.params
+    params = context.params
     if params["state"] == "signed":
-        signed, signature = ledger_signatures.sign_statement(shell.runner, params["key"], params["statement"])
+        signed, signature = ledger_signatures.sign_statement(context.runner, params["key"], params["statement"])
         return ModuleOutcome(False, statement=signed, signature=signature)
     store = open_chosen_store(params)
     if params["state"] == "kept":
         path, new = ledger_signatures.write_signature(
-            store, params["statement"], params["signature"], not shell.check_mode
+            store, params["statement"], params["signature"], not context.check_mode
         )
         return ModuleOutcome(new, before={"file": None if new else path}, after={"file": path}, file=path)
     statement, log = ledger_signatures.draft_statement(store, params["began"], params["reports"], params["checksums"])
     if log["lost"]:
-        shell.warn(
+        context.warn(
             f"The event log no longer has the events of {len(log['lost'])} signatures. If it was repaired, keep the "
             "damaged log for the auditor. If not, it was exchanged."
         )

@@ -114,9 +114,9 @@ def relabel_node(reader: ClusterReader, node: cluster_model.Member, generation: 
         reader.label(node.name, cluster_model.GENERATION_LABEL, str(generation))
 
 
-def label_generation(shell: module.ModuleContext) -> module.ModuleOutcome:
-    params = shell.params
-    reader = ClusterReader(shell.runner, params["kubeconfig"], params["timeout"])
+def label_generation(context: module.ModuleContext) -> module.ModuleOutcome:
+    params = context.params
+    reader = ClusterReader(context.runner, params["kubeconfig"], params["timeout"])
     before = {}
     after = {}
     try:
@@ -126,11 +126,11 @@ def label_generation(shell: module.ModuleContext) -> module.ModuleOutcome:
         for node in nodes:
             before[node.name] = NodeLabels(node.generation, node.guest)._asdict()
             after[node.name] = wanted[node.name]._asdict()
-            if before[node.name] != after[node.name] and not shell.check_mode:
+            if before[node.name] != after[node.name] and not context.check_mode:
                 relabel_node(reader, node, wanted[node.name].generation)
     except DsmError as error:
-        shell.warn(f"The nodes were not labelled with the generation of production: {error.message} {error.remedy}")
-        return module.ModuleOutcome(bool(shell.runner.actions))
+        context.warn(f"The nodes were not labelled with the generation of production: {error.message} {error.remedy}")
+        return module.ModuleOutcome(bool(context.runner.actions))
     return module.ModuleOutcome(before != after, before, after)
 
 

@@ -236,14 +236,14 @@ ARGUMENT_SPEC = dict(
 )
 
 
-def probe_endpoints(shell: ModuleContext) -> ModuleOutcome:
+def probe_endpoints(context: ModuleContext) -> ModuleOutcome:
     """Query all endpoints in parallel. Otherwise, the timeouts of those that do not respond would add up."""
-    params = shell.params
+    params = context.params
     wanted = [dict(endpoint, service=False) for endpoint in params["endpoints"]]
     if params["service_name"]:
         wanted.extend(_list_service_endpoints(params["service_name"].strip(), params["service_port"]))
     with ThreadPoolExecutor(max_workers=32) as pool:
-        seen = pool.submit(_read_cluster_view, shell) if params["kubeconfig"] else None
+        seen = pool.submit(_read_cluster_view, context) if params["kubeconfig"] else None
         endpoints = list(pool.map(lambda endpoint: _probe_endpoint(endpoint, params), wanted))
         cluster = seen.result() if seen else None
     return ModuleOutcome(
@@ -251,15 +251,15 @@ def probe_endpoints(shell: ModuleContext) -> ModuleOutcome:
     )
 
 
-def _read_cluster_view(shell: ModuleContext) -> dict[str, t.Any]:
-    params = shell.params
+def _read_cluster_view(context: ModuleContext) -> dict[str, t.Any]:
+    params = context.params
     return read_cached_cluster(
-        shell.runner,
+        context.runner,
         params["kubeconfig"],
         params["nodetool_argv"],
         params["timeout"],
         socket.gethostname(),
-        shell.appliance,
+        context.appliance,
     )
 
 

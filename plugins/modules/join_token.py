@@ -105,24 +105,24 @@ MARK = "kmsops.fortanix_dsm"
 
 
 def run_kubeadm_token(
-    shell: module.ModuleContext, *words: str, reading: bool = False, check: bool = True
+    context: module.ModuleContext, *words: str, reading: bool = False, check: bool = True
 ) -> CompletedCommand:
     """Run ``kubeadm token`` with these words, and return how it ended."""
-    environ = {"KUBECONFIG": shell.params["kubeconfig"]}
-    return shell.runner.run(
+    environ = {"KUBECONFIG": context.params["kubeconfig"]}
+    return context.runner.run(
         ["kubeadm", "token", *words],
-        timeout=shell.params["timeout"],
+        timeout=context.params["timeout"],
         environ=environ,
         reading=reading,
         check=check,
     )
 
 
-def list_tokens(shell: module.ModuleContext) -> list[kubeadm.BootstrapToken]:
+def list_tokens(context: module.ModuleContext) -> list[kubeadm.BootstrapToken]:
     """Return the tokens. They are read as JSON if this version of kubeadm supports it."""
-    done = run_kubeadm_token(shell, "list", "-o", "json", reading=True, check=False)
+    done = run_kubeadm_token(context, "list", "-o", "json", reading=True, check=False)
     if done.rc != 0:
-        done = run_kubeadm_token(shell, "list", reading=True)
+        done = run_kubeadm_token(context, "list", reading=True)
     return kubeadm.parse_token_list(done.stdout)
 
 
@@ -130,26 +130,26 @@ def build_token_description(run_id: str | None) -> str:
     return f"{MARK} run={run_id or 'none'}"
 
 
-def find_or_create_token(shell: module.ModuleContext) -> module.ModuleOutcome:
+def find_or_create_token(context: module.ModuleContext) -> module.ModuleOutcome:
     now = datetime.datetime.now(datetime.timezone.utc)
     # Use the token that expires last. Tokens that never expire are a risk and are not reused.
     usable = [
         token
-        for token in list_tokens(shell)
-        if "authentication" in token.usages and token.expires and token.seconds_left(now) >= shell.params["min_ttl"]
+        for token in list_tokens(context)
+        if "authentication" in token.usages and token.expires and token.seconds_left(now) >= context.params["min_ttl"]
     ]
     best = max(usable, key=lambda token: token.seconds_left(now), default=None)
     before = {"token_ids": sorted(token.token_id for token in usable)}
     if best is not None:
         return build_token_outcome(False, before, before, best)
-    if shell.check_mode:
+    if context.check_mode:
         return build_token_outcome(True, before, {"token_ids": ["(a new one)"]}, None)
-    life = max(shell.params["ttl"], shell.params["min_ttl"])
+    life = max(context.params["ttl"], context.params["min_ttl"])
     done = run_kubeadm_token(
-        shell, "create", "--ttl", f"{life}s", "--description", build_token_description(shell.params["run_id"])
+        context, "create", "--ttl", f"{life}s", "--description", build_token_description(context.params["run_id"])
     )
     value = kubeadm.parse_created_token(done.stdout)
-    made = next((token for token in list_tokens(shell) if token.token == value), None)
+    made = next((token for token in list_tokens(context) if token.token == value), None)
     if made is None:
         raise errors.Unreadable(
             "A token was created, but is not listed.", remedy="Check kubeadm token list on that member."
@@ -171,10 +171,10 @@ def build_token_outcome(
     )
 
 
-def delete_tokens(shell: module.ModuleContext) -> module.ModuleOutcome:
-    wanted = (shell.params["token"] or "")[:6]
-    marked = build_token_description(shell.params["run_id"])
-    tokens = list_tokens(shell)
+def delete_tokens(context: module.ModuleContext) -> module.ModuleOutcome:
+    wanted = (context.params["token"] or "")[:6]
+    marked = build_token_description(context.params["run_id"])
+    tokens = list_tokens(context)
     chosen = [token for token in tokens if (token.token_id == wanted if wanted else token.description == marked)]
     foreign = [token.token_id for token in chosen if not token.description.startswith(MARK)]
     if foreign:
@@ -184,8 +184,8 @@ def delete_tokens(shell: module.ModuleContext) -> module.ModuleOutcome:
             "It may still be in use. If not, delete it with kubeadm token delete.",
         )
     for token in chosen:
-        if not shell.check_mode:
-            run_kubeadm_token(shell, "delete", token.token_id)
+        if not context.check_mode:
+            run_kubeadm_token(context, "delete", token.token_id)
     ids = [token.token_id for token in tokens]
     gone = [token.token_id for token in chosen]
     return module.ModuleOutcome(
@@ -211,7 +211,9 @@ def main() -> None:
             token={"type": "str", "no_log": True},
             run_id={"type": "str"},
         ),
-        lambda shell: find_or_create_token(shell) if shell.params["state"] == "present" else delete_tokens(shell),
+        lambda context: (
+            find_or_create_token(context) if context.params["state"] == "present" else delete_tokens(context)
+        ),
         required_if=[("state", "absent", ["token", "run_id"], True)],
     )
 

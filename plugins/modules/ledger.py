@@ -342,22 +342,22 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def read_or_update_event_log(shell: ModuleContext) -> ModuleOutcome:
+def read_or_update_event_log(context: ModuleContext) -> ModuleOutcome:
     """Append to the event log, or read, check or repair it."""
-    outcome = {"appended": _append_event, "repaired": _repair_event_log}.get(shell.params["state"], _read_event_log)(
-        shell
+    outcome = {"appended": _append_event, "repaired": _repair_event_log}.get(context.params["state"], _read_event_log)(
+        context
     )
-    if shell.params["catalogue"] and outcome.returns["known"]:
+    if context.params["catalogue"] and outcome.returns["known"]:
         # The log counts without the list. Module backup_info then runs, and says what is wrong.
         with contextlib.suppress(Exception):
             outcome.returns["catalogue"] = read_packed_store_info(
-                shell.params["store"], outcome.returns["cluster_id"], ""
+                context.params["store"], outcome.returns["cluster_id"], ""
             )
     return outcome
 
 
-def _append_event(shell: ModuleContext) -> ModuleOutcome:
-    params = shell.params
+def _append_event(context: ModuleContext) -> ModuleOutcome:
+    params = context.params
     if params["fingerprint"]:
         store = ClusterStore.open(
             params["store"],
@@ -366,7 +366,7 @@ def _append_event(shell: ModuleContext) -> ModuleOutcome:
             members=(),
             run_id=params["run_id"],
             new_cluster=params["new_cluster"],
-            create=not shell.check_mode,
+            create=not context.check_mode,
         )
     else:
         store = ClusterStore.require(params["store"], cluster_id=params["cluster_id"] or "")
@@ -375,7 +375,7 @@ def _append_event(shell: ModuleContext) -> ModuleOutcome:
         kind=params["kind"],
         subject=params["subject"],
         data=params["data"],
-        write=not shell.check_mode,
+        write=not context.check_mode,
     )
     changed = new and params["kind"] in STATE_KINDS
     state = {"kind": event.kind, "subject": event.subject, "data": dict(event.data)}
@@ -386,21 +386,21 @@ def _append_event(shell: ModuleContext) -> ModuleOutcome:
         after=state,
         appended=new,
         event=event.as_dict(),
-        **_build_common_results(store, chain, shell),
+        **_build_common_results(store, chain, context),
     )
 
 
-def _repair_event_log(shell: ModuleContext) -> ModuleOutcome:
-    store = open_chosen_store(shell.params)
+def _repair_event_log(context: ModuleContext) -> ModuleOutcome:
+    store = open_chosen_store(context.params)
     before = [problem.message for problem in store.ledger.chain().problems]
-    repaired, damaged_file = repair_event_log(store, shell.params["run_id"], write=not shell.check_mode)
+    repaired, damaged_file = repair_event_log(store, context.params["run_id"], write=not context.check_mode)
     if repaired.lost:
-        shell.warn(
+        context.warn(
             f"{len(repaired.lost)} events of the event log are lost, {repaired.kept} are kept. Record lost events "
             "again if they are still valid (see lost; state: appended)."
         )
     if repaired.unverified:
-        shell.warn(
+        context.warn(
             f"{len(repaired.unverified)} backups are not verified. Verify them, also before a failover: "
             f"{format_command('verify_backups')}"
         )
@@ -415,38 +415,38 @@ def _repair_event_log(shell: ModuleContext) -> ModuleOutcome:
         unverified=list(repaired.unverified),
         gone=list(repaired.gone),
         damaged_file=damaged_file,
-        **_build_common_results(store, chain, shell),
+        **_build_common_results(store, chain, context),
     )
 
 
-def _read_event_log(shell: ModuleContext) -> ModuleOutcome:
-    params = shell.params
+def _read_event_log(context: ModuleContext) -> ModuleOutcome:
+    params = context.params
     checked = params["state"] == "verified"
     store = open_chosen_store(params) if checked else ClusterStore.find(params["store"], **read_cluster_options(params))
     if store is None:
-        return ModuleOutcome(False, events=[], **_build_common_results(None, EventChain(), shell))
+        return ModuleOutcome(False, events=[], **_build_common_results(None, EventChain(), context))
     chain = store.ledger.require_intact() if checked else store.ledger.chain()
     if chain.problems:
-        shell.warn(f"The event log is damaged after {len(chain.events)} events. {store.ledger.remedy}")
+        context.warn(f"The event log is damaged after {len(chain.events)} events. {store.ledger.remedy}")
     if params["events"]:
         return ModuleOutcome(
-            False, events=[event.as_dict() for event in chain.events], **_build_common_results(store, chain, shell)
+            False, events=[event.as_dict() for event in chain.events], **_build_common_results(store, chain, context)
         )
-    common = _build_common_results(store, chain, shell)
+    common = _build_common_results(store, chain, context)
     folded: FoldedLog = common["folded"]
     folded["pruned"] = {}
     return ModuleOutcome(False, events=[], **common)
 
 
-def _build_common_results(store: ClusterStore | None, chain: EventChain, shell: ModuleContext) -> dict[str, t.Any]:
+def _build_common_results(store: ClusterStore | None, chain: EventChain, context: ModuleContext) -> dict[str, t.Any]:
     folded = fold_events(chain.events).as_dict()
     return {
         "cluster_id": store.identity.cluster_id if store else None,
         "known": store is not None,
         "head": chain.head.as_dict() if chain.head else None,
         "problems": [{"code": item.code, "message": item.message} for item in chain.problems],
-        "folded": shorten_event_log(folded) if shell.params["brief"] else folded,
-        "unwritable": check_directory_writable(store.root if store else shell.params["store"]),
+        "folded": shorten_event_log(folded) if context.params["brief"] else folded,
+        "unwritable": check_directory_writable(store.root if store else context.params["store"]),
     }
 
 

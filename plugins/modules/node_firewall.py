@@ -149,21 +149,21 @@ def reaches_only_ssh(address: str, ports: t.Mapping[str, t.Any]) -> bool:
     return ssh_answers and not api_answers
 
 
-def report_source_address(shell: module.ModuleContext) -> module.ModuleOutcome:
-    address, ports = shell.params["address"], shell.params["ports"]
+def report_source_address(context: module.ModuleContext) -> module.ModuleOutcome:
+    address, ports = context.params["address"], context.params["ports"]
     is_translated = bool(ports) and reaches_only_ssh(address, ports)
     return module.ModuleOutcome(False, source=find_source_address(address), is_translated=is_translated)
 
 
-def apply_firewall_state(shell: module.ModuleContext) -> module.ModuleOutcome:
+def apply_firewall_state(context: module.ModuleContext) -> module.ModuleOutcome:
     work = {
         "present": node_firewall.isolate_node,
         "confirmed": node_firewall.confirm_isolation,
         "absent": node_firewall.lift_isolation,
         "source": report_source_address,
     }
-    outcome = work[shell.params["state"]](shell)
-    outcome.changed |= node_notes.update_notes(shell.params["notes"], shell.check_mode)
+    outcome = work[context.params["state"]](context)
+    outcome.changed |= node_notes.update_notes(context.params["notes"], context.check_mode)
     return outcome
 
 

@@ -41,8 +41,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.node_notes import update_notes
 
 
-def write_node_notes(shell: ModuleContext) -> ModuleOutcome:
-    return ModuleOutcome(update_notes(shell.params["notes"], shell.check_mode))
+def write_node_notes(context: ModuleContext) -> ModuleOutcome:
+    return ModuleOutcome(update_notes(context.params["notes"], context.check_mode))
 
 
 def main() -> None:

@@ -367,11 +367,11 @@ REQUIRED_IF = [
 ]
 
 
-def run_planner(shell: ModuleContext) -> ModuleOutcome:
+def run_planner(context: ModuleContext) -> ModuleOutcome:
     """Return the plan for what the hosts have reported."""
-    seen: PlannerInput | None = shell.params["seen"]
-    _require_valid_request(shell.params, [host["name"] for host in seen["hosts"]] if seen else [])
-    return ModuleOutcome(False, **build_plan_result(shell.params, shell.check_mode))
+    seen: PlannerInput | None = context.params["seen"]
+    _require_valid_request(context.params, [host["name"] for host in seen["hosts"]] if seen else [])
+    return ModuleOutcome(False, **build_plan_result(context.params, context.check_mode))
 
 
 def _require_valid_request(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:

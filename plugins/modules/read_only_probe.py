@@ -179,18 +179,18 @@ MODULE_RULES = {
 }
 
 
-def run_probe_phase(shell: ModuleContext) -> ModuleOutcome:
+def run_probe_phase(context: ModuleContext) -> ModuleOutcome:
     """Run one phase of the probe, and always log out."""
-    params = shell.params
+    params = context.params
     access = ProbeSessions(params)
     try:
         probe = ProbeRunner(access, params)
-        done = getattr(probe, params["phase"])(shell.check_mode)
+        done = getattr(probe, params["phase"])(context.check_mode)
         glass = probe.find_password_logins()
     finally:
         access.log_out()
     if params["phase"] == "clean":
-        report = probe_rules.format_deleted_objects(done.before, shell.check_mode)
+        report = probe_rules.format_deleted_objects(done.before, context.check_mode)
     else:
         report = probe_rules.format_read_only_report(done.rows, glass)
     return ModuleOutcome(

@@ -63,9 +63,9 @@ ARGUMENT_SPEC = {
 }
 
 
-def build_refusal_outcome(shell: ModuleContext) -> ModuleOutcome:
+def build_refusal_outcome(context: ModuleContext) -> ModuleOutcome:
     """Return the text. Only the action of this module fails with it."""
-    options = shell.params
+    options = context.params
     return ModuleOutcome(False, **build_refusal_result(options["reasons"], options["accepted"], options["notes"]))
 
 

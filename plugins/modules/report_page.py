@@ -93,10 +93,10 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def write_report_page(shell: ModuleContext) -> ModuleOutcome:
+def write_report_page(context: ModuleContext) -> ModuleOutcome:
     """Write the page if its content has changed."""
-    path = shell.params["path"]
-    document = shell.params["document"] if shell.params["src"] is None else _read_report(shell.params["src"])
+    path = context.params["path"]
+    document = context.params["document"] if context.params["src"] is None else _read_report(context.params["src"])
     if document.get("kind") not in KINDS:
         raise Refused(
             f"This is no report: its kind is {document.get('kind')!r}.",
@@ -104,13 +104,13 @@ def write_report_page(shell: ModuleContext) -> ModuleOutcome:
             f"Pass a document of kind {' or '.join(KINDS)}, as the modules drill and report_readiness make it.",
         )
     log = document["log"] if isinstance(document.get("log"), dict) else {}
-    data = render_report_page({**document, "log": {**log, **shell.params["log"]}}).encode("utf-8")
+    data = render_report_page({**document, "log": {**log, **context.params["log"]}}).encode("utf-8")
     after = hashlib.sha256(data).hexdigest()
     try:
         before = hashlib.sha256(disk.read_bytes(path)).hexdigest()
     except FileNotFoundError:
         before = ""
-    if before != after and not shell.check_mode:
+    if before != after and not context.check_mode:
         try:
             write_atomic(path, data, mode=0o644)
         except OSError as error:

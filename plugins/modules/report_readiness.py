@@ -291,9 +291,9 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def report_readiness(shell: ModuleContext) -> ModuleOutcome:
+def report_readiness(context: ModuleContext) -> ModuleOutcome:
     """Collect the evidence and report the readiness of each cluster."""
-    params = shell.params
+    params = context.params
     require_metrics_path(params["metrics"])
     same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
     seen = readiness_types.ReadinessInput(
@@ -308,9 +308,9 @@ def report_readiness(shell: ModuleContext) -> ModuleOutcome:
     reports = readiness_input.build_readiness_reports(
         params["store"], **read_cluster_options(params), require=params["require"], seen=seen
     )
-    if params["metrics"] and not shell.check_mode:
+    if params["metrics"] and not context.check_mode:
         disk.write_to_store(params["metrics"], metrics.format_readiness_metrics(reports).encode(), mode=0o644)
-    if params["output"] and not shell.check_mode:
+    if params["output"] and not context.check_mode:
         disk.write_to_store(params["output"], encode_canonical_json(reports[0]) + b"\n", mode=0o644)
     order = list(readiness_types.VERDICTS.values())
     worst = reports[0]

@@ -312,12 +312,12 @@ ARGUMENT_SPEC = {
 }
 
 
-def restore_backup(shell: module.ModuleContext) -> module.ModuleOutcome:
+def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     """Restore a backup and wait for DSM. Do nothing if one of the candidates is already restored."""
-    params = shell.params
-    restore.apply_appliance_settings(params, shell.appliance)
-    me = shell.read_host_identity()
-    reasons = shell.check_confirmed_host(me)
+    params = context.params
+    restore.apply_appliance_settings(params, context.appliance)
+    me = context.read_host_identity()
+    reasons = context.check_confirmed_host(me)
     if not params["candidates"]:
         # Role dr_restore learns from this what is wrong with the secrets before it changes the node.
         reasons += [restore_rules.NO_CANDIDATE, *restore_secrets.check_restore_secrets(params, None, me.name)]
@@ -336,7 +336,7 @@ def restore_backup(shell: module.ModuleContext) -> module.ModuleOutcome:
     addresses = [params["api_address"], *params["expected_addresses"], *me.addresses, "127.0.0.1"]
     endpoint = client.ApiEndpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
     api = client.ApiClient(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
-    host = _read_restore_target(shell, me, fingerprint, api)
+    host = _read_restore_target(context, me, fingerprint, api)
     reasons += restore_rules.check_restore_journal(entry, ids, [step["name"] for step in params["steps"]])
     reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["testimony"]))
     reasons += isolation_check.probe_isolation(params["isolation"], me.every_address)
@@ -352,26 +352,26 @@ def restore_backup(shell: module.ModuleContext) -> module.ModuleOutcome:
     if chosen is None:
         raise restore.build_no_candidate_error(host, passed_over, api)
     steps = restore.build_restore_steps(params, chosen)
-    keeping = DatabaseKeeper(shell)
+    keeper = DatabaseKeeper(context)
     may_have_keys = copy_rules.needs_copy_before_restore(
         host.marker or {}, peer_results.require_peer_results(params).process
     )
-    if params["keep_copy"] and may_have_keys and restore.would_start_a_step(steps, entry, shell.operations):
-        accepted += keeping.copy_before_restore(me.name, fingerprint or "")
+    if params["keep_copy"] and may_have_keys and restore.would_start_a_step(steps, entry, context.operations):
+        accepted += keeper.copy_before_restore(me.name, fingerprint or "")
     extra: dict[str, t.Any] = {
-        "kept": keeping.kept,
+        "kept": keeper.kept,
         "accepted": [reason.as_dict() for reason in [*accepted, *doubts]],
         "passed_over": passed_over,
     }
-    if shell.check_mode:
+    if context.check_mode:
         return _build_outcome(journal, None, chosen.id, state="planned", **extra)
-    shell.require_confirmed_host()
+    context.require_confirmed_host()
     started = time.monotonic()
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
-    with keeping.report_copies_on_error():
-        with restore_secrets.provide_secrets(params, shell.operations) as secrets:
-            restore.run_restore_steps(steps, journal, shell.operations, params["timeout"], secrets)
+    with keeper.report_copies_on_error():
+        with restore_secrets.provide_secrets(params, context.operations) as secrets:
+            restore.run_restore_steps(steps, journal, context.operations, params["timeout"], secrets)
         restore.await_service(api, params["health_timeout"], fingerprint or "")
     version = cluster_reader.read_dsm_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
@@ -381,14 +381,14 @@ def restore_backup(shell: module.ModuleContext) -> module.ModuleOutcome:
 
 
 def _read_restore_target(
-    shell: module.ModuleContext, me: module.LocalHostIdentity, fingerprint: str | None, api: client.ApiClient
+    context: module.ModuleContext, me: module.LocalHostIdentity, fingerprint: str | None, api: client.ApiClient
 ) -> restore_rules.RestoreTarget:
     nodes: tuple[str, ...] = ()
     if fingerprint is not None:
-        found = cluster_reader.build_cluster_reader(shell).nodes()
+        found = cluster_reader.build_cluster_reader(context).nodes()
         nodes = tuple(me.name if member.answers_to([me.name, *me.addresses]) else member.name for member in found)
-    role = shell.params["host_role"]
-    marker = local_node.read_creation_marker(os.path.join(shell.params["state_dir"], "trial.json"))
+    role = context.params["host_role"]
+    marker = local_node.read_creation_marker(os.path.join(context.params["state_dir"], "trial.json"))
     version = cluster_reader.read_dsm_version(api)[0]
     distrusted = version is None and api.ask_health("plain").failure in health.NOT_VERIFIED
     return restore_rules.RestoreTarget(me.name, role, me.serial, version, fingerprint, nodes, marker, distrusted)

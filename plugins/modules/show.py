@@ -89,9 +89,9 @@ def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     return {"msg": "\n".join(parts.values()), "parts": parts}
 
 
-def build_message_outcome(shell: ModuleContext) -> ModuleOutcome:
+def build_message_outcome(context: ModuleContext) -> ModuleOutcome:
     """Return the text. Only the action of this module can print it."""
-    return ModuleOutcome(False, **build_message_result(shell.params))
+    return ModuleOutcome(False, **build_message_result(context.params))
 
 
 def main() -> None:

@@ -161,28 +161,28 @@ def compare_delivered_files(
     return states, differences
 
 
-def delete_shipped_deliveries(shell: ModuleContext) -> ModuleOutcome:
+def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
     """Remove the deliveries whose files are identical to verified backups in the store."""
-    root = require_valid_root(shell.params)
+    root = require_valid_root(context.params)
     remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
     removed: list[str] = []
     stays: list[dict[str, t.Any]] = []
     going: list[SourceFile] = []
     failures = Reasons()
-    for delivery, files, reasons_to_keep in plan_source_cleanup(shell.params, root, time.time()):
+    for delivery, files, reasons_to_keep in plan_source_cleanup(context.params, root, time.time()):
         objections = reasons_to_keep
         if not objections:
             states, objections = compare_delivered_files(files)
         if not objections:
             going += states
-            objections = [] if shell.check_mode else delete_delivery_files(delivery["name"], states, root)
+            objections = [] if context.check_mode else delete_delivery_files(delivery["name"], states, root)
         if objections:
             stays.append({**delivery, "reasons": [problem._asdict() for problem in objections]})
             failures += [Reason(code, f"{why}.", remedy) for code, why in objections if code == "REMOVE_FAILED"]
         elif states:
             removed.append(delivery["id"])
 
-    left = [] if shell.check_mode else [file for file in going if os.path.lexists(file.path)]
+    left = [] if context.check_mode else [file for file in going if os.path.lexists(file.path)]
     freed = sum(file.size for file in set(going) - set(left))
     if failures:
         message = f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed)."

@@ -101,9 +101,9 @@ def argument_spec() -> dict[str, t.Any]:
     return {"files": {"type": "list", "elements": "dict", "required": True, "options": file}}
 
 
-def hash_delivered_files(shell: ModuleContext) -> ModuleOutcome:
+def hash_delivered_files(context: ModuleContext) -> ModuleOutcome:
     """Hash each file that still has the given size and modification time."""
-    files = shell.params["files"]
+    files = context.params["files"]
     reasons = [
         Reason("BAD_PATH", f"{file['path']!r} is not absolute.", "Use the path that backup_ship returned.")
         for file in files

@@ -127,10 +127,10 @@ def join_lines(lines: t.Iterable[bytes]) -> bytes:
     return b"".join(line + b"\n" for line in lines)
 
 
-def compute_expiry(shell: ModuleContext) -> str:
+def compute_expiry(context: ModuleContext) -> str:
     """Return the time in the zone of the node, in which sshd reads it. A connection that is open by then goes on."""
     argv = ["env", "-u", "TZ", "date", "--date=+12 hours", "+%Y%m%d%H%M"]
-    return shell.runner.run(argv, timeout=60, reading=True).stdout.strip()
+    return context.runner.run(argv, timeout=60, reading=True).stdout.strip()
 
 
 def read_host_keys(named: str) -> str:
@@ -142,23 +142,23 @@ def read_host_keys(named: str) -> str:
     return text_encoding.decode_text(b"\n".join(lines))
 
 
-def can_run_python(shell: ModuleContext, user: str) -> bool:
+def can_run_python(context: ModuleContext, user: str) -> bool:
     """Return False if the shell of a user is seen not to start Python. sshd runs a forced command with that shell."""
     if os.geteuid() != 0:
         return True
     argv = ["/sbin/runuser", user, "-c", shlex.join([sys.executable, "-I", "-c", "print('STARTED'.lower())"])]
     try:
-        return "started" in shell.runner.run(argv, timeout=30, check=False, reading=True).stdout
+        return "started" in context.runner.run(argv, timeout=30, check=False, reading=True).stdout
     except (CommandFailed, TimedOut):
         return True
 
 
-def choose_forced_command(shell: ModuleContext, server: str) -> str:
+def choose_forced_command(context: ModuleContext, server: str) -> str:
     """Return the forced command of the key, escaped for ``authorized_keys``."""
-    user, store = shell.params["user"], shell.params["readable"]
-    directory = store or shell.params["staging"]
-    if not can_run_python(shell, user):
-        shell.warn(
+    user, store = context.params["user"], context.params["readable"]
+    directory = store or context.params["staging"]
+    if not can_run_python(context, user):
+        context.warn(
             f"{user} cannot run {sys.executable}, so the key of the store is not confined to {directory}. It reaches "
             "all files of that user over SFTP. Give the user a shell that can start this Python."
         )
@@ -166,10 +166,10 @@ def choose_forced_command(shell: ModuleContext, server: str) -> str:
     return shlex.join([sys.executable, "-I", server, "read" if store else "write", directory]).replace('"', '\\"')
 
 
-def build_authorized_key_line(shell: ModuleContext, server: str) -> bytes:
+def build_authorized_key_line(context: ModuleContext, server: str) -> bytes:
     """Return the line that lets the store in."""
-    expiry = "" if shell.params["readable"] else f'expiry-time="{compute_expiry(shell)}",'
-    line = f'restrict,{expiry}command="{choose_forced_command(shell, server)}" {shell.params["public_key"].strip()}'
+    expiry = "" if context.params["readable"] else f'expiry-time="{compute_expiry(context)}",'
+    line = f'restrict,{expiry}command="{choose_forced_command(context, server)}" {context.params["public_key"].strip()}'
     if len(line.splitlines()) > 1:
         raise Refused("The directory or the public key has a line break.", "BAD_ARGUMENTS", "Remove it.")
     return os.fsencode(line)
@@ -181,42 +181,42 @@ def keep_limits(line: bytes, replaced: t.Iterable[bytes]) -> bytes:
     return b",".join([*limits, line])
 
 
-def is_replaced(line: bytes, shell: ModuleContext) -> bool:
+def is_replaced(line: bytes, context: ModuleContext) -> bool:
     """Return whether a line is an earlier form of this access. A temporary key leaves other uses of that key alone."""
-    has_key = set(shell.params["public_key"].encode().split()[:2]) <= set(line.split())
+    has_key = set(context.params["public_key"].encode().split()[:2]) <= set(line.split())
     is_temporary = line.startswith((b"restrict,expiry-time=", b'restrict,command="internal-sftp" '))
     is_comment = line.lstrip().startswith(b"#")
-    return has_key and not is_comment and (is_temporary or bool(shell.params["readable"]))
+    return has_key and not is_comment and (is_temporary or bool(context.params["readable"]))
 
 
-def revise_authorized_keys(lines: list[bytes], shell: ModuleContext, server: str) -> list[bytes]:
+def revise_authorized_keys(lines: list[bytes], context: ModuleContext, server: str) -> list[bytes]:
     """Return the lines of ``authorized_keys`` with or without that of the store. All others stay."""
-    if shell.params["state"] == "absent":
-        return [line for line in lines if not is_replaced(line, shell)]
-    wanted = build_authorized_key_line(shell, server)
-    if shell.params["readable"]:
-        wanted = keep_limits(wanted, (line for line in lines if is_replaced(line, shell)))
-    kept = [line for line in lines if line == wanted or not is_replaced(line, shell)]
+    if context.params["state"] == "absent":
+        return [line for line in lines if not is_replaced(line, context)]
+    wanted = build_authorized_key_line(context, server)
+    if context.params["readable"]:
+        wanted = keep_limits(wanted, (line for line in lines if is_replaced(line, context)))
+    kept = [line for line in lines if line == wanted or not is_replaced(line, context)]
     return kept if wanted in kept else [*kept, wanted]
 
 
-def update_store_key(shell: ModuleContext) -> bool:
+def update_store_key(context: ModuleContext) -> bool:
     """Add or remove the line of the store and its server, and return whether that changes anything."""
-    user = find_user(shell.params["user"])
+    user = find_user(context.params["user"])
     directory = os.path.join(user.pw_dir, ".ssh")
     path, server = os.path.join(directory, "authorized_keys"), os.path.join(directory, SERVER)
     before = read_lines(path)
-    after = revise_authorized_keys(before, shell, server)
+    after = revise_authorized_keys(before, context, server)
     is_server_needed = any(SERVER.encode() in line for line in after)
     source = inspect.getsource(confined_server).encode() if is_server_needed else None
     is_server_right = node_notes.read_file(server) == source
     is_changed = after != before or not is_server_right
-    if shell.check_mode:
+    if context.check_mode:
         return is_changed
-    if shell.params["state"] == "present":
+    if context.params["state"] == "present":
         create_private_directory(directory, user)
-        if shell.params["staging"]:
-            create_private_directory(shell.params["staging"], user)
+        if context.params["staging"]:
+            create_private_directory(context.params["staging"], user)
             record_key_file(path)
     # The server is there for as long as a line names it.
     if source and not is_server_right:
@@ -228,11 +228,11 @@ def update_store_key(shell: ModuleContext) -> bool:
     return is_changed
 
 
-def update_store_access(shell: ModuleContext) -> ModuleOutcome:
+def update_store_access(context: ModuleContext) -> ModuleOutcome:
     with node_notes.explain_write_errors():
-        changed = update_store_key(shell)
-    changed |= node_notes.update_notes(shell.params["notes"], shell.check_mode)
-    return ModuleOutcome(changed, host_keys=read_host_keys(shell.params["host_key_file"]))
+        changed = update_store_key(context)
+    changed |= node_notes.update_notes(context.params["notes"], context.check_mode)
+    return ModuleOutcome(changed, host_keys=read_host_keys(context.params["host_key_file"]))
 
 
 def main() -> None:

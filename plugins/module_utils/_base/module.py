@@ -309,12 +309,12 @@ def run_module(
     module.no_log_values.update(secret_trimming.trim_secrets(params, argument_spec))
     if "accept" in params:
         params["accept"] = parse_accepted_codes(params["accept"])
-    shell = ModuleContext(params, module.check_mode, warn=module.warn)
+    context = ModuleContext(params, module.check_mode, warn=module.warn)
     try:
         unfit = check_ansible_version(getattr(module, "ansible_version", None))
         wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.hard]
         refuse_unless_accepted([*unfit, *wrong], (), "Nothing was done.")
-        result = build_module_result(body(shell), shell)
+        result = build_module_result(body(context), context)
     except DsmError as error:
         failure = error
     except PermissionError as error:
@@ -335,15 +335,15 @@ def run_module(
     else:
         module.exit_json(**result)
         return
-    changed = failure.changed or bool(shell.runner.actions)
-    module.fail_json(changed=changed, actions=shell.runner.actions, **failure.as_result())
+    changed = failure.changed or bool(context.runner.actions)
+    module.fail_json(changed=changed, actions=context.runner.actions, **failure.as_result())
 
 
-def build_module_result(outcome: ModuleOutcome, shell: ModuleContext) -> dict[str, t.Any]:
+def build_module_result(outcome: ModuleOutcome, context: ModuleContext) -> dict[str, t.Any]:
     """Return the result of a module. ``diff`` has the same objects as ``before`` and ``after``."""
     result = dict(outcome.returns)
     result["changed"] = outcome.changed
-    result["actions"] = shell.runner.actions
+    result["actions"] = context.runner.actions
     result["before"] = outcome.before
     result["after"] = outcome.after
     if outcome.before is not None or outcome.after is not None:

@@ -237,9 +237,9 @@ class ClusterReader:
         self.kubectl("label", "node", node, f"{key}-" if value is None else f"{key}={value}", *extra, reading=False)
 
 
-def build_cluster_reader(shell: ModuleContext, timeout: float = 60.0) -> ClusterReader:
+def build_cluster_reader(context: ModuleContext, timeout: float = 60.0) -> ClusterReader:
     """Return a reader with the options ``kubeconfig`` and ``appliance`` of a module."""
-    return ClusterReader(shell.runner, shell.params["kubeconfig"], timeout, shell.appliance)
+    return ClusterReader(context.runner, context.params["kubeconfig"], timeout, context.appliance)
 
 
 def find_named_node(cluster: ClusterReading, name: str, former: Former = ()) -> Member | None:

@@ -67,10 +67,10 @@ class StartedBackup:
 class BackupTrigger:
     """Body of ``backup_run``."""
 
-    def __init__(self, shell: ModuleContext) -> None:
-        self._shell = shell
-        self._params = shell.params
-        self._reader = build_cluster_reader(shell)
+    def __init__(self, context: ModuleContext) -> None:
+        self._context = context
+        self._params = context.params
+        self._reader = build_cluster_reader(context)
         self._silent = "an earlier call started the backup and did not record them"
         self._accepted: list[Reason] = []
         self._waited_for: set[str] = set()
@@ -81,9 +81,9 @@ class BackupTrigger:
         """Start a backup, or wait for a scheduled one."""
         begun = time.monotonic()
         backup = self._now() if self._params["mode"] == "now" else self._at_firing()
-        after = backup.before if self._shell.check_mode else self._reader.read()
+        after = backup.before if self._context.check_mode else self._reader.read()
         if backup.schema_before is None or backup.schema_after is None:
-            self._shell.warn(
+            self._context.warn(
                 f"SCHEMA_UNKNOWN: the versions of the database's schema are not known ({self._silent}). Cannot "
                 "determine whether the schema stayed the same while the snapshots were being taken."
             )
@@ -122,14 +122,14 @@ class BackupTrigger:
     def _start(self, argv: list[str]) -> StartedBackup:
         """Start a backup once no other one runs, or attach to the one that an earlier call of this run started."""
         name = _build_operation_name(self._params["run_id"])
-        check = self._shell.check_mode
-        attaching = bool(self._params["run_id"]) and self._shell.operations.would_attach(name, argv)
+        check = self._context.check_mode
+        attaching = bool(self._params["run_id"]) and self._context.operations.would_attach(name, argv)
         if attaching:
             versions = self._ask()
         else:
             if not check:
                 self._clear(name, argv)
-            waited_for, accepted = backup_schedule.wait_for_running_backups(self._shell, self._reader)
+            waited_for, accepted = backup_schedule.wait_for_running_backups(self._context, self._reader)
             self._waited_for.update(waited_for)
             self._accepted += accepted
             versions = self._agreed(self._params["timeout"], "No backup was started.")
@@ -137,7 +137,7 @@ class BackupTrigger:
         if check:
             return StartedBackup(None, before, versions, versions)
         note = versions.as_note() if versions is not None else None
-        done = self._shell.operations.start_or_attach(name, argv, timeout=self._params["timeout"], note=note)
+        done = self._context.operations.start_or_attach(name, argv, timeout=self._params["timeout"], note=note)
         if done.rc != 0:
             raise CommandFailed(
                 f"The backup command ended with {'no exit code' if done.rc is None else f'exit code {done.rc}'}.",
@@ -154,17 +154,17 @@ class BackupTrigger:
 
     def _clear(self, name: str, argv: list[str]) -> None:
         """Wait for a backup that an earlier call left behind and forget it, so that this call does not attach to it."""
-        left = self._shell.operations.status(name)
+        left = self._context.operations.status(name)
         if left is not None and left.running:
-            self._shell.operations.start_or_attach(name, argv, timeout=self._params["timeout"])
-        self._shell.operations.forget(name)
+            self._context.operations.start_or_attach(name, argv, timeout=self._params["timeout"])
+        self._context.operations.forget(name)
 
     def _at_firing(self) -> StartedBackup:
         """Wait for the scheduled backup, which cannot be repeated here if the schema changes meanwhile."""
         firing = backup_schedule.require_next_backup_time(self._params)
         started = format_utc_time(firing.timestamp())
         before = self._reader.read()
-        if self._shell.check_mode:
+        if self._context.check_mode:
             versions = self._agreed(0.0, "")
             return StartedBackup(started, before, versions, versions)
         backup_schedule.sleep_until(firing - timedelta(seconds=_BEFORE_FIRING))
@@ -189,7 +189,7 @@ class BackupTrigger:
             # No response after a disagreement does not mean that the nodes agree.
             return seen is not None or not splits, seen
 
-        check = self._shell.check_mode
+        check = self._context.check_mode
         try:
             versions: SchemaVersions | None
             _elapsed, versions = poll_until_met(
@@ -199,7 +199,7 @@ class BackupTrigger:
         except TimedOut:
             reason = db_schema.build_schema_split_reason(splits[-1])
         if check:
-            self._shell.warn(f"{reason.code}: {reason.message} This run will wait until they match.")
+            self._context.warn(f"{reason.code}: {reason.message} This run will wait until they match.")
         else:
             self._accepted += refuse_unless_accepted([reason], self._params["accept"], message)
         return splits[-1]

@@ -55,19 +55,19 @@ _IF_ISOLATED = (
 class ClusterCreation:
     """Body of ``cluster_create``."""
 
-    def __init__(self, shell: ModuleContext) -> None:
-        self._shell = shell
-        self._params = shell.params
+    def __init__(self, context: ModuleContext) -> None:
+        self._context = context
+        self._params = context.params
         self._begun = time.monotonic()
         self._command_seconds = 0.0
-        self._host = shell.read_host_identity()
+        self._host = context.read_host_identity()
         if "/" not in self._params["self_address"]:
-            prefix = read_prefix_length(shell.runner, self._params["self_address"])
+            prefix = read_prefix_length(context.runner, self._params["self_address"])
             self._params["self_address"] += f"/{prefix}" if prefix is not None else ""
         self._me = NodeIdentity(self._host.name, tuple(self._host.addresses))
-        self._reader = build_cluster_reader(shell, timeout=20.0)
-        self._observations = require_peer_results(shell.params)
-        self._source = shell.appliance.config_of_recovery or self._params["config"]
+        self._reader = build_cluster_reader(context, timeout=20.0)
+        self._observations = require_peer_results(context.params)
+        self._source = context.appliance.config_of_recovery or self._params["config"]
         self._derived: derived_config.DerivedConfig | None = None
         self._accepted: list[Reason] = []
         #: the settings that may explain why the cluster was not complete when it was last seen
@@ -86,7 +86,7 @@ class ClusterCreation:
         standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         fingerprint = read_cluster_fingerprint(self._params["kubeconfig"])
         is_of_this_run = self._is_of_this_run(marker)
-        status = self._shell.operations.status(OPERATION)
+        status = self._context.operations.status(OPERATION)
         under_way = is_of_this_run and status is not None and status.running
         before = {"cluster": fingerprint}
         member = cluster.member(*self._me.names) if cluster is not None else None
@@ -95,9 +95,9 @@ class ClusterCreation:
             return self._settle(marker or {}, before, fingerprint)
         if not under_way:
             self._check(standing, why, marker, fingerprint)
-        if self._shell.check_mode:
+        if self._context.check_mode:
             return self._outcome(True, before, {"cluster": fingerprint or "(a new one)"}, fingerprint, marker)
-        self._shell.require_confirmed_host()
+        self._context.require_confirmed_host()
         if not is_of_this_run:
             marker = self._prepare()
         elif not under_way:
@@ -119,7 +119,7 @@ class ClusterCreation:
     def _check(self, standing: str, why: str, marker: dict[str, t.Any] | None, fingerprint: str | None) -> None:
         """Refuse with all reasons at once: host, state, isolation and configuration."""
         params = self._params
-        reasons = self._shell.check_confirmed_host(self._host)
+        reasons = self._context.check_confirmed_host(self._host)
         reasons += check_cluster_creation(
             CreateCase(
                 subject=self._me,
@@ -137,7 +137,7 @@ class ClusterCreation:
         reasons += check_dsm_versions(params["own_version"], None)
         reasons += self._config_reasons()
         reasons += probe_isolation(params["isolation"], self._host.every_address)
-        reasons += vendor_command.check_conflicting_operations(self._shell, OPERATION)
+        reasons += vendor_command.check_conflicting_operations(self._context, OPERATION)
         if standing == NONE:
             reasons += self._argument_reasons()
         self._accepted = refuse_unless_accepted(
@@ -146,10 +146,10 @@ class ClusterCreation:
 
     def _argument_reasons(self) -> list[Reason]:
         """Return reasons from the help of the commands. Only a rehearsal waits until it can be wiped again, too."""
-        given = {OPERATION: self._shell.appliance.create_args}
+        given = {OPERATION: self._context.appliance.create_args}
         if self._params["purpose"] == "drill":
-            given["reset"] = self._shell.appliance.reset_args
-        return vendor_command.check_required_arguments(self._shell, given)
+            given["reset"] = self._context.appliance.reset_args
+        return vendor_command.check_required_arguments(self._context, given)
 
     def _config_reasons(self) -> list[Reason]:
         params = self._params
@@ -158,7 +158,7 @@ class ClusterCreation:
             text = "\n".join(text_encoding.split_lines(ConfigFile(path, "").read()))
             self._derived = derived_config.derive_config(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
-            if error.code == "CONFIG_MISSING" and self._shell.appliance.derives_config:
+            if error.code == "CONFIG_MISSING" and self._context.appliance.derives_config:
                 error.remedy = f"Let a preparation make it: {format_prepare_command(self._host.name)}"
             elif error.code == "CONFIG_MISSING" and path != params["config"]:
                 error.remedy = (
@@ -181,7 +181,7 @@ class ClusterCreation:
     def _address_reasons(self, text: str) -> list[Reason]:
         in_config = config_addresses.list_distinct_addresses(text)
         isolation = self._params["isolation"]
-        if not in_config or not self._shell.appliance.virtual_address:
+        if not in_config or not self._context.appliance.virtual_address:
             return []
         nodes = [*self._host.addresses, *(endpoint["address"] for endpoint in isolation["production_endpoints"])]
         return virtual_address.check_service_address(
@@ -224,9 +224,9 @@ class ClusterCreation:
 
     def _start_and_wait(self) -> None:
         address = self._params["self_address"]
-        arguments = vendor_command.fill_placeholders(self._shell, self._shell.appliance.create_args, address)
+        arguments = vendor_command.fill_placeholders(self._context, self._context.appliance.create_args, address)
         ended = vendor_command.run_vendor_command(
-            self._shell, vendor_command.build_create_command(address, self._path, arguments)
+            self._context, vendor_command.build_create_command(address, self._path, arguments)
         )
         try:
             patience = self._params["timeout"] if ended.rc == 0 else _LAST_CHANCE
@@ -242,12 +242,12 @@ class ClusterCreation:
                 "own_trial, then create the cluster again.",
                 last_state=error.details.get("last_state"),
             ) from None
-        vendor_command.warn_of_exit_code(self._shell, OPERATION, ended, "the cluster is complete")
+        vendor_command.warn_of_exit_code(self._context, OPERATION, ended, "the cluster is complete")
 
     def _look(self) -> tuple[bool, t.Any]:
         cluster = self._reader.read(prefer_node=self._host.name)
         member = cluster.member(*self._me.names)
-        found = appliance_mismatch.check_pod_settings(cluster, self._shell.appliance)
+        found = appliance_mismatch.check_pod_settings(cluster, self._context.appliance)
         self._hint = " ".join(f"{reason.code}: {reason.message}; {reason.remedy}." for reason in found)
         if not found and member is not None and member.up(True):
             self._hint = (
@@ -259,7 +259,7 @@ class ClusterCreation:
     def _is_complete(self, member: Member | None) -> bool:
         if member is None:
             return False
-        return topology.is_member_healthy(member) if self._shell.appliance.backend_starts_empty else member.up(True)
+        return topology.is_member_healthy(member) if self._context.appliance.backend_starts_empty else member.up(True)
 
     def _settle(self, marker: dict[str, t.Any], before: dict[str, t.Any], known: str | None) -> ModuleOutcome:
         """Add the fingerprint of the new cluster to the marker, and return the outcome of the module."""
@@ -270,7 +270,7 @@ class ClusterCreation:
                 "The cluster on this host has production's fingerprint.", "IS_PRODUCTION", "Do not change it."
             )
         changed = known is None or marker.get("fingerprint") != fingerprint
-        if marker.get("fingerprint") != fingerprint and not self._shell.check_mode:
+        if marker.get("fingerprint") != fingerprint and not self._context.check_mode:
             marker = dict(marker, fingerprint=fingerprint)
             write_creation_marker(marker)
         return self._outcome(changed, before, {"cluster": fingerprint}, fingerprint, marker)

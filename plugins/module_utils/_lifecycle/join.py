@@ -39,14 +39,14 @@ HALF_DONE_AFTER = 120.0
 class NodeJoin:
     """Body of ``cluster_join``."""
 
-    def __init__(self, shell: ModuleContext) -> None:
-        self._shell = shell
-        self._params = shell.params
-        self._host = shell.read_host_identity()
+    def __init__(self, context: ModuleContext) -> None:
+        self._context = context
+        self._params = context.params
+        self._host = context.read_host_identity()
         self._params["confirm"] = self._params["confirm"] or self._host.name
         name = self._params["node_name"] or self._host.name
         self._me = NodeIdentity(name, (self._host.name, *self._host.addresses))
-        self._reader = build_cluster_reader(shell, timeout=20.0)
+        self._reader = build_cluster_reader(context, timeout=20.0)
         self._peer = names.normalise_name(self._params["peer"])
         self._accepted: list[Reason] = []
         self._half_done_since: float | None = None
@@ -55,7 +55,7 @@ class NodeJoin:
 
     def run(self) -> ModuleOutcome:
         """Start the join or attach to a running one, and return how far it has come."""
-        begun = self._shell.operations.status(OPERATION)
+        begun = self._context.operations.status(OPERATION)
         command_runs = begun is not None and begun.running
         standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         ended_unseen = begun is not None and begun.has_succeeded_unreported
@@ -73,7 +73,7 @@ class NodeJoin:
         if standing == MEMBER and member is not None and not command_runs:
             return self._finish(member, cluster)
         self._changed = not under_way
-        if self._shell.check_mode:
+        if self._context.check_mode:
             return self._outcome("member")
         if not under_way:
             self._begin(after_unseen_join=ended_unseen)
@@ -83,16 +83,16 @@ class NodeJoin:
 
     def _begin(self, after_unseen_join: bool) -> None:
         if after_unseen_join:
-            self._shell.operations.acknowledge(OPERATION)
+            self._context.operations.acknowledge(OPERATION)
         self._prepare_marker()
         self._start_or_attach()
 
     def _finish(self, member: Member, cluster: ClusterReading | None) -> ModuleOutcome:
         """The cluster lists this node already, so it is at most waited for."""
         if not self._has_joined(member):
-            return self._outcome("member") if self._shell.check_mode else self._follow()
-        if not self._shell.check_mode:
-            self._shell.operations.acknowledge(OPERATION)
+            return self._outcome("member") if self._context.check_mode else self._follow()
+        if not self._context.check_mode:
+            self._context.operations.acknowledge(OPERATION)
         return self._outcome("member", member, cluster)
 
     def _follow(self) -> ModuleOutcome:
@@ -118,22 +118,22 @@ class NodeJoin:
         if member is None or not member.in_kubernetes:
             return
         is_labelled_as_wanted = guest is bool(member.guest)
-        if is_labelled_as_wanted or self._shell.check_mode:
+        if is_labelled_as_wanted or self._context.check_mode:
             return
         try:
             self._reader.label(member.name, GUEST_LABEL, "true" if guest else None)
         except ClusterUnavailable as error:
-            self._shell.warn(f"The label {GUEST_LABEL} of {member.name} was not changed: {error.message}")
+            self._context.warn(f"The label {GUEST_LABEL} of {member.name} was not changed: {error.message}")
 
     def _check(self, standing: str, why: str, cluster: ClusterReading | None, under_way: bool) -> None:
         """Refuse with all reasons at once; a join that is already running was checked when it began."""
         params = self._params
         mine = names.normalise_names([*self._me.names, "localhost", "127.0.0.1", "::1"])
         members = list(map(names.normalise_name, params["members"]))
-        reasons = Reasons(self._shell.check_confirmed_host(self._host))
+        reasons = Reasons(self._context.check_confirmed_host(self._host))
         token = params["token"]
         # In check mode, there may be no token yet.
-        checked = None if token is None and self._shell.check_mode else token or ""
+        checked = None if token is None and self._context.check_mode else token or ""
         reasons += core.check_join_arguments(checked, self._peer, mine, members)
         reasons += check_argv_characters(params["extra_args"])
         if standing == MEMBER:
@@ -176,15 +176,15 @@ class NodeJoin:
                 f"{self._peer} does not respond on any of the ports {', '.join(map(str, params['peer_ports']))}.",
                 "Check that it is a member, that it is up, and that this host can reach these ports.",
             )
-        return reasons + vendor_command.check_conflicting_operations(self._shell, OPERATION)
+        return reasons + vendor_command.check_conflicting_operations(self._context, OPERATION)
 
     def _argument_reasons(self) -> list[Reason]:
         """Return reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
-        settings = self._shell.appliance
+        settings = self._context.appliance
         given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
         if self._params["guest"]:
             given.update(remove=list(settings.remove_args), reset=list(settings.reset_args))
-        return vendor_command.check_required_arguments(self._shell, given)
+        return vendor_command.check_required_arguments(self._context, given)
 
     def _prepare_marker(self) -> None:
         """Copy the marker of the unaccepted cluster that this host joins, or remove old ones if it joins production."""
@@ -199,15 +199,15 @@ class NodeJoin:
 
     def _start_or_attach(self) -> None:
         token = self._params["token"] or ""
-        settings = vendor_command.fill_placeholders(self._shell, self._shell.appliance.join_args)
+        settings = vendor_command.fill_placeholders(self._context, self._context.appliance.join_args)
         argv = vendor_command.build_join_command(self._peer, token, [*settings, *self._params["extra_args"]])
         vendor_command.run_vendor_command(
-            self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False
+            self._context, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False
         )
 
     def _report_early_failure(self) -> None:
         """Raise an error if the command has failed already. The node would never appear."""
-        status = self._shell.operations.status(OPERATION)
+        status = self._context.operations.status(OPERATION)
         if status is not None and _has_failed(status):
             standing, _why, _cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
             if standing != MEMBER:
@@ -220,7 +220,7 @@ class NodeJoin:
                 self._look, self._params["timeout"], _POLL, f"{self._host.name} is a full member"
             )
         except TimedOut as error:
-            status = self._shell.operations.status(OPERATION)
+            status = self._context.operations.status(OPERATION)
             if status is not None and status.running and self._wants_approval(status):
                 return self._outcome("awaiting_approval", words=status.output_tail)
             error.remedy = (
@@ -236,16 +236,16 @@ class NodeJoin:
 
     def _look(self) -> tuple[bool, t.Any]:
         """Return True and the outcome if the join has ended, else False and the current state."""
-        status = self._shell.operations.status(OPERATION)
+        status = self._context.operations.status(OPERATION)
         if status is not None and status.running:
             # The cluster does not show the final state yet, and querying it would slow down the busy node.
             return False, {"standing": "the vendor's command is running", "operation_running": True, "node": None}
         standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         member = self._mine(cluster)
         if standing == MEMBER and member is not None and self._has_joined(member):
-            ended = self._shell.operations.acknowledge(OPERATION)
+            ended = self._context.operations.acknowledge(OPERATION)
             if ended is not None and not ended.reported:
-                vendor_command.warn_of_exit_code(self._shell, OPERATION, ended, "this host is a full member")
+                vendor_command.warn_of_exit_code(self._context, OPERATION, ended, "this host is a full member")
             self._label(member)
             return True, self._outcome("member", member, cluster)
         if status is not None and status.rc != 0 and standing != MEMBER:
@@ -263,7 +263,7 @@ class NodeJoin:
             self._half_done_since = now
         if now - self._half_done_since < HALF_DONE_AFTER:
             return
-        self._shell.operations.acknowledge(OPERATION)
+        self._context.operations.acknowledge(OPERATION)
         remedy = (
             "Remove this node on another member (cluster_remove), wipe it (cluster_reset with because: removed), and "
             "join again."
@@ -282,7 +282,7 @@ class NodeJoin:
         raise error
 
     def _failed(self, ended: OperationResult) -> ModuleOutcome:
-        self._shell.operations.acknowledge(OPERATION)
+        self._context.operations.acknowledge(OPERATION)
         if self._wants_approval(ended):
             return self._outcome("awaiting_approval", words=ended.output_tail)
         raise vendor_command.build_command_error(
@@ -304,7 +304,7 @@ class NodeJoin:
     ) -> ModuleOutcome:
         wanted = self._params["datacenter"]
         if member is not None and wanted and member.ring is not None and member.ring.datacenter != wanted:
-            self._shell.warn(
+            self._context.warn(
                 f"LABELLED_LATE: the database of {member.name} started in {member.ring.datacenter}, not in {wanted}. "
                 "See the vendor's article 'Data Center Labeling'."
             )

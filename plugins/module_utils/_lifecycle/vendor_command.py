@@ -53,37 +53,39 @@ def _append_arguments(command: list[str], extra_args: t.Sequence[str]) -> list[s
     return SiteCommand([*command, *extra_args], own=command)
 
 
-def fill_placeholders(shell: ModuleContext, words: t.Sequence[str], address: str = "") -> list[str]:
+def fill_placeholders(context: ModuleContext, words: t.Sequence[str], address: str = "") -> list[str]:
     """Return arguments from ``dsm_appliance`` with the values of this host. ``address``: by default its first one."""
     if not any(map(appliance.PLACEHOLDER.search, words)):
         return list(words)
-    host = shell.read_host_identity()
-    address = next(filter(None, (address, *shell.params["expected_addresses"], *host.addresses)), "").partition("/")[0]
-    values = {"address": address, "prefix": str(read_prefix_length(shell.runner, address) or ""), "node": host.name}
+    host = context.read_host_identity()
+    address = next(filter(None, (address, *context.params["expected_addresses"], *host.addresses)), "").partition("/")[
+        0
+    ]
+    values = {"address": address, "prefix": str(read_prefix_length(context.runner, address) or ""), "node": host.name}
     return [appliance.PLACEHOLDER.sub(lambda found: values[found.group(1)], word) for word in words]
 
 
-def read_command_help(shell: ModuleContext, *command: str) -> str:
+def read_command_help(context: ModuleContext, *command: str) -> str:
     """Return the help of a command, or an empty text.
 
     Only for a host without a cluster: it is not known that the commands do nothing else when they get ``--help``.
     """
     try:
         argv = ["sdkms-cluster", *command, "--help"]
-        done = shell.runner.run(argv, timeout=20, check=False, environ=shell.appliance.environment, reading=True)
+        done = context.runner.run(argv, timeout=20, check=False, environ=context.appliance.environment, reading=True)
     except DsmError:
         return ""
     return done.stdout + done.stderr
 
 
-def check_required_arguments(shell: ModuleContext, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
+def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
     """Return a reason for each command that would lack an argument. Only for a host without a cluster.
 
     :param given: the further arguments of each command
     """
     reasons = []
     for name, words in given.items():
-        lacking = vendor_help.list_missing_options(name, read_command_help(shell, name), words)
+        lacking = vendor_help.list_missing_options(name, read_command_help(context, name), words)
         if lacking:
             message = f"by its help, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
             to_add = " ".join(option.word or str(option) for option in lacking)
@@ -101,18 +103,18 @@ def format_settings_hint(*keys: str) -> str:
     )
 
 
-def run_vendor_command(shell: ModuleContext, argv: t.Sequence[str], **options: t.Any) -> OperationResult:
+def run_vendor_command(context: ModuleContext, argv: t.Sequence[str], **options: t.Any) -> OperationResult:
     """Start a command of this file as a detached operation, or attach to it. ``options``: of ``start_or_attach``."""
-    options.setdefault("timeout", shell.params["timeout"])
-    return shell.operations.start_or_attach(argv[1], argv, excludes=EXCLUDES[argv[1]], **options)
+    options.setdefault("timeout", context.params["timeout"])
+    return context.operations.start_or_attach(argv[1], argv, excludes=EXCLUDES[argv[1]], **options)
 
 
-def check_conflicting_operations(shell: ModuleContext, name: str) -> list[Reason]:
+def check_conflicting_operations(context: ModuleContext, name: str) -> list[Reason]:
     """Return reasons for the running operations on this host that exclude ``name``."""
     return [
         Reason("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
         for other in EXCLUDES[name]
-        if shell.operations.running(other)
+        if context.operations.running(other)
     ]
 
 
@@ -131,7 +133,7 @@ def build_command_error(
     )
 
 
-def warn_of_exit_code(shell: ModuleContext, name: str, ended: OperationResult, found: str) -> None:
+def warn_of_exit_code(context: ModuleContext, name: str, ended: OperationResult, found: str) -> None:
     """Warn about a bad exit code of a command that reached the wanted state anyway."""
     if ended.rc != 0:
-        shell.warn(f"sdkms-cluster {name} ended with exit code {ended.rc}, but {found}.")
+        context.warn(f"sdkms-cluster {name} ended with exit code {ended.rc}, but {found}.")

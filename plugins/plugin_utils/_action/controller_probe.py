@@ -46,7 +46,7 @@ def probe_endpoints(arguments: Data) -> Data:
     if checked.error_messages:
         return {}
     try:
-        shell = ModuleContext(checked.validated_parameters)
-        return build_module_result(health_info.probe_endpoints(shell), shell)
+        context = ModuleContext(checked.validated_parameters)
+        return build_module_result(health_info.probe_endpoints(context), context)
     except Exception:
         return {}

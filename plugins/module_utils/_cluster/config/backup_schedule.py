@@ -72,19 +72,19 @@ def count_seconds_until(moment: datetime) -> float:
     return (moment - datetime.now(timezone.utc)).total_seconds()
 
 
-def wait_for_running_backups(shell: ModuleContext, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
+def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
     """Wait until no scheduled backup is running. One that starts later is as new as ours, so it does no harm.
 
     :returns: names of the backup jobs that were running, and the soft reasons that were accepted
     :raises Refused: one is still running after the time-out, and that is not accepted
     """
-    params = shell.params
+    params = context.params
     deadline = time.monotonic() + params["timeout"]
     seen: set[str] = set()
     while True:
         running = reader.list_running_jobs(params["scheduled"])
         seen.update(running)
-        if not running or shell.check_mode:
+        if not running or context.check_mode:
             return sorted(seen), []
         if time.monotonic() >= deadline:
             break

@@ -43,12 +43,12 @@ class _CopyTerms(t.NamedTuple):
 class DatabaseKeeper:
     """Puts the database of this node aside, checks the copy after the reset, and deletes expired ones."""
 
-    def __init__(self, shell: ModuleContext) -> None:
-        self._shell = shell
-        self._place = os.path.normpath(shell.appliance.kept_path)
-        self._source = shell.appliance.database_path
+    def __init__(self, context: ModuleContext) -> None:
+        self._context = context
+        self._place = os.path.normpath(context.appliance.kept_path)
+        self._source = context.appliance.database_path
         # A copy stays until the clocks of both the node and the controller say that its days are over.
-        controller = peer_results.read_peer_results(shell.params["testimony"]) or peer_results.PeerResults()
+        controller = peer_results.read_peer_results(context.params["testimony"]) or peer_results.PeerResults()
         self._earliest, self._latest = sorted((time.time(), controller.time or time.time()))
         self._kept: KeptCopy | None = None
         self._deleted: list[str] = []
@@ -73,12 +73,12 @@ class DatabaseKeeper:
         except DsmError as error:
             if self._kept or self._deleted:
                 error.details.update(self.build_result())
-                error.changed = not self._shell.check_mode
+                error.changed = not self._context.check_mode
             raise
 
     def list_expired(self) -> list[KeptCopy]:
         """Return the copies that this module may delete. It does not see the store; a playbook asks that itself."""
-        if self._shell.params["because"] == "planned":
+        if self._context.params["because"] == "planned":
             return []
         copies = kept_copies.list_kept_copies(self._place)
         return [copy for copy in copies if copy.has_expired(self._earliest) and not copy.last_backup]
@@ -86,7 +86,7 @@ class DatabaseKeeper:
     def delete_expired(self) -> None:
         """Delete the copies whose days are over. One that cannot be deleted stops no wipe."""
         for copy in self.list_expired():
-            if self._shell.check_mode or self._delete(copy):
+            if self._context.check_mode or self._delete(copy):
                 self._deleted.append(copy.path)
 
     def copy_before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
@@ -96,19 +96,19 @@ class DatabaseKeeper:
         :raises Refused: there is no copy, and nobody has accepted that for this cluster on this host
         """
         self.delete_expired()
-        days = self._shell.params["keep_days"]
+        days = self._context.params["keep_days"]
         if not days:
             return []
         fingerprint = case.fingerprint or ""
         if copy_rules.needs_copy_before_reset(
             case, isolated=bool(local_node.select_paths_with_files([local_node.ISOLATED_MARKER]))
         ):
-            terms = _CopyTerms(may_link=self._shell.appliance.reset_unlinks)
-            if copy_rules.may_copy_expire(case, self._shell.params["because"]):
+            terms = _CopyTerms(may_link=self._context.appliance.reset_unlinks)
+            if copy_rules.may_copy_expire(case, self._context.params["because"]):
                 terms = terms._replace(days=days, last_backup=case.observations.planned.last_backup)
             return self._keep(case.subject.name, fingerprint, pods, terms, "reset")
         has_had_a_restore = (local_node.read_last_restore() or {}).get("fingerprint") == fingerprint
-        if copy_rules.is_created_by_this_run(case) and not has_had_a_restore and not self._shell.check_mode:
+        if copy_rules.is_created_by_this_run(case) and not has_had_a_restore and not self._context.check_mode:
             self._try_out(fingerprint, pods)
         return []
 
@@ -116,7 +116,7 @@ class DatabaseKeeper:
         """Like :meth:`copy_before_reset`, but without links, because a restore may write into the files of its node."""
         pods: t.Sequence[Pod] = ()
         with contextlib.suppress(DsmError):
-            pods = build_cluster_reader(self._shell).pods()
+            pods = build_cluster_reader(self._context).pods()
         return self._keep(host, fingerprint, pods, _CopyTerms(may_link=False), "overwritten")
 
     def note(self) -> dict[str, str]:
@@ -152,7 +152,7 @@ class DatabaseKeeper:
             )
 
     def _last_note(self) -> t.Mapping[str, t.Any]:
-        last = self._shell.operations.status("reset")
+        last = self._context.operations.status("reset")
         return (last.note if last else None) or {}
 
     def _was_database_seen(self) -> bool:
@@ -167,7 +167,7 @@ class DatabaseKeeper:
             today, yesterday = (
                 self._reason(error, f"{about}:{format_utc_time(self._latest - ago)[:10]}") for ago in (0, DAY)
             )
-            if any(reason.is_accepted(self._shell.params["accept"]) for reason in (today, yesterday)):
+            if any(reason.is_accepted(self._context.params["accept"]) for reason in (today, yesterday)):
                 return [today]
             message = (
                 f"{host} was not {fate}, because without a copy of its database that would be final: "
@@ -175,13 +175,13 @@ class DatabaseKeeper:
             )
             raise Refused(message, today.code, reasons=[today]) from None
         if not self._kept:
-            self._shell.warn(f"No copy was kept on {host}, because {self._source} has no database at present.")
+            self._context.warn(f"No copy was kept on {host}, because {self._source} has no database at present.")
         return []
 
     def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
         """Copy a database without value. If the run is killed, that copy has expired at once."""
         try:
-            self._sample = self._copy(fingerprint, pods, _CopyTerms(self._shell.appliance.reset_unlinks, days=0))
+            self._sample = self._copy(fingerprint, pods, _CopyTerms(self._context.appliance.reset_unlinks, days=0))
         except OSError as error:
             self._tried = {"problem": self._why(error), "linked": 0, "wrong": ""}
 
@@ -190,16 +190,16 @@ class DatabaseKeeper:
             with self._own_place():
                 database_copy.delete_copy(copy)
         except OSError as error:
-            self._shell.warn(f"The copy {copy.path} is no longer needed, but cannot be deleted: {error.strerror}.")
+            self._context.warn(f"The copy {copy.path} is no longer needed, but cannot be deleted: {error.strerror}.")
             return False
         return True
 
     def _copy(self, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms) -> KeptCopy | None:
         """Return a copy that has all of the database, or None if there is none. In check mode, that is predicted."""
         self._check_place()
-        notes = () if self._shell.check_mode else self._flush(pods)
+        notes = () if self._context.check_mode else self._flush(pods)
         until = "" if terms.days is None else format_utc_time(self._latest + terms.days * DAY)
-        with contextlib.nullcontext() if self._shell.check_mode else self._own_place():
+        with contextlib.nullcontext() if self._context.check_mode else self._own_place():
             files = database_copy.list_database_files(self._source)
             has_data = database_copy.has_database_data(files)
             if not has_data and self._may_be_elsewhere(pods):
@@ -211,13 +211,13 @@ class DatabaseKeeper:
                 return self._renewed(sufficient, until, terms.last_backup)
             if not has_data:
                 return None
-            database_copy.require_free_space(files, self._place, terms.may_link, may_write=not self._shell.check_mode)
+            database_copy.require_free_space(files, self._place, terms.may_link, may_write=not self._context.check_mode)
             if earlier:
                 notes += (f"if a wipe was interrupted, {earlier[0].path} has more",)
             path = kept_copies.choose_new_copy_path(self._place, fingerprint, self._latest)
             wanted = KeptCopy(path, fingerprint, self._source, format_utc_time(self._latest), until, notes=notes)
             wanted = wanted._replace(last_backup=terms.last_backup)
-            return wanted if self._shell.check_mode else database_copy.copy_database(wanted, terms.may_link)
+            return wanted if self._context.check_mode else database_copy.copy_database(wanted, terms.may_link)
 
     def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
         """Return whether a missing database may mean a wrong setting, and not a half-done creation or reset."""
@@ -226,7 +226,7 @@ class DatabaseKeeper:
 
     def _check_place(self) -> None:
         place = os.path.realpath(self._place)
-        state_paths = self._shell.params.get("state_paths", self._shell.appliance.cluster_paths)
+        state_paths = self._context.params.get("state_paths", self._context.appliance.cluster_paths)
         for wiped in (*state_paths, self._source):
             real = os.path.realpath(wiped)
             if os.path.commonpath([place, real]) in (place, real):
@@ -235,7 +235,7 @@ class DatabaseKeeper:
     def _flush(self, pods: t.Sequence[Pod]) -> tuple[str, ...]:
         """Let the database write its memory to files. Return a note if it has not, which never stops the copy."""
         with contextlib.suppress(DsmError):
-            _output, problem = build_cluster_reader(self._shell).ask_database(
+            _output, problem = build_cluster_reader(self._context).ask_database(
                 pods, ["flush"], str, seconds=_FLUSH_SECONDS
             )
             if problem is None:
@@ -250,7 +250,7 @@ class DatabaseKeeper:
     def _renewed(self, copy: KeptCopy, until: str, last_backup: str) -> KeptCopy:
         later = max(copy.until, until) if copy.until and until else ""
         renewed = copy._replace(until=later, last_backup=last_backup or copy.last_backup)
-        if not self._shell.check_mode:
+        if not self._context.check_mode:
             database_copy.write_manifest(renewed, renewed.path)
         return renewed
 

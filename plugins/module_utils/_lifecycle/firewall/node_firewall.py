@@ -58,29 +58,29 @@ class SshSession(t.NamedTuple):
     port: int = 22
 
 
-def isolate_node(shell: ModuleContext) -> ModuleOutcome:
+def isolate_node(context: ModuleContext) -> ModuleOutcome:
     """Load the rules, and start the service that keeps them there."""
-    params = shell.params
+    params = context.params
     refuse_unless_accepted(
         firewall_policy.check_allowed_destinations(params["allowed"]), (), "The node was not isolated."
     )
-    _require_non_pod_interface(shell)
+    _require_non_pod_interface(context)
     session = _find_ssh_session()
     allowed, unresolved = _resolve_allowed(params["allowed"])
     policy = FirewallPolicy(
-        pod_interfaces=shell.appliance.pod_interfaces.split(),
-        ssh_ports=sorted({22, session.port, *_read_sshd_ports(shell)}),
-        api_port=shell.appliance.api_port,
-        peers=_resolve_networks(_list_peers(shell)),
+        pod_interfaces=context.appliance.pod_interfaces.split(),
+        ssh_ports=sorted({22, session.port, *_read_sshd_ports(context)}),
+        api_port=context.appliance.api_port,
+        peers=_resolve_networks(_list_peers(context)),
         checkers=_resolve_networks(params["checkers"]),
         allowed=allowed,
     )
     before = guard.read_isolation_record()
-    choices = _build_table_choices(shell, policy)
+    choices = _build_table_choices(context, policy)
     is_changed = before is None or before.tables not in choices
-    if not shell.check_mode:
+    if not context.check_mode:
         confirm_by = time.time() + SECONDS_TO_CONFIRM if params["provisional"] else 0
-        _start_isolation(shell, choices, before, confirm_by)
+        _start_isolation(context, choices, before, confirm_by)
     warnings = [
         firewall_policy.warn_of_reachable_production(allowed, _resolve_forbidden_hosts(params["kept_from"]))
         if allowed
@@ -99,32 +99,32 @@ def isolate_node(shell: ModuleContext) -> ModuleOutcome:
     )
 
 
-def _list_peers(shell: ModuleContext) -> list[str]:
+def _list_peers(context: ModuleContext) -> list[str]:
     """Return the other nodes of the recovery, and the virtual address that one of them may hold."""
-    nodes: list[str] = shell.params["peers"]
-    virtual = names.normalise_host(shell.appliance.recovery_address)
+    nodes: list[str] = context.params["peers"]
+    virtual = names.normalise_host(context.appliance.recovery_address)
     return [*nodes, virtual] if nodes and virtual else nodes
 
 
-def confirm_isolation(shell: ModuleContext) -> ModuleOutcome:
+def confirm_isolation(context: ModuleContext) -> ModuleOutcome:
     """Keep provisional rules for good."""
     with guard.lock_rules():
         record = guard.read_isolation_record()
         if record is None:
             message = f"The node has lifted its isolation, because no login came within {SECONDS_TO_CONFIRM} seconds."
             raise Refused(message, "NOT_ISOLATED", "Run this again.")
-        if record.confirm_by and not shell.check_mode:
+        if record.confirm_by and not context.check_mode:
             _write_record(record._replace(confirm_by=0))
     return ModuleOutcome(bool(record.confirm_by))
 
 
-def lift_isolation(shell: ModuleContext) -> ModuleOutcome:
+def lift_isolation(context: ModuleContext) -> ModuleOutcome:
     """Remove all that :func:`isolate_node` has made, also rules that were saved, and return what was blocked."""
-    run = build_command_runner(shell.runner)
+    run = build_command_runner(context.runner)
     record = guard.read_isolation_record()
-    tables = record.tables if record else _find_unrecorded_tables(shell, run)
+    tables = record.tables if record else _find_unrecorded_tables(context, run)
     is_changed = bool(tables or os.path.exists(guard.DIRECTORY) or guard.find_saved_rules())
-    if shell.check_mode or not is_changed:
+    if context.check_mode or not is_changed:
         return ModuleOutcome(is_changed, blocked=[], note="")
     os.makedirs(os.path.dirname(guard.DIRECTORY), mode=0o700, exist_ok=True)
     with guard.lock_rules():
@@ -134,15 +134,15 @@ def lift_isolation(shell: ModuleContext) -> ModuleOutcome:
         except guard.FirewallCommandError as error:
             remedy = "Repair that on the node, then run this again."
             raise CommandFailed(f"The isolation could not be lifted: {error}", remedy=remedy) from None
-    probed = _list_probed_destinations(shell.params["except_for"]) if blocked else set()
+    probed = _list_probed_destinations(context.params["except_for"]) if blocked else set()
     return ModuleOutcome(
         True, blocked=[destination for destination in blocked if destination not in probed], note=warning
     )
 
 
-def _find_unrecorded_tables(shell: ModuleContext, run: guard.Run) -> list[guard.RuleTable]:
+def _find_unrecorded_tables(context: ModuleContext, run: guard.Run) -> list[guard.RuleTable]:
     """Return the tables in the kernel that have our rules, because somebody has saved them and loaded them again."""
-    programs = ["nft", *(program for program, _version in _list_iptables_programs(shell))]
+    programs = ["nft", *(program for program, _version in _list_iptables_programs(context))]
     tables = [guard.RuleTable(program, rules="", count_of_rules=0) for program in programs]
     return [table for table in tables if table.has_traces_in(table.read_rules(run))]
 
@@ -162,10 +162,13 @@ def _bracket_ipv6(address: str) -> str:
 
 
 def _start_isolation(
-    shell: ModuleContext, choices: list[list[guard.RuleTable]], before: guard.IsolationRecord | None, confirm_by: float
+    context: ModuleContext,
+    choices: list[list[guard.RuleTable]],
+    before: guard.IsolationRecord | None,
+    confirm_by: float,
 ) -> None:
     """Load the first rules that the kernel takes. The service runs before that, so that none can stay by mistake."""
-    run = build_command_runner(shell.runner)
+    run = build_command_runner(context.runner)
     os.makedirs(os.path.dirname(guard.DIRECTORY), mode=0o700, exist_ok=True)
     if before:
         # A change of the program would leave a gap, or rules that nothing removes.
@@ -226,10 +229,10 @@ def _write_record(record: guard.IsolationRecord) -> None:
     write_json(guard.RECORD, {"tables": [table._asdict() for table in record.tables], "confirm_by": record.confirm_by})
 
 
-def _build_table_choices(shell: ModuleContext, policy: FirewallPolicy) -> list[list[guard.RuleTable]]:
+def _build_table_choices(context: ModuleContext, policy: FirewallPolicy) -> list[list[guard.RuleTable]]:
     """Return the rules for each program that the node has, the best first. No flush of iptables touches nft's."""
-    has_nft = bool(_read_command_output(shell, "nft", "--version"))
-    of_iptables = _list_iptables_programs(shell)
+    has_nft = bool(_read_command_output(context, "nft", "--version"))
+    of_iptables = _list_iptables_programs(context)
     choices = []
     for records in (True, False):
         if has_nft:
@@ -239,36 +242,38 @@ def _build_table_choices(shell: ModuleContext, policy: FirewallPolicy) -> list[l
     return choices
 
 
-def _list_iptables_programs(shell: ModuleContext) -> list[tuple[str, int]]:
+def _list_iptables_programs(context: ModuleContext) -> list[tuple[str, int]]:
     """Return the program for each version of IP, by the name of its back end. An installation may switch that."""
-    said = _read_command_output(shell, "iptables", "--version")
+    said = _read_command_output(context, "iptables", "--version")
     if not said:
         return []
     back_end = "-nft" if "nf_tables" in said else "-legacy"
-    suffix = back_end if _read_command_output(shell, f"iptables{back_end}", "--version") else ""
+    suffix = back_end if _read_command_output(context, f"iptables{back_end}", "--version") else ""
     kernel_has_ipv6 = os.path.exists("/proc/net/if_inet6")
     return [(f"iptables{suffix}", 4), *([(f"ip6tables{suffix}", 6)] if kernel_has_ipv6 else [])]
 
 
-def _read_command_output(shell: ModuleContext, *argv: str) -> str:
+def _read_command_output(context: ModuleContext, *argv: str) -> str:
     """Return what a command prints, or nothing if it is missing or fails."""
     try:
-        return shell.runner.run(argv, timeout=10, reading=True).stdout
+        return context.runner.run(argv, timeout=10, reading=True).stdout
     except DsmError:
         return ""
 
 
-def _require_non_pod_interface(shell: ModuleContext) -> None:
+def _require_non_pod_interface(context: ModuleContext) -> None:
     """Refuse if the rules would not apply to the interface that has the address of the node."""
-    address = re.escape(names.normalise_name(shell.params["address"]))
-    found = re.search(rf"(?m)^\d+: (\S+)\s+inet6? {address}/", _read_command_output(shell, "ip", "-o", "addr", "show"))
-    if found and found[1].startswith(tuple(shell.appliance.pod_interfaces.split())):
+    address = re.escape(names.normalise_name(context.params["address"]))
+    found = re.search(
+        rf"(?m)^\d+: (\S+)\s+inet6? {address}/", _read_command_output(context, "ip", "-o", "addr", "show")
+    )
+    if found and found[1].startswith(tuple(context.appliance.pod_interfaces.split())):
         message = f"The node has its address on {found[1]}, which the isolation takes for an interface of pods."
         raise Refused(message, "NOT_ISOLATED", f"Correct {format_appliance_keys('pod_interfaces')}. {_OTHER_WAY}")
 
 
-def _read_sshd_ports(shell: ModuleContext) -> list[int]:
-    settings = _read_command_output(shell, "sshd", "-T")
+def _read_sshd_ports(context: ModuleContext) -> list[int]:
+    settings = _read_command_output(context, "sshd", "-T")
     return [int(port) for port in re.findall(r"(?m)^(?:port |listenaddress .*:)(\d+)$", settings)]
 
 

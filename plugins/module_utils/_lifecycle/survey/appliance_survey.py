@@ -57,11 +57,11 @@ _PATIENCE = (1, 3)
 class ApplianceSurvey:
     """Body of ``appliance_info``."""
 
-    def __init__(self, shell: ModuleContext) -> None:
-        self._shell = shell
-        self._params = shell.params
-        self._settings = shell.appliance
-        self._host = shell.read_host_identity()
+    def __init__(self, context: ModuleContext) -> None:
+        self._context = context
+        self._params = context.params
+        self._settings = context.appliance
+        self._host = context.read_host_identity()
         self._timed_out: set[str] = set()
 
     def collect_answers(self) -> Answer:
@@ -240,7 +240,7 @@ class ApplianceSurvey:
         """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
         for factor in _PATIENCE:
             try:
-                done = self._shell.runner.run(
+                done = self._context.runner.run(
                     argv,
                     timeout=self._params["timeout"] * factor,
                     check=False,
