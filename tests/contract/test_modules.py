@@ -113,7 +113,7 @@ def test_a_module_has_an_action_plugin(name: str) -> None:
 
 
 def test_a_module_is_thin(name: str) -> None:
-    assert lines_of_code(name) < 150
+    assert lines_of_code(name) < 140
 
 
 def test_a_module_says_whose_it_is(name: str) -> None:

@@ -55,7 +55,7 @@ def source(name: str) -> str:
 
 
 def lines_of_code(name: str) -> int:
-    """Lines that are neither blank, comment, docstring nor one of the three documentation strings."""
+    """Lines that are neither blank, comment, import, docstring nor one of the three documentation strings."""
     text = source(name)
     skipped: set[int] = set()
     for node in ast.walk(ast.parse(text)):
@@ -65,7 +65,8 @@ def lines_of_code(name: str) -> int:
             and isinstance(node.value, ast.Constant)
             and isinstance(node.value.value, str)
         )  # fmt: skip
-        if (documentation or docstring) and node.end_lineno is not None:
+        is_import = isinstance(node, (ast.Import, ast.ImportFrom))
+        if (documentation or docstring or is_import) and node.end_lineno is not None:
             skipped.update(range(node.lineno, node.end_lineno + 1))
     return sum(
         bool(line.strip()) and not line.strip().startswith("#") and number not in skipped

@@ -140,10 +140,10 @@ def test_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: pytes
     calls.assert_order(calls.first_removal(f"{target}/bad"), calls.first_removal(landed))
 
 
-@pytest.mark.parametrize("how", ["publish", "exchange"])
+@pytest.mark.parametrize("how", ["publish", "replace_backup"])
 def test_nothing_is_published_that_the_strict_reader_refuses(filler: Filler, how: str) -> None:
     manifest = arrived(filler)
-    if how == "exchange":
+    if how == "replace_backup":
         (filler.path / "incoming").rename(filler.path / "repair")
     before = sorted(filler.path.rglob("*"))
     unreadable = dataclasses.replace(manifest, source={**manifest.source, "clock_skew": 10**30})

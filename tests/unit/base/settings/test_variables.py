@@ -15,12 +15,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery
 
 ROOT = Path(__file__).resolve().parents[4]
-#: Names in YAML files that begin with ``dsm_`` but are not variables: groups, filters and a file
+#: Names that begin with ``dsm_`` but are not variables: groups, files, keys of a dictionary, a prefix, and filters
 OTHERS = {
     *discovery.GROUPS,
     "dsm_home_nodes",
     "dsm_second_store",
     "dsm_group_vars",
+    "dsm_accepted_host_keys",
+    "dsm_minimum",
+    "dsm_version",
+    "dsm_awx_",
     *FILTERS,
 }
 
