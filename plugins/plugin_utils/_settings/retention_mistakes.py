@@ -24,6 +24,8 @@ _PERIODS = ("daily", "weekly", "monthly")
 _STRAY_WORDS = "_raw_params"
 #: Up to this number, people may mean months by ``m``.
 _MOST_MONTHS = 24
+#: Up to this number, people may mean days by a bare one. 0 and 1 say "no limit" and "at once".
+_MOST_DAYS = 366
 
 
 def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Reason]:
@@ -37,6 +39,7 @@ def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Rea
         *_check_mistyped_names(names),
         *_check_history_indentation(names, given),
         *_check_minutes_or_months(given),
+        *_check_seconds_or_days(given),
     ]
 
 
@@ -65,3 +68,11 @@ def _check_minutes_or_months(given: Known) -> t.Iterator[Reason]:
         if amount and 0 < int(amount[1]) <= _MOST_MONTHS:
             remedy = f"write {amount[1]}min or {int(amount[1]) * 31}d"
             yield Reason("VARIABLE_TYPE", f"{name} is {amount[0]}, which may mean minutes or months", remedy)
+
+
+def _check_seconds_or_days(given: Known) -> t.Iterator[Reason]:
+    for name in AGES:
+        amount = str(given.get(name)).strip()
+        if re.fullmatch(r"[0-9]{1,3}", amount) and 1 < int(amount) <= _MOST_DAYS:
+            remedy = f"write {amount}d or {amount}s"
+            yield Reason("VARIABLE_TYPE", f"{name} is {amount}, which means seconds, but looks like days", remedy)

@@ -17,6 +17,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
         ({"dsm_keep_history": None, "daily": 7, "monthly": 3}, "indent daily and monthly"),
         ({"dsm_keep_whithin": "2d"}, "Did you mean dsm_keep_within?"),
         ({"dsm_source_clean_older_than": "3m"}, "write 3min or 93d"),
+        ({"dsm_max_age": 30}, "write 30d or 30s"),
+        ({"dsm_keep_within": "7"}, "write 7d or 7s"),
         ({"dsm_max_age": "1d", "_raw_params": "12h"}, "without blanks"),
     ],
 )
@@ -25,6 +27,7 @@ def test_a_slip_is_named(given: dict[str, object], said: str) -> None:
     assert said in reason.remedy
 
 
-def test_ordinary_settings_pass() -> None:
-    given = {"dsm_max_age": "90m", "dsm_keep": 3, "dsm_keep_within": 30, "dsm_keep_wiped_days": 7, "daily": "own"}
+@pytest.mark.parametrize("age", ["90m", "30s", 0, 1, 86400])
+def test_ordinary_settings_pass(age: object) -> None:
+    given = {"dsm_max_age": age, "dsm_keep": 3, "dsm_keep_within": 3600, "dsm_keep_wiped_days": 7, "daily": "own"}
     assert check_retention_mistakes([*given, "dsm_keep_note", "keep"], given) == []
