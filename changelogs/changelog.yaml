@@ -226,8 +226,9 @@ releases:
           to the account that runs the playbooks. If your own command or task needs root there, give its step or task ``become:
           true``, or put ``sudo`` into the command.'
         - '**After the upgrade**, run ``ship_backups``, which updates the timers, and ``replicate_backups``, which pins last
-          backups. Then resume pruning, run ``check_setup``, and rehearse. Copies of databases that 0.3.0 has kept no longer
-          expire: review them with ``cluster_status``.'
+          backups. Then resume pruning, run ``check_setup``, and rehearse. Build a new recovery kit, because a kit has its
+          own copy of the collection. If you come from before 0.3.0, follow the steps for that release, too. Copies of databases
+          that 0.3.0 has kept no longer expire: review them with ``cluster_status``.'
         - '**If other people run your second store**, replace the first store''s SSH key and bucket credentials after ``ship_backups``
           and ``replicate_backups``. Until those have run, the key of the second store can read all files of the first.'
         - Private Python files have moved. ``quorum_watch`` and ``ship_backups`` bring the copies on hosts up to date at their
@@ -327,7 +328,7 @@ releases:
           kits use it, and ``discover`` sets it up if no ``ansible.cfg`` is in use.
         - Every variable and option that takes seconds also takes ``30d``, ``2h`` or ``90m``. Such options of roles have the
           type ``raw`` for that. Unclear forms such as ``1M`` are refused. ``prune_backups`` and ``clean_sources`` also refuse
-          an age such as ``6m``, which may mean months.
+          an age such as ``30`` or ``6m``, which may mean days or months. Write ``30s`` or ``6min`` if you mean that.
         - '``dsm_keep_history`` keeps daily, weekly and monthly backups after they have expired. ``list_backups`` says why
           each stays, and ``check_setup`` counts them in the size of the store.'
         - '``dsm_bandwidth_limit``, such as ``100Mbit/s``, limits shipping and replication, also from buckets and in timers.

@@ -84,8 +84,11 @@ sections:
         production: >-
           Lets the DR node join, takes a backup, and removes the node again. Its sealed master key stays in the
           database.
-        DR node: Joins it to production, and **wipes** it afterwards. It keeps a copy of production's `config.yaml`.
-        store, delivery host: Makes the same changes as `ship_backups`.
+        DR node: >-
+          **Wipes** a cluster that is left on it, if [the rules](safety.md) allow that. Joins it to production, and
+          **wipes** it afterwards. It keeps a copy of production's `config.yaml`.
+        store, delivery host: >-
+          Makes the same changes as `ship_backups`. Pins a last backup of a former production that it wipes.
       variables:
         [dsm_confirm, dsm_backup_now_argv, dsm_backup_source, dsm_join_extra_args, dsm_master_key_rotated_at,
          dsm_backup_max_age, dsm_also_dead, dsm_attested_by, dsm_keep_wiped_days]
@@ -171,7 +174,9 @@ sections:
         Restores a backup on the isolated DR node while production runs, checks its keys, and measures the data loss and
         the recovery time. It moves no client. See [Readiness](readiness.md).
       changes:
-        DR node: Copies the backup there, isolates the node, restores, **wipes** it, and lifts the isolation.
+        DR node: >-
+          **Wipes** a cluster that is left on it, if [the rules](safety.md) allow that. Copies the backup there, isolates
+          the node, restores, **wipes** it, and lifts the isolation.
         destination of `dsm_recovery_backup`: Writes a test file, and removes it.
         DNS: With the task file `nsupdate`, changes the TTL of the service name by one second, and puts it back.
         control host: Writes the report, if `dsm_report_directory` is set.
@@ -233,11 +238,13 @@ sections:
         Grows the restored cluster to three nodes, one at a time. It takes spare nodes first, then other DR nodes. See
         [Failover](failover.md).
       changes:
-        spare nodes, other DR nodes: Joins them to the restored cluster. While that is isolated, they are isolated too.
+        spare nodes, other DR nodes: >-
+          **Wipes** a cluster that is left on them, if [the rules](safety.md) allow that. Joins them to the restored
+          cluster. While that is isolated, they are isolated too.
         DNS, load balancer: Adds each new node with your task files, if clients are served.
       variables:
         [dsm_join_extra_args, dsm_isolation, dsm_isolation_allow, dsm_isolate_argv, dsm_unisolate_argv,
-         dsm_isolate_host, dsm_open_service_steps]
+         dsm_isolate_host, dsm_open_service_steps, dsm_attested_by, dsm_keep_wiped_days]
     abort_recovery:
       does: >-
         Cancels a recovery after a false alarm. It refuses unless production has a quorum, and the service name points
@@ -265,7 +272,9 @@ sections:
       changes:
         nodes at home: >-
           Takes a last backup of the former production, **wipes** its nodes, and joins them to the running cluster.
-        production: Removes the nodes that leave, and **wipes** them. They become prepared DR nodes.
+        production: >-
+          Runs `dsm_replication_steps`, and full repairs of the database. Removes the nodes that leave, and **wipes**
+          them. They become prepared DR nodes.
         DNS, load balancer: With `dsm_open_service`, runs your steps that redirect clients.
         store: Adds the backups that are taken on the way.
       variables:
@@ -278,7 +287,9 @@ sections:
         [After the disaster](after-the-disaster.md).
       changes:
         hosts in `dsm_move_to`: Joins them to the cluster. Those of a former production are **wiped** first.
-        production: Removes the nodes that leave, and **wipes** them. They become prepared DR nodes.
+        production: >-
+          Runs `dsm_replication_steps`, and full repairs of the database. Removes the nodes that leave, and **wipes**
+          them. They become prepared DR nodes.
         DNS, load balancer: With `dsm_open_service`, runs your steps that redirect clients.
         store: Adds the backups that are taken on the way.
       variables:
@@ -306,7 +317,7 @@ sections:
         Replaces a node that will not come back. It refuses while the cluster has no quorum. See [Quorum](quorum.md).
       changes:
         production: Removes the broken node, and repairs the database.
-        new node: Joins it to the cluster.
+        new node: "**Wipes** a cluster that is left on it, if [the rules](safety.md) allow that. Joins it to the cluster."
         broken node: "**Wipes** it after its removal, if it responds."
         DNS, load balancer: Runs your steps that redirect clients, if the service name points to the broken node.
       variables:

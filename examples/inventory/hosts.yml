@@ -12,7 +12,7 @@ all:
           dsm_serial: FX2200-0101     # no playbook changes another machine under this name
         ams-dsm1: {ansible_host: 192.0.2.75, dsm_address: 192.0.2.75, dsm_datacenter: amsterdam, dsm_serial: FX2200-0102}
         par-dsm1: {ansible_host: 192.0.2.139, dsm_address: 192.0.2.139, dsm_datacenter: paris, dsm_serial: FX2200-0103}
-    dsm_dr_nodes:  # only these hosts may be wiped or restored on
+    dsm_dr_nodes:  # backups are restored only on these hosts
       hosts:
         oor-dsm1: {ansible_host: 203.0.113.11, dsm_address: 203.0.113.11, dsm_datacenter: madrid, dsm_serial: FX2200-0201}
     dsm_spare_nodes:  # empty nodes that join the restored cluster

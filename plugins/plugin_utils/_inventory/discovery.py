@@ -29,7 +29,7 @@ Groups = t.Dict[str, t.Dict[str, Result]]
 #: Default names of the inventory groups, and their purposes
 GROUPS = {
     "dsm_nodes": "the members of production; nodes that are down stay in the list",
-    "dsm_dr_nodes": "DR nodes; only these hosts may be wiped or restored on",
+    "dsm_dr_nodes": "DR nodes; backups are restored only on these hosts",
     "dsm_spare_nodes": "empty nodes of the same DSM release that join the restored cluster",
     "dsm_backup_sources": "where DSM delivers its backups",
     "dsm_store": "pulls backups from the delivery hosts and keeps them, out of region",

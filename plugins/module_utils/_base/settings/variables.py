@@ -412,7 +412,8 @@ SUBJECTS = {
             DURATION,
             DerivedDefault("`3d` without a schedule"),
             OPEN,
-            "Maximum age of the newest backup. Not checked when 0.",
+            "Maximum age of the newest backup. Not checked when 0. A DR node that decrypts only golden backups "
+            "joins again when its last one is this old.",
         ),
         Variable(
             "dsm_backup_min_ratio",
