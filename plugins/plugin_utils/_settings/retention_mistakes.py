@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 import difflib
+import math
 import re
 import typing as t
 
+from ...module_utils._base.parsers.durations import parse_duration
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
 
@@ -18,8 +20,14 @@ Known = t.Mapping[str, t.Any]
 HISTORY = "dsm_keep_history"
 AGES = ("dsm_max_age", "dsm_keep_within", "dsm_source_clean_older_than")
 #: The variables that keep backups
-_KEEPING = ("dsm_keep", HISTORY, "dsm_keep_within")
+_KEEPING = ("dsm_keep", HISTORY, "dsm_keep_within", "dsm_source_clean_keep")
 _PERIODS = ("daily", "weekly", "monthly")
+#: Names that people know from other backup tools, and what they are here
+_FOREIGN_NAMES = {
+    "dsm_keep_last": "dsm_keep",
+    "dsm_source_keep": "dsm_source_clean_keep",
+    **{f"dsm_keep_{period}": HISTORY for period in ("hourly", *_PERIODS, "yearly")},
+}
 #: What Ansible calls the words of an option -e that belong to no variable
 _STRAY_WORDS = "_raw_params"
 #: Up to this number, people may mean months by ``m``.
@@ -35,11 +43,12 @@ def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Rea
     :param given: the values of :data:`AGES` and :data:`HISTORY`
     """
     return [
-        *_check_split_options(names),
+        # What is left of a split value is a bare number, but "4 weeks" does not mean days.
+        *(list(_check_split_options(names)) or _check_seconds_or_days(given)),
         *_check_mistyped_names(names),
         *_check_history_indentation(names, given),
         *_check_minutes_or_months(given),
-        *_check_seconds_or_days(given),
+        *_check_overruled_window(given),
     ]
 
 
@@ -51,9 +60,10 @@ def _check_split_options(names: t.Collection[str]) -> t.Iterator[Reason]:
 
 def _check_mistyped_names(names: t.Collection[str]) -> t.Iterator[Reason]:
     for name in names:
-        near = difflib.get_close_matches(name.lower(), _KEEPING, 1, 0.87)
+        near = difflib.get_close_matches(name.lower(), [*_KEEPING, *_FOREIGN_NAMES], 1, 0.87)
         if near and name not in variables.BY_NAME:
-            yield Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")
+            meant = _FOREIGN_NAMES.get(near[0], near[0])
+            yield Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {meant}?")
 
 
 def _check_history_indentation(names: t.Collection[str], given: Known) -> t.Iterator[Reason]:
@@ -76,3 +86,11 @@ def _check_seconds_or_days(given: Known) -> t.Iterator[Reason]:
         if re.fullmatch(r"[0-9]{1,3}", amount) and 1 < int(amount) <= _MOST_DAYS:
             remedy = f"write {amount}d or {amount}s"
             yield Reason("VARIABLE_TYPE", f"{name} is {amount}, which means seconds, but looks like days", remedy)
+
+
+def _check_overruled_window(given: Known) -> t.Iterator[Reason]:
+    window = parse_duration(given.get("dsm_keep_within")) or 0
+    max_age = parse_duration(given.get("dsm_max_age")) or math.inf
+    if window > max_age:
+        why = "dsm_max_age would delete backups that are newer than dsm_keep_within, which only limits dsm_max_copies"
+        yield Reason("VARIABLE_TYPE", why, "raise dsm_max_age to the time for which you want to keep all backups")

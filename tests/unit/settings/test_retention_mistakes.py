@@ -17,6 +17,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
         ({"dsm_keep_history": None, "daily": 7, "monthly": 3}, "indent daily and monthly"),
         ({"dsm_keep_whithin": "2d"}, "Did you mean dsm_keep_within?"),
         ({"dsm_source_clean_older_than": "3m"}, "write 3min or 93d"),
+        ({"dsm_keep_weekly": 8}, "Did you mean dsm_keep_history?"),
+        ({"dsm_keep_montly": 8}, "Did you mean dsm_keep_history?"),
+        ({"dsm_keep_last": 60}, "Did you mean dsm_keep?"),
+        ({"dsm_source_keep": 60}, "Did you mean dsm_source_clean_keep?"),
+        ({"dsm_max_age": "2d", "dsm_keep_within": "30d"}, "raise dsm_max_age"),
+        ({"dsm_max_age": "4", "_raw_params": "weeks"}, "without blanks"),
         ({"dsm_max_age": 30}, "write 30d or 30s"),
         ({"dsm_keep_within": "7"}, "write 7d or 7s"),
         ({"dsm_max_age": "1d", "_raw_params": "12h"}, "without blanks"),
@@ -29,5 +35,5 @@ def test_a_slip_is_named(given: dict[str, object], said: str) -> None:
 
 @pytest.mark.parametrize("age", ["90m", "30s", 0, 1, 86400])
 def test_ordinary_settings_pass(age: object) -> None:
-    given = {"dsm_max_age": age, "dsm_keep": 3, "dsm_keep_within": 3600, "dsm_keep_wiped_days": 7, "daily": "own"}
+    given = {"dsm_max_age": age, "dsm_keep": 3, "dsm_keep_within": "1s", "dsm_keep_wiped_days": 7, "daily": "own"}
     assert check_retention_mistakes([*given, "dsm_keep_note", "keep"], given) == []
