@@ -298,8 +298,8 @@ releases:
         - '``ship_backups`` stores a backup from ``dsm_former_sources`` that is newer than all of production''s, and fails
           with ``SHARED_DIRECTORY`` if no shipment has seen that cluster run. Accepting ``SOURCE_SKIPPED`` does not cover
           that.'
-        - '``prune_backups`` and ``clean_sources`` stop at an option ``-e`` that Ansible has split at a blank, and at a mistyped
-          name of a variable that keeps backups.'
+        - '``prune_backups`` and ``clean_sources`` stop at an option ``-e`` that Ansible has split at a blank, at a mistyped
+          name of a variable that keeps backups, and at a ``dsm_keep_within`` that is longer than ``dsm_max_age``.'
         - '``prune_backups`` reads the backups that it relies on, also with ``--check``, and fails with ``CORRUPT`` if one
           is damaged.'
         - '``check_setup`` fails where ``configure_backup``, ``test_dr_node`` or ``prepare_dr_node`` would refuse. ``test_dr_node``
