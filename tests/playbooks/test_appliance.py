@@ -120,6 +120,7 @@ def test_a_test_changes_nothing_without_confirmation_or_in_check_mode(site: Site
     assert played.ran(*CHANGING, "isolate") == []
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_an_interrupted_test_is_cleaned_up_and_repeated(site: Site) -> None:
     site.kill_before("cluster_reset", "dr1")
     site.play("test_dr_node", dsm_confirm="dr1")
@@ -129,6 +130,7 @@ def test_an_interrupted_test_is_cleaned_up_and_repeated(site: Site) -> None:
     assert [name for name, _host in played.ran(*CHANGING)] == ["cluster_reset", "cluster_create", "cluster_reset"]
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_with_the_settings_the_way_leads_to_a_rehearsal_and_a_failover(site: Site) -> None:
     contrary(site)
     for playbook in ("prepare_dr_node", "rehearse"):
@@ -194,6 +196,7 @@ def test_a_removal_of_a_dead_node_names_its_setting(site: Site) -> None:
     assert list(site.world.clusters[site.production].nodes) == list(NODES)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_back_end_that_needs_data_has_a_setting(site: Site) -> None:
     site.world.appliance.backend_needs_data = True
     refused = site.play("test_dr_node", dsm_confirm="dr1")

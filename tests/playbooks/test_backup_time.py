@@ -70,6 +70,7 @@ def test_a_clock_that_is_set_while_backups_wait_lets_no_damage_through(prepared:
     assert restored(prepared) & {"good key", "corruption"} == {"good key"}, played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_backup_that_waited_at_the_lost_site_is_saved_although_its_nodes_are_gone(prepared: GuideSite) -> None:
     prepared.deliver_scheduled("last key")
     prepared.lose_production()

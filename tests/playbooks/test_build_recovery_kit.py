@@ -175,6 +175,7 @@ def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit
     assert code == 1 and "known_hosts: FAILED" in output and "What to do: " in output, output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_same_content_is_one_kit_and_the_last_three_are_kept(
     preparation: tuple[Site, Played], tmp_path: Path
 ) -> None:
@@ -254,6 +255,7 @@ OWN_TASKS = {
 }
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_fresh_host_isolates_with_the_tasks_and_the_collections_of_the_site(prepared: Site) -> None:
     site = prepared
     site.share_wheels()

@@ -85,6 +85,7 @@ def test_without_a_destination_the_default_is_at_risk_and_lacks_its_password(gui
     assert {"DIRECTORY_REUSED", "SCP_INCOMPLETE"} <= risks(guide)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_clients_are_served_without_backups_if_a_person_says_so_and_backups_follow(guide: GuideSite) -> None:
     guide.variables["dsm_recovery_backup"] = changed_scp(guide, password=None)
     guide.lose_production()
@@ -161,6 +162,7 @@ def test_any_command_in_a_closed_vault_is_no_missing_command(guide: GuideSite) -
     assert "dsm_recovery_backup is in a vault" in played.summary
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_config_of_the_recovery_is_looked_for_and_no_other(site: Site) -> None:
     site.contradict()
     site.variables.update(dsm_config_path=CONFIG_PATH, dsm_appliance=SETTINGS)
@@ -172,6 +174,7 @@ def test_the_config_of_the_recovery_is_looked_for_and_no_other(site: Site) -> No
     assert not {"CONFIG_MISSING", "CONFIG_HAS_SERVICE_ADDRESS"} & site.play("check_setup").codes
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_path_that_makes_one_backup_of_all_is_refused_at_a_delivery_host(guide: GuideSite) -> None:
     for value in ("monday", "tuesday"):
         guide.deliver_scheduled(value)

@@ -75,6 +75,7 @@ def test_what_the_service_name_leads_to_is_not_switched_off(replaced: Site) -> N
     assert "abort_recovery -e dsm_confirm=dr1" in told and "dsm_confirm=dr1 -e dsm_open_service=true" in told
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_spare_that_missed_the_opening_is_connected_by_the_printed_command(expanded: Site) -> None:
     opening = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
     expanded.world.hosts["spare2"].alive = False

@@ -59,6 +59,7 @@ def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_
     assert recovered.world.hosts["dr1"].isolated
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(replaced: GuideSite) -> None:
     replaced.bring_production_back()
     replaced.world.service, replaced.world.store_read_only = replaced.production, True
@@ -98,6 +99,7 @@ def test_a_restore_that_was_finished_by_hand_is_kept_and_becomes_production(prep
     assert (grown.code, prepared.cluster_on("spare1")) == (0, recovery), grown.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_a_run_goes_on_with_an_empty_cluster_unless_it_has_data_by_now(prepared: GuideSite, by_hand: bool) -> None:
     prepared.lose_production()
@@ -124,6 +126,7 @@ def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite)
     assert prepared.events("restored", "proved") == [("restored", "dr1"), ("proved", "dr1")]
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_person_says_that_the_key_is_closed_and_the_golden_backup_follows(prepared: GuideSite) -> None:
     prepared.world.checks_key = False
     prepared.world.clusters[prepared.production].sealed_for.remove("dr1")
@@ -158,6 +161,7 @@ def test_a_backup_of_the_old_site_from_after_a_failed_redirection_is_restored(re
     assert "made in that hour" in recovered.world.clusters[recovered.served_by()].keys
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_each_request_takes_a_new_last_backup(replaced: GuideSite) -> None:
     replaced.bring_production_back()
     for key in ("first", "", "second"):

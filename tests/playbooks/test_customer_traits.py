@@ -93,6 +93,7 @@ def test_all_traits_that_go_together(shipped: Site) -> None:
     fail_over(shipped, *(trait for trait in TRAITS if trait != "load balancer that was pointed to the DR node"))
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shipped: Site) -> None:
     """Nobody is told to switch off the nodes behind the service name, which are those of the recovery."""
     shipped.lose_production()
@@ -118,6 +119,7 @@ def test_each_way_of_delivery(prepared: GuideSite, trait: str) -> None:
     assert prepared.served_by() in {one.of for one in look(prepared).stored.values()}, shift.transcript
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_corrupted_data_is_not_served_again(shipped: Site) -> None:
     """Production serves until the operator is told to switch it off."""
     good = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(shipped.world.now()))

@@ -115,6 +115,7 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 @pytest.mark.plain
 def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
     words = ["-i", site.inventory, "kmsops.fortanix_dsm.prepare_dr_node", "-e", "dsm_confirm=dr1"]
@@ -161,6 +162,7 @@ def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:
     assert recovered.cluster_on("dr1") == ""
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None:
     last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
     (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", last_step.replace("oor-dsm1", "dr1"))

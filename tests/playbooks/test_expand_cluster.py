@@ -29,6 +29,7 @@ def test_nodes_that_join_a_serving_recovery_are_not_isolated_although_nobody_has
     assert recovered.cluster_on("spare2") == recovered.served_by()
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_member_that_stays_isolated_fails_the_run_and_the_next_one_connects_it(expanded: Site) -> None:
     expanded.isolate_by_commands()
     expanded.world.hosts["spare1"].alive = False
@@ -86,6 +87,7 @@ def test_a_node_that_cannot_join_does_not_keep_the_others_from_it(recovered: Sit
     assert {recovered.cluster_on(name) for name in ("spare2", "dr2")} == {recovered.cluster_on("dr1")}
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_lost_node_of_the_recovery_does_not_count(recovered: Site) -> None:
     assert recovered.play("expand_cluster").code == 0
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]

@@ -23,6 +23,7 @@ def told(teller: Teller, moment: Moment, text: str) -> Moment:
     return after.moment
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_story_goes_on_from_any_moment(teller: Teller) -> None:
     cut_off = told(teller, teller.beginning, "prepare dr1 cut at cluster_remove@dc1-n1")
     assert cut_off.view.machines["dr1"].node_of == cut_off.view.service

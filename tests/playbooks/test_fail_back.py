@@ -70,12 +70,14 @@ def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) 
     assert any("apply-config" in site.world.hosts[name].operations for name in NODES)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Site) -> None:
     prepared.fail("lead", "localhost", "DNS_REFUSED")
     played = prepared.play("move_production", **AWAY, dsm_open_service=True)
     assert played.code != 0 and "failed. BOTH SITES ARE EQUAL" in played.summary, played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_failback_that_is_killed_at_the_redirection_goes_on_behind_a_load_balancer(replaced: Site) -> None:
     replaced.world.balancer = True
     replaced.bring_production_back()

@@ -225,6 +225,7 @@ def test_a_recovery_is_started_over_on_the_word_of_a_person(recovered: Site) -> 
     assert recovered.cluster_on("dr1") not in ("", before)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_recovery_of_three_nodes_is_started_over_as_a_whole(expanded: Site) -> None:
     over = {"dsm_confirm": "dr1", "dsm_start_over": True, "dsm_attested_by": "Ada"}
     expanded.variables.update(dsm_service_name="spare1", dsm_service_address=OUT_OF_REGION["spare1"])
@@ -318,6 +319,7 @@ def test_without_an_api_key_a_person_vouches_for_the_recovery(prepared: Site) ->
     assert prepared.world.service == prepared.cluster_on("dr1") and prepared.events("accepted")
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_node_that_was_removed_and_not_reset_is_used(site: Site) -> None:
     site.kill_before("cluster_reset", "dr1")
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code != 0

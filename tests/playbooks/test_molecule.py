@@ -101,6 +101,7 @@ def test_a_rehearsal_passes_all_checks_of_the_page(rehearsal: tuple[Site, Run]) 
     assert {name.partition("[")[0] for name in run.checks} == set(documented)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_result_of_an_older_run_does_not_count(rehearsed: Site) -> None:
     assert molecule(rehearsed, "converge", "--", "--check").checks == UNFINISHED
     run = molecule(rehearsed, "verify")
@@ -124,6 +125,7 @@ def test_a_node_that_does_not_respond_is_not_called_clean(rehearsed: Site) -> No
     assert run.failed == of_the_node and "failed on dr1" in run.output, run.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_an_interrupted_rehearsal_fails_and_leaves_a_node_that_is_not_clean(prepared: Site) -> None:
     set_up_project(prepared)
     prepared.kill_before("restore", "dr1")

@@ -89,6 +89,7 @@ def test_whatever_else_goes_wrong_wipes_nothing_and_is_continued(prepared: Site,
     assert prepared.cluster_on("dr1") == here and "today" in restored(prepared)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_first(site: Site) -> None:
     site.world.purges = True
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
@@ -111,6 +112,7 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     assert site.events("restored")[-1] == ("restored", "dr1")
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_before_it(prepared: Site) -> None:
     prepared.deliver_scheduled("monday")
     prepared.wait(3600)
@@ -192,6 +194,7 @@ def test_only_production_was_upgraded(prepared: Site) -> None:
     assert NEWER in played.output and RELEASE in played.output and f"written after {good} is lost" in played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared: Site) -> None:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.upgrade(NEWER, "dr1", *NODES)
@@ -206,6 +209,7 @@ def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared:
     assert played.code == 0 and played.ran("cluster_join"), played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_only_the_dr_node_was_upgraded(prepared: Site) -> None:
     """Without dsm_version_argv, its release is known only once dr1 has a cluster. Then nothing is wiped or restored."""
     prepared.upgrade(NEWER, "dr1")

@@ -34,6 +34,7 @@ def served_keys(site: GuideSite) -> list[str]:
     return site.world.clusters[site.served_by()].keys
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_after_an_upgrade_the_last_backup_of_the_old_release_is_promised_and_served(prepared: GuideSite) -> None:
     before = ship(prepared, "before the upgrade", after=60 * DAY)
     prepared.upgrade("5.6.100", *NODES)

@@ -104,6 +104,7 @@ def read_commands(page: str, kinds: str = "console") -> list[str]:
 # -- the manual -------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_runbook_solves_a_lost_region(shell: Shell) -> None:
     shell.start("lost-region")
     shell.type("site repair", REFUSED)
@@ -179,6 +180,7 @@ def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated
 # -- exercises --------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 @pytest.mark.parametrize(
     ("exercise", "nodes", "lost"),
     [
@@ -198,6 +200,7 @@ def test_an_exercise_has_a_solution(shell: Shell, exercise: str, nodes: list[str
     assert shell.list_lost_keys() == lost
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_failover_does_not_solve_a_power_cut(shell: Shell) -> None:
     shell.start("lost-quorum")
     shell.type(f"ssh fra-dsm1 sudo poweroff\n{SERVE}")

@@ -49,6 +49,7 @@ def test_a_preparation_that_was_cut_off_goes_on_where_it_stopped(site: Site) -> 
     assert [module for module, _host in played.ran(*CHANGES)] == ["backup_run", "cluster_remove", "cluster_reset"]
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_join_whose_controller_was_lost_is_finished(site: Site) -> None:
     """The node gets its label, and the event log its join."""
     production = site.world.clusters[site.production]
@@ -71,6 +72,7 @@ def test_a_certificate_that_cannot_be_verified_is_no_disaster(site: Site) -> Non
     assert "dsm_node_api_ca" in played.output and "fail_over" not in played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 @pytest.mark.parametrize("labelled", [0, 3])
 def test_a_dr_node_gets_a_label_only_where_production_has_labels(site: Site, labelled: int) -> None:
     site.world.clusters[site.production].labels = dict.fromkeys(site.groups["dsm_nodes"][:labelled], "dc1")
@@ -108,6 +110,7 @@ def test_a_larger_production_may_have_lost_a_node_for_good(site: Site) -> None:
     assert site.events("set_aside") == [("set_aside", "dr1")] * 2
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_production_node_that_is_lost_meanwhile_is_replaced_first(site: Site) -> None:
     site.kill_before("backup_run", "dc1-n1")
     site.play("prepare_dr_node", dsm_confirm="dr1")
@@ -126,6 +129,7 @@ def test_a_production_node_that_is_lost_meanwhile_is_replaced_first(site: Site) 
     assert site.events("set_aside") == [("set_aside", "dr1")] * 2
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_removed_node_that_has_to_join_again_is_wiped_first(site: Site) -> None:
     """The preparation was interrupted before the wipe, and all nodes have been upgraded since."""
     site.kill_before("cluster_reset", "dr1")
@@ -137,6 +141,7 @@ def test_a_removed_node_that_has_to_join_again_is_wiped_first(site: Site) -> Non
     assert site.events("set_aside")[-1:] == [("set_aside", "dr1")] and site.cluster_on("dr1") == ""
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_after_an_upgrade_a_node_that_cannot_tell_its_release_is_prepared_again(prepared: Site) -> None:
     """Without dsm_version_argv, the event log only has the release of the last join."""
     prepared.upgrade("5.5.1", *NODES, "dr1")
@@ -182,6 +187,7 @@ def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_
     assert joined_and_left(prepared.play("prepare_dr_node", **rotated)) == []
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_new_machine_with_the_name_of_a_former_member_gets_its_own_golden_backup(prepared: GuideSite) -> None:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.world.hosts["dc3-n1"].alive = False

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import stat
 
+import pytest
 from playbook_site import NODES, SERVICE_ADDRESS, Site
 from site_appliance import SECRET
 
@@ -50,6 +51,7 @@ def test_a_preparation_makes_the_file_and_readiness_notices_when_it_is_outdated(
     assert site.file("dr1", CONFIG).read_bytes() == wanted
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_rehearsal_makes_the_file_with_the_address_of_its_host(prepared: Site) -> None:
     site = prepared
     wanted = with_virtual_address(site, *NODES)

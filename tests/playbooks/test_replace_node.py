@@ -28,6 +28,7 @@ def test_the_broken_node_stays_until_the_new_one_may_join(broken: Site) -> None:
     assert played.ran("cluster_remove", "cluster_join") == []
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_host_that_replaced_a_node_is_no_longer_being_prepared(site: Site) -> None:
     """The preparation of dr2 is cut off, and dr2 replaces a broken node. Then a schedule continues the preparation."""
     before = {group: list(hosts) for group, hosts in site.groups.items()} | {"dsm_dr_nodes": ["dr1", "dr2"]}
@@ -62,6 +63,7 @@ def test_new_hardware_takes_the_place_of_the_old_under_its_name(site: GuideSite)
     assert played.code == 0 and site.cluster_on("dc2-n1") == site.production, played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_nodes_that_burnt_together_are_replaced_one_after_the_other(broken: Site) -> None:
     """Five nodes, and both of one data centre are lost. The other three have the quorum."""
     for name in ("dr1", "dr2"):
@@ -124,6 +126,7 @@ def test_a_dr_node_that_was_taken_into_production_is_not_wiped(prepared: Site) -
     assert "STRANDED_MEMBER" in refused.codes and refused.ran("cluster_reset") == [], refused.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_replacement_at_home_does_not_send_clients_to_the_dr_site(site: Site) -> None:
     site.groups["dsm_nodes"].append("spare2")
     site.groups["dsm_spare_nodes"].remove("spare2")

@@ -79,6 +79,7 @@ def test_a_second_recovery_does_not_take_clients_from_the_first(replaced: Site) 
     assert replaced.world.service == replaced.cluster_on("dr1")
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_an_old_copy_of_the_store_does_not_take_clients_from_the_first(
     replaced: Site, preparation: tuple[Site, Played]
 ) -> None:
@@ -98,6 +99,7 @@ def test_an_old_copy_of_the_store_does_not_take_clients_from_the_first(
     assert played.code == 0 and replaced.world.service == replaced.cluster_on("dr2"), played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_second_disaster_is_survived_with_the_old_inventory(replaced: Site) -> None:
     """Backups of the accepted cluster are shipped, and the newest of them is restored."""
     replaced.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -114,6 +116,7 @@ def test_a_second_disaster_is_survived_with_the_old_inventory(replaced: Site) ->
     assert "written since" in replaced.world.clusters[replaced.cluster_on("dr2")].keys
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_node_that_has_left_production_is_used_when_production_is_lost_again(replaced: Site) -> None:
     """Repaired machines at home took over from dr1 by hand, and home is lost again."""
     production = replaced.world.clusters[replaced.cluster_on("dr1")]
@@ -153,6 +156,7 @@ def test_a_limit_that_leaves_nothing_to_do_is_refused(site: Site) -> None:
     assert (played.code, played.codes) == (2, {"HOST_NOT_IN_LIMIT"}), played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_hosts_of_the_old_production_become_dr_nodes_when_a_person_decides_it(replaced: Site) -> None:
     assert replaced.play("expand_cluster").code == 0
     assert replaced.play("discover").code == 0

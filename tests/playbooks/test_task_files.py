@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import pytest
 from playbook_site import SERVICE, Site
 
 OPEN = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Operator"}
@@ -48,6 +49,7 @@ def names(nodes: list[dict[str, str]]) -> list[str]:
     return [node["name"] for node in nodes]
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_file_gets_the_nodes_runs_on_the_controller_and_adds_later_members(recovered: Site) -> None:
     redirect_by_tasks(recovered)
     played = recovered.play("fail_over", dsm_open_service_host="dc1-n1", **OPEN)
@@ -95,6 +97,7 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
     assert "Untried: the redirection of clients" in prepared.play("report_readiness").summary
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: Site) -> None:
     recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand", "settings": {"note": "Quote DR-1"}}]
     asked = recovered.play("fail_over", **OPEN)
@@ -135,6 +138,7 @@ def test_a_failed_step_is_repeated_although_an_earlier_one_has_moved_the_service
     assert len(got(repeated)) == 1
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_handler_runs_before_the_checks_and_moves_no_client_in_a_rehearsal(prepared: Site) -> None:
     role = prepared.top / "balancer"
     files = {

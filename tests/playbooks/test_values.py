@@ -51,6 +51,7 @@ def test_a_name_that_yaml_changed_is_refused_before_the_first_change(site: Site)
     assert "dsm_datacenter is true, because YAML reads ON without quotes as true (dc1-n1)" in played.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_variables_of_the_store_count_for_playbooks_on_other_hosts(site: Site) -> None:
     path = site.file("store1", f"{STORE}-2")
     site.hostvars["store1"] = {"dsm_store_path": str(path)}

@@ -21,6 +21,7 @@ def production(site: Site) -> tuple[str, set[str]]:
     return state.accepted_fingerprint, {one["name"] for one in state.accepted_members}
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.store_read_only = True
@@ -35,6 +36,7 @@ def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> 
     assert production(prepared) == (prepared.cluster_on("dr1"), {"dr1", "spare1", "spare2"})
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 @pytest.mark.parametrize("balancer", [False, True])
 def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> None:
     recovered.world.balancer = balancer
@@ -51,6 +53,7 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     assert prepared.code == 0, prepared.output
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Site) -> None:
     first, golden = replaced.cluster_on("dr1"), replaced.events("shipped")[0][1]
     replaced.world.balancer = True
@@ -79,6 +82,7 @@ def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: GuideSit
     assert refused.ran("cluster_reset", "lead") == []
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_choice_of_an_interrupted_run_is_not_forgotten(prepared: Site) -> None:
     ((_kind, golden),) = prepared.events("shipped")
     prepared.lose_production()

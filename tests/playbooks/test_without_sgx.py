@@ -123,6 +123,7 @@ def site(first_day: FirstDay, tmp_path: Path) -> GuideSite:
     return first_day.site.copy(tmp_path)
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_secrets_in_the_kit_lead_to_served_clients(site: GuideSite) -> None:
     (archive,) = site.file("store1", STORE).glob("*/recovery-kits/*.tar.gz")
     unpack_tarball(archive, site.top)
@@ -168,6 +169,7 @@ def test_the_secrets_in_the_store_replace_a_vault_whose_password_is_lost(site: G
     assert site.served_by() == site.cluster_on("dr1") != ""
 
 
+@pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_removal_leaves_only_what_the_page_keeps(first_day: FirstDay, site: GuideSite) -> None:
     escrowed = site.play("escrow_parts", dsm_escrow_recipients=[str(site.top / "first.pem")])
     assert escrowed.code == 0, escrowed.output
