@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import SUBJECTS
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "docs" / "playbooks.yml"
+TABLE = ROOT / "docs" / "reference.yml"
 PAGE = ROOT / "docs" / "playbooks.md"
 
 #: The heading of docs/variables.md under which each variable stands
@@ -23,7 +23,7 @@ _HEAD = """\
 <!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 {licence}: GPL-3.0-or-later
-Written by `make pages` from docs/playbooks.yml.
+Written by `make pages` from docs/reference.yml.
 -->
 # Playbooks
 
@@ -48,7 +48,7 @@ These variables describe the site, and the entries do not repeat them: {variable
 
 
 def read_table() -> dict[str, Any]:
-    """Return the contents of docs/playbooks.yml."""
+    """Return the contents of docs/reference.yml."""
     return dict(yaml.safe_load(TABLE.read_text("utf-8")))
 
 
