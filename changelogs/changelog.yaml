@@ -298,8 +298,8 @@ releases:
         - '``ship_backups`` stores a backup from ``dsm_former_sources`` that is newer than all of production''s, and fails
           with ``SHARED_DIRECTORY`` if no shipment has seen that cluster run. Accepting ``SOURCE_SKIPPED`` does not cover
           that.'
-        - '``prune_backups`` and ``clean_sources`` stop at an option ``-e`` that Ansible has split at a blank, at a mistyped
-          name of a variable that keeps backups, and at a ``dsm_keep_within`` that is longer than ``dsm_max_age``.'
+        - '``prune_backups`` and ``clean_sources`` stop at an option ``-e`` that Ansible has split at a blank, and at a mistyped
+          name of a variable that keeps backups.'
         - '``prune_backups`` reads the backups that it relies on, also with ``--check``, and fails with ``CORRUPT`` if one
           is damaged.'
         - '``check_setup`` fails where ``configure_backup``, ``test_dr_node`` or ``prepare_dr_node`` would refuse. ``test_dr_node``
@@ -326,9 +326,10 @@ releases:
           exercises.'
         - The stdout callback ``kmsops.fortanix_dsm.steps`` shows the plan, each step with its time, and the summary. Recovery
           kits use it, and ``discover`` sets it up if no ``ansible.cfg`` is in use.
-        - Every variable and option that takes seconds also takes ``30d``, ``2h`` or ``90m``. Such options of roles have the
-          type ``raw`` for that. Unclear forms such as ``1M`` are refused. ``prune_backups`` and ``clean_sources`` also refuse
-          an age such as ``30`` or ``6m``, which may mean days or months. Write ``30s`` or ``6min`` if you mean that.
+        - 'Every variable and option that takes seconds also takes ``30d``, ``2h`` or ``90m``. Such options of roles have
+          the type ``raw`` for that. Unclear forms such as ``1M`` are refused. ``check_setup``, ``prune_backups`` and ``clean_sources``
+          refuse an age such as ``6m``, which may mean months, and a ``dsm_keep_within`` beyond ``dsm_max_age``. Bare numbers
+          keep their meaning: at an age such as ``30``, which looks like days, they only warn (``RETENTION_UNCLEAR``).'
         - '``dsm_keep_history`` keeps daily, weekly and monthly backups after they have expired. ``list_backups`` says why
           each stays, and ``check_setup`` counts them in the size of the store.'
         - '``dsm_bandwidth_limit``, such as ``100Mbit/s``, limits shipping and replication, also from buckets and in timers.

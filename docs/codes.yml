@@ -532,6 +532,7 @@ Inventory and variables:
   SECRETS_NOT_KEPT: A restore needs the Kubernetes secrets, and the store has no copy of them.
   SECRETS_NOT_RESTORED: A restore needs the Kubernetes secrets, and no restore step uses them.
   SELECTION_AMBIGUOUS: It is not clear which hosts the run is for.
+  RETENTION_UNCLEAR: An age for pruning or cleaning is valid, but may be meant to be longer.
   SEVERAL_CLUSTERS: The hosts that were named are members of different clusters.
   STORE_TOO_SMALL: The store has too little room for the backups that retention keeps.
   TAGS_LEAVE_NOTHING: No task has the tag that was given, so nothing would be done.

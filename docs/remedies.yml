@@ -75,6 +75,7 @@ Reasons that you can accept:
   RELABEL: Follow [the steps that move a database](read-only-mode.md#label-the-data-centres).
   RELABEL_STEPS_MISSING: Set it. Accept this only if you carry out the vendor's steps yourself, before any of the named nodes restarts.
   REPLACED_DATA: Use a DR node that was prepared for the current production.
+  RETENTION_UNCLEAR: Write the age with a clear unit, such as `30d` or `6min`, and no `dsm_keep_within` beyond `dsm_max_age`.
   RETIRED_MEMBER: Run `save_former_production` first, then give your name with `dsm_attested_by`.
   RING_UNKNOWN: Repair `nodetool status` first.
   SAME_DATACENTER: Use a host in another region, such as a [second store](backups.md#a-second-store).

@@ -191,12 +191,14 @@ def check_timer_settings(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
     )
 
 
-def check_retention_variables(known: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
-    """Return the reasons not to delete anything with the variables of this host."""
+def check_retention_variables(known: t.Mapping[str, t.Any]) -> dict[str, list[t.Any]]:
+    """Return the ``reasons`` not to delete anything with the variables of this host, and the ``warnings``."""
     given = host_variables.read_variables(known, (*retention_mistakes.AGES, retention_mistakes.HISTORY))
-    return [
-        reason.as_dict() for reason in retention_mistakes.check_retention_mistakes([str(name) for name in known], given)
-    ]
+    found = retention_mistakes.check_retention_mistakes([str(name) for name in known], given)
+    return {
+        "reasons": [reason.as_dict() for reason in found if reason.hard],
+        "warnings": [reason_wording.format_reason(reason) for reason in found if not reason.hard],
+    }
 
 
 def check_variable_values(given: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:

@@ -138,3 +138,11 @@ def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -
     assert pruned.code != 0 and "backup_prune" not in [call.module for call in pruned.calls], pruned.output
     for said in ("split an option -e at a blank", "Did you mean dsm_keep_history?", "write 6min or 186d"):
         assert said in pruned.summary, pruned.summary
+
+
+def test_an_age_that_looks_like_days_keeps_its_meaning_with_a_warning(prepared: Site) -> None:
+    prepared.variables.update(dsm_max_age=30)
+    for playbook in ("check_setup", "prune_backups"):
+        played = prepared.play(playbook)
+        assert played.code == 0 and "write 30d or 30s" in played.summary, played.output
+    assert "backup_prune" in [call.module for call in played.calls]

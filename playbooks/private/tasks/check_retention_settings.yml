@@ -1,9 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Stop if a slip in the settings would delete too much
-  kmsops.fortanix_dsm.refuse:
-    reasons: "{{ __dsm_slips }}"
+- name: Check the retention settings
   vars:
     __dsm_slips: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._retention_slips }}"
-  when: __dsm_slips | length > 0
+  block:
+    - name: Stop if a slip in the settings would delete too much
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_slips.reasons }}"
+      when: __dsm_slips.reasons | length > 0
+
+    - name: Warn of an age that may be meant to be longer
+      kmsops.fortanix_dsm.show:
+        warning: "{{ __dsm_slips.warnings }}"
+      when: __dsm_slips.warnings | length > 0

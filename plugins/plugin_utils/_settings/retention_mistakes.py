@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds retention settings that are valid, but would delete more backups than people intend. Pure."""
+"""Finds retention settings that are valid, but would delete more backups than people intend. Pure.
+
+Ages in bare seconds are released, and keep working with their meaning. So a reason about them is only a warning.
+"""
 
 from __future__ import annotations
 
@@ -37,19 +40,22 @@ _MOST_DAYS = 366
 
 
 def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Reason]:
-    """Return why a run that deletes does not begin.
+    """Return why a run that deletes does not begin, and its warnings as soft reasons.
 
     :param names: those of all variables of the store
     :param given: the values of :data:`AGES` and :data:`HISTORY`
     """
     return [
-        # What is left of a split value is a bare number, but "4 weeks" does not mean days.
-        *(list(_check_split_options(names)) or _check_seconds_or_days(given)),
+        *_check_split_options(names),
         *_check_mistyped_names(names),
         *_check_history_indentation(names, given),
-        *_check_minutes_or_months(given),
-        *_check_overruled_window(given),
+        *check_retention_ages(given),
     ]
+
+
+def check_retention_ages(given: Known) -> list[Reason]:
+    """Return the ages that people may have meant to be longer."""
+    return [*_check_minutes_or_months(given), *_check_seconds_or_days(given), *_check_overruled_window(given)]
 
 
 def _check_split_options(names: t.Collection[str]) -> t.Iterator[Reason]:
@@ -77,20 +83,22 @@ def _check_minutes_or_months(given: Known) -> t.Iterator[Reason]:
         amount = re.fullmatch(r"([0-9]+) *m", str(given.get(name)).strip())
         if amount and 0 < int(amount[1]) <= _MOST_MONTHS:
             remedy = f"write {amount[1]}min or {int(amount[1]) * 31}d"
-            yield Reason("VARIABLE_TYPE", f"{name} is {amount[0]}, which may mean minutes or months", remedy)
+            yield Reason("RETENTION_UNCLEAR", f"{name} is {amount[0]}, which may mean minutes or months", remedy)
 
 
 def _check_seconds_or_days(given: Known) -> t.Iterator[Reason]:
     for name in AGES:
         amount = str(given.get(name)).strip()
         if re.fullmatch(r"[0-9]{1,3}", amount) and 1 < int(amount) <= _MOST_DAYS:
-            remedy = f"write {amount}d or {amount}s"
-            yield Reason("VARIABLE_TYPE", f"{name} is {amount}, which means seconds, but looks like days", remedy)
+            why = f"{name} is {amount}, which means seconds, but looks like days"
+            yield Reason("RETENTION_UNCLEAR", why, f"write {amount}d or {amount}s", hard=False)
 
 
 def _check_overruled_window(given: Known) -> t.Iterator[Reason]:
     window = parse_duration(given.get("dsm_keep_within")) or 0
     max_age = parse_duration(given.get("dsm_max_age")) or math.inf
     if window > max_age:
-        why = "dsm_max_age would delete backups that are newer than dsm_keep_within, which only limits dsm_max_copies"
-        yield Reason("VARIABLE_TYPE", why, "raise dsm_max_age to the time for which you want to keep all backups")
+        why = "dsm_max_age deletes backups that are newer than dsm_keep_within, which only limits dsm_max_copies"
+        remedy = "raise dsm_max_age to the time for which you want to keep all backups"
+        has_unit = str(given["dsm_keep_within"]).strip()[-1].isalpha()
+        yield Reason("RETENTION_UNCLEAR", why, remedy, hard=has_unit)

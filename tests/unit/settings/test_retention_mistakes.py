@@ -22,15 +22,27 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
         ({"dsm_keep_last": 60}, "Did you mean dsm_keep?"),
         ({"dsm_source_keep": 60}, "Did you mean dsm_source_clean_keep?"),
         ({"dsm_max_age": "2d", "dsm_keep_within": "30d"}, "raise dsm_max_age"),
-        ({"dsm_max_age": "4", "_raw_params": "weeks"}, "without blanks"),
-        ({"dsm_max_age": 30}, "write 30d or 30s"),
-        ({"dsm_keep_within": "7"}, "write 7d or 7s"),
+        ({"dsm_max_age": 172800, "dsm_keep_within": "4w "}, "raise dsm_max_age"),
         ({"dsm_max_age": "1d", "_raw_params": "12h"}, "without blanks"),
     ],
 )
 def test_a_slip_is_named(given: dict[str, object], said: str) -> None:
     (reason,) = check_retention_mistakes(list(given), given)
-    assert said in reason.remedy
+    assert said in reason.remedy and reason.hard
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        ({"dsm_max_age": 30}, "write 30d or 30s"),
+        ({"dsm_keep_within": "7"}, "write 7d or 7s"),
+        ({"dsm_max_age": 172800, "dsm_keep_within": 2592000}, "raise dsm_max_age"),
+        ({"dsm_max_age": "2d", "dsm_keep_within": "2592000.0"}, "raise dsm_max_age"),
+    ],
+)
+def test_a_released_number_of_seconds_only_gets_a_warning(given: dict[str, object], said: str) -> None:
+    (reason,) = check_retention_mistakes(list(given), given)
+    assert said in reason.remedy and not reason.hard
 
 
 @pytest.mark.parametrize("age", ["90m", "30s", 0, 1, 86400])

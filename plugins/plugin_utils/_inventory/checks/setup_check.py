@@ -27,7 +27,7 @@ from ....module_utils._report.formatting import format_count
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
 from ..._output import summary
-from ..._settings import derived_variables, value_checks
+from ..._settings import derived_variables, retention_mistakes, value_checks
 from ..._shipping.ship_plan import read_source_location
 from .. import connection_variables
 
@@ -56,6 +56,7 @@ def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterat
     """Yield the problems in the variables of one host."""
     for name, value in known.items():
         yield from value_checks.check_variable_name(name) or value_checks.check_variable_value(name, value)
+    yield from retention_mistakes.check_retention_ages(known)
     files = [name for name in known if name.endswith(("_metrics", "_output")) and isinstance(known[name], str)]
     for path, several in group_by_key((known[name].strip(), name) for name in files).items():
         if path and len(several) > 1:
