@@ -172,15 +172,13 @@ def render_rehearsal_history(document: Record) -> Html | None:
 
 
 def _render_recoverable_since(drills: t.Sequence[Record], document: Record) -> Html:
-    """Say since when all drills have passed, and when the next one is due."""
+    """Say since when all drills have passed, and when their proof expires."""
     passed: list[Record] = []
     for drill in drills:
         if drill.get("result") == "failed":
             break
         if drill.get("result") == "passed":
             passed.append(drill)
-    proofs = [fact for fact in coerce_records(document.get("facts")) if fact.get("source") == "proved"]
-    due = [fact.get("until") for fact in proofs if parse_timestamp(fact.get("until")) is not None]
     newest = next((drill for drill in drills if drill.get("result") == "passed"), {})
     since: Child = "The last one failed"
     if document.get("verdict") == "not_ready":
@@ -191,10 +189,19 @@ def _render_recoverable_since(drills: t.Sequence[Record], document: Record) -> H
         since,
         ", last proved ",
         render_time(newest.get("began"), clock=False) if newest else "never",
-        ", next due ",
-        render_time(min(due, key=lambda until: parse_timestamp(until) or 0.0), clock=False) if due else "unknown",
         ".",
+        _render_proof_expiry(document),
     )
+
+
+def _render_proof_expiry(document: Record) -> Child:
+    """Say when the first proof expires. That is no schedule for rehearsals, which are to be more frequent."""
+    proofs = [fact for fact in coerce_records(document.get("facts")) if fact.get("source") == "proved"]
+    ends = [fact.get("until") for fact in proofs if parse_timestamp(fact.get("until")) is not None]
+    if not ends:
+        return ""
+    first = min(ends, key=lambda until: parse_timestamp(until) or 0.0)
+    return join_html(" Proof expires on ", render_time(first, clock=False), ".")
 
 
 def render_proofs(document: Record) -> Html | None:

@@ -199,6 +199,12 @@ def test_a_real_recovery_is_headed_restored_and_only_a_rehearsal_passed() -> Non
     assert "<strong>Passed</strong>" in render_report_page(rehearsal)
 
 
+def test_the_history_says_when_the_proof_expires_if_there_is_one() -> None:
+    document = {**example("readiness"), "drills": [example("drill")]}
+    assert "Proof expires on 22 Feb 2027." in re.sub("<[^>]*>", "", render_report_page(document))
+    assert "Proof expires" not in render_report_page({**document, "facts": []})
+
+
 def test_a_drill_in_the_lab_says_so_at_the_top() -> None:
     document = example("drill")
     assert "stand-in" not in render_report_page(document)
