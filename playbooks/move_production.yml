@@ -34,13 +34,14 @@
         name: kmsops.fortanix_dsm.carry_out
         rolespec_validate: false
       vars:
+        __dsm_moves_to_all_home_nodes: "{{ __dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort }}"
         carry_out_hosts: "{{ __dsm_destination.hosts }}"
         carry_out_goal:
           goal: move
           hosts: "{{ __dsm_destination.hosts }}"
           also_dead: "{{ __dsm_dead }}"
           move:
-            target: "{{ (__dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort) | ternary('', __dsm_destination.hosts | join(':')) }}"
+            target: "{{ __dsm_moves_to_all_home_nodes | bool | ternary('', __dsm_destination.hosts | join(':')) }}"
             home: "{{ inventory_hostname in __dsm_home }}"
             opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting | bool }}"
             leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"

@@ -21,10 +21,11 @@ __backup_parts_recipient_files: >-
   {{ __backup_parts_certificates | map('hash', 'sha256')
      | map('truncate', 20, true, '.pem') | map('regex_replace', '^', backup_parts_directory ~ '/') | list }}
 __backup_parts_unusable: "{{ (__backup_parts_texts | kmsops.fortanix_dsm.dsm_recipients).unusable }}"
+__backup_parts_config_origin: >-
+  {{ __backup_parts_current | bool | ternary('the encrypted config.yaml that exists on', 'a newly encrypted config.yaml of') }}
+  {{ __backup_parts_member }}
 __backup_parts_plan: >-
-  {{ ([(__backup_parts_current | bool) | ternary('the encrypted config.yaml that exists on ' ~ __backup_parts_member,
-      'a newly encrypted config.yaml of ' ~ __backup_parts_member)]
-      if __backup_parts_config_wanted | bool else [])
+  {{ ([__backup_parts_config_origin] if __backup_parts_config_wanted | bool else [])
      + (['the encrypted secrets'] if __backup_parts_secrets_wanted | bool else []) }}
 __backup_parts_checks:
   - refuse: "{{ not (__backup_parts_config_wanted | bool or __backup_parts_secrets_wanted | bool) }}"

@@ -14,12 +14,12 @@ __backup_ship_from: >-
        groups['all'], login={'key_file': backup_ship_key_file, 'known_hosts': backup_ship_known_hosts},
        hashes=__backup_ship_hashes | default({}), skews=__backup_ship_skews | default({}), folded=witnesses_ledger.folded | default({}),
        fingerprint=__backup_ship_seen.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1)) }}
-# The backups on the delivery hosts before the new backup was started. Not used if a running backup was joined, because it may
-# have been delivered before the list was made. If a backup was discarded and started again, the list counts as unknown.
-__backup_ship_looks_before: >-
-  {{ [] if __backup_ship_started.attached | default(false) or not __backup_ship_look else
-     [[]] if __backup_ship_started.discarded | default([]) else
-     [__backup_ship_look.at_sources | default((__backup_ship_look.details | default({})).at_sources | default([]))] }}
+# The backups on the delivery hosts before the new backup was started. A failed task has them in its details.
+__backup_ship_found_before: "{{ __backup_ship_look.at_sources | default((__backup_ship_look.details | default({})).at_sources | default([])) }}"
+# If a backup was discarded and started again, that list counts as unknown.
+__backup_ship_known_before: "{{ [] if __backup_ship_started.discarded | default([]) else __backup_ship_found_before }}"
+# It is not used if a running backup was joined, because that may have been delivered before the list was made.
+__backup_ship_looks_before: "{{ [] if __backup_ship_started.attached | default(false) or not __backup_ship_look else [__backup_ship_known_before] }}"
 __backup_ship_waited: "{{ __backup_ship_expected | length > 0 and __backup_ship_expected is not skipped }}"
 # Seconds. The checksum task has already waited for the new backup, so the transfer only waits for unchanged files.
 __backup_ship_patience: "{{ __backup_ship_waited | bool | ternary('backup_ship_quiet' | kmsops.fortanix_dsm._seconds + 60, backup_ship_wait) }}"

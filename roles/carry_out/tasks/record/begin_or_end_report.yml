@@ -28,7 +28,7 @@
   kmsops.fortanix_dsm.drill:
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-    id: "{{ __carry_out_report if __carry_out_ends else __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
+    id: "{{ __carry_out_report if __carry_out_ends else __carry_out_new_report }}"
     state: "{{ __carry_out_ends | ternary('ended', 'begun') }}"
     step: "{{ 'copy' if __carry_out_begins_with_copy else omit }}"
     backup: "{{ carry_out_plan.restores.backup.id if __carry_out_begins_with_copy else omit }}"
@@ -60,6 +60,7 @@
   when: carry_out_plan.log.cluster_id is defined
   vars:
     __carry_out_ends: "{{ carry_out_problem is defined }}"
+    __carry_out_new_report: "{{ __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
   register: carry_out_reported
 
 - name: Show that the run is not recorded
