@@ -432,6 +432,13 @@ def test_links_need_no_room(node, monkeypatch):
     assert node.call().result["kept"]["linked"] == 2
 
 
+def test_links_that_fail_are_known_to_need_room_before_the_copy_begins(node, monkeypatch):
+    (node.database / "nb-1-big-Index.db").write_text("x" * 1000)
+    monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 100)
+    monkeypatch.setattr(database_copy, "_try_hard_link", lambda _source, _target: False)
+    assert token_of(node.call().result).startswith("NO_SPACE:")
+
+
 def test_a_database_that_cannot_be_read_can_be_accepted(node, monkeypatch):
     monkeypatch.setattr(database_copy, "list_database_files", read_only)
     assert node.call(accept=[token_of(node.call().result)]).result["state"] == "clean"

@@ -17,8 +17,10 @@ from fake_node import witness
 from module_run import Answer
 from worlds import PRODUCTION, SEALED, Restore
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import restore_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import pre_reset_copy
 
 STEPS = Restore.steps
 OPERATIONS = ["restore-01-stop-backend", "restore-02-load", "restore-03-start-backend"]
@@ -407,6 +409,19 @@ def test_the_database_of_another_run_is_kept_for_good(node: Restore, rows: Path,
     result = node.call().result
     assert result.get("details", result)["kept"]["until"] == ""
     assert (kept_rows(node), rows.read_text()) == (["a key"], "restored")
+
+
+def test_the_database_is_kept_without_a_flush_if_the_pods_cannot_be_listed(node: Restore, rows: Path, mocker) -> None:
+    real = pre_reset_copy.build_cluster_reader
+
+    def without_pods(context):
+        built = real(context)
+        built.pods = mocker.Mock(side_effect=TimedOut("no end"))
+        return built
+
+    mocker.patch.object(pre_reset_copy, "build_cluster_reader", without_pods)
+    assert "not flushed" in node.call().result["kept"]["notes"][0]
+    assert kept_rows(node) == ["a key"]
 
 
 @pytest.mark.parametrize(("done", "step", "kept"), [(1, "stop backend", 1), (2, "start backend", 0), (3, None, 0)])

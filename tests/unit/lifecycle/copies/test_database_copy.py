@@ -328,6 +328,33 @@ def test_a_snapshot_takes_no_space_in_a_copy(make, source, monkeypatch, when):
     assert (copy.bytes, copy.linked, database_copy.is_intact(copy)) == (24, 0, True)
 
 
+def test_a_renamed_file_is_not_taken_from_its_successor(make, source, monkeypatch):
+    def rename(number):
+        if number == 1:
+            write(source, {"a-new-file-asks-for-another-pass": ""})
+        if number == 2:
+            (source / UNFINISHED).rename(source / "renamed")
+            write(source, {UNFINISHED: "successor"})
+
+    after_each_listing(monkeypatch, source, rename)
+    taken = content(make())
+    assert (taken["renamed"], taken[UNFINISHED]) == ("half", "successor")
+
+
+def test_a_file_that_stays_as_it_is_is_read_once(make, monkeypatch):
+    real, read = database_copy.read_in_chunks, []
+    monkeypatch.setattr(database_copy, "read_in_chunks", lambda path: read.append(path) or real(path))
+    make()
+    assert sum(path.endswith(DATA) for path in read) == 1
+
+
+def test_only_root_reaches_the_links_that_are_tried(source, place, monkeypatch):
+    modes = []
+    monkeypatch.setattr(os, "link", lambda _live, link: modes.append(Path(link).parent.stat().st_mode & 0o777))
+    database_copy.require_free_space(database_copy.list_database_files(str(source)), place, may_link=True)
+    assert set(modes) == {0o700}
+
+
 def test_the_commit_log_is_taken_again_although_it_looks_unchanged(make, source, monkeypatch):
     def log(number):
         write(source, {LOG: f"entry{number}"})
@@ -343,6 +370,21 @@ def test_a_copy_of_an_earlier_release_never_expires(make, place):
     manifest = Path(copy.path, "manifest.json")
     manifest.write_text(json.dumps({**json.loads(manifest.read_text()), "schema": 1}))
     assert kept_copies.list_kept_copies(place) == [copy._replace(until="")]
+
+
+def test_a_copy_without_a_date_is_listed_with_its_last_backup(make, place):
+    copy = make()._replace(until="", last_backup="00000007")
+    database_copy.write_manifest(copy, copy.path)
+    assert kept_copies.list_kept_copies(place) == [copy]
+
+
+def test_a_manifest_may_lack_the_last_backup(make, place):
+    copy = make()
+    manifest = Path(copy.path, "manifest.json")
+    fields = json.loads(manifest.read_text())
+    del fields["last_backup"]
+    manifest.write_text(json.dumps(fields))
+    assert kept_copies.list_kept_copies(place) == [copy]
 
 
 def test_a_copy_expires_after_its_last_second(make):

@@ -58,6 +58,48 @@ def test_a_cluster_serves_clients_if_they_reach_it_and_no_other(seen, serves):
     assert site_facts.any_cluster_serves_clients(seen) is serves
 
 
+ALL = names("p1 p2 p3")
+
+
+@cases(
+    "seen writers works",
+    {
+        "only its API is reached": (site(api_writes=names("p1 x1")), "p1", True),
+        "not a host that has lost the cluster": (site(empty="p1", api_writes=names("p1 p2")), "p2", True),
+        "nothing is reached": (site(), "", False),
+        "its nodes tell": (site(production()), "", True),
+        "they count more than the API": (site(production(quorum=False), silent="p2 p3", api_writes=ALL), "", False),
+    },
+)
+def test_the_api_shows_that_production_works_if_no_member_lets_the_run_in(seen, writers, works):
+    assert site_facts.list_writers_without_login(seen) == names(writers)
+    assert site_facts.production_works(seen) is works
+
+
+@cases(
+    "seen silent",
+    {
+        "nothing of it responds": (site(api_responds=names("x1")), True),
+        "the API of a member does": (site(api_responds=names("p1")), False),
+        "a member does": (site(production(quorum=False)), False),
+        "no record names a production": (site(recorded=()), False),
+    },
+)
+def test_production_is_silent_if_it_is_known_and_nothing_of_it_responds(seen, silent):
+    assert site_facts.is_production_silent(seen) is silent
+
+
+@cases(
+    "seen guests",
+    {
+        "one has joined": (site(production("p1 p2 p3 d1", guests="d1")), ["d1"]),
+        "production has no quorum": (site(production("p1 p2 p3 d1", guests="d1", quorum=False)), []),
+    },
+)
+def test_only_a_working_production_has_guests(seen, guests):
+    assert site_facts.list_guests(seen) == guests
+
+
 # -- recoveries --------------------------------------------------------------------------------------------------------
 
 

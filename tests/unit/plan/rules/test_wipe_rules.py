@@ -196,7 +196,8 @@ def test_nobody_may_guess_where_clients_are_if_another_host_could_check_it(goal,
 
 
 def test_the_remedy_names_a_host_that_can_check_it():
-    assert "dsm_dr_host=d2" in words(against(serves_nobody, ABORT, by_records(recovery(THREE, down="d1"))))
+    said = words(against(serves_nobody, ABORT, by_records(recovery(THREE, down="d1"))))
+    assert "wait until it has started, or add -e dsm_dr_host=d2 -e dsm_confirm=d2" in said
 
 
 # -- a_person_allows_it ------------------------------------------------------------------------------------------------
@@ -272,6 +273,7 @@ def test_any_other_cluster_is_refused_for_what_it_is(seen, expected):
         "a guest": (site(production(WITH_D1, guests="d1")), "member of production, because its preparation"),
         "files": (with_host(site(unknown()), "d1", state_files=("/a", "/b")), "describe (it has /a, /b)."),
         "no files": (site(unknown()), "describe."),
+        "a former production": (site(former(OLD_WITH_D1)), "dsm_attested_by='YOUR-NAME'"),
     },
 )
 def test_the_refusal_says_what_the_host_has(seen, says):
@@ -290,6 +292,18 @@ def test_the_refusal_says_what_the_host_has(seen, says):
 def test_only_a_failover_or_a_cancellation_wipes_a_recovery(goal, cluster, action):
     expected = Refused("NODE_HOLDS_RECOVERY", "d1", HARD, action, "d1")
     assert verdict(against(a_person_allows_it, goal, site(cluster))) == [expected]
+
+
+@cases(
+    "clusters first",
+    {
+        "production works": ([production()], ""),
+        "it does not": ([], "let the failover finish. Only if it is not needed: "),
+    },
+)
+def test_a_recovery_that_may_be_needed_is_finished_rather_than_cancelled(clusters, first):
+    (refusal,) = against(a_person_allows_it, PREPARE, site(recovery(), *clusters))
+    assert refusal.remedy.first == first
 
 
 NOT_ATTESTED = Refused("NOT_ATTESTED", "d1", DATA_LOSS, RemedyAction.ATTEST, "d1")
@@ -351,6 +365,11 @@ PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, RemedyAction.FAIL_O
 )
 def test_the_only_cluster_that_could_serve_is_not_cancelled(goal, clusters, expected):
     assert verdict(against(a_person_allows_it, goal, site(*clusters, backups=BOTH))) == [*expected, NOT_ATTESTED]
+
+
+def test_a_production_that_only_the_store_reaches_could_serve():
+    seen = site(recovery(), backups=BOTH, api_writes=names("p1 p2"))
+    assert verdict(against(a_person_allows_it, ABORT, seen)) == [NOT_ATTESTED]
 
 
 ONLY_COPY = Refused("ONLY_COPY", "d1", DATA_LOSS, RemedyAction.SHIP)
@@ -500,6 +519,29 @@ def writes_missing(action, hosts=""):
 )
 def test_a_former_production_keeps_a_majority_until_its_last_backup_is_stored(seen, expected):
     assert verdict(against(last_writes_are_saved, PREPARE, seen)) == expected
+
+
+@cases(
+    "cluster backups action first",
+    {
+        "it has no last backup": (former(OLD_WITH_D1, quorum=False), [], RemedyAction.SAVE_FORMER_APART, ""),
+        "it has one from an earlier run": (
+            former(OLD_WITH_D1, quorum=False),
+            [backup(of="old", is_last=True)],
+            RemedyAction.SAVE_FORMER_APART,
+            "if no client has reached it since, accept this. Otherwise ",
+        ),
+        "starting its nodes would not help": (
+            former(OLD_WITH_D1, quorum=False, certificate_problem="expired"),
+            [],
+            RemedyAction.TRUST_CERTIFICATE,
+            "",
+        ),
+    },
+)
+def test_a_failover_leaves_the_last_backup_to_a_run_of_its_own(cluster, backups, action, first):
+    (refusal,) = against(last_writes_are_saved, FAIL_OVER, site(cluster, backups=backups))
+    assert (refusal.remedy.action, refusal.remedy.first) == (action, first)
 
 
 def test_a_recovery_that_was_taken_back_needs_no_last_backup_to_be_cancelled():
