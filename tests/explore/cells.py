@@ -66,6 +66,12 @@ class Cell(NamedTuple):
     def name(self) -> str:
         return f"{self.occasion}: {self.failure.name}"
 
+    @property
+    def broken_part(self) -> str:
+        """On the way home, DR nodes and spare nodes are members, and so are upgraded with their whole cluster."""
+        upgrades_cluster = self.occasion == WAY_HOME and self.failure.event == "upgraded"
+        return "member" if upgrades_cluster else self.failure.part
+
 
 def _makes_sense(occasion: str, failure: Failure) -> bool:
     if occasion == DAY:
@@ -198,6 +204,6 @@ def play(cell: Cell, beginning: GuideSite, top: Path) -> OnCall:
     except Stuck as stuck:
         if not (cell.name in _HOPELESS and str(stuck) == NO_RECOVERY):
             operator.faults.append(str(stuck))
-    if operator.first_failure and not re.search(_NAMES[cell.failure.part], operator.first_failure):
+    if operator.first_failure and not re.search(_NAMES[cell.broken_part], operator.first_failure):
         operator.faults.append("the first run that fails does not name the broken part")
     return operator
