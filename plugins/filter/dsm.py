@@ -265,6 +265,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_haproxy_replaced": haproxy.select_replaced_servers,
     "_haproxy_switch": haproxy.plan_server_switch,
     "_haproxy_unswitched": haproxy.describe_unswitched_servers,
+    "_has_checked_servers": haproxy.has_checked_servers,
     "_host_keys_discovered": host_key_files.build_known_hosts_file,
     "_host_keys_of_inventory": host_key_files.read_inventory_host_keys,
     "_host_keys_of_job": host_key_files.plan_job_host_keys,

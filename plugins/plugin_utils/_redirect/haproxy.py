@@ -22,6 +22,9 @@ _DISABLED_IN_FILE = 0x04  # stays set when the server is enabled
 _DRAINED_BY_TRACK = 0x10
 _UNRESOLVED = 0x20
 
+#: How the answer to ``show stat`` begins
+_STATISTICS = "# pxname,"
+
 _UNTRIED = (
     "that HAProxy reaches the nodes and finds them healthy, and has servers for the spare nodes",
     "that HAProxy keeps the switch after a reload (server-state-file), and ends its old processes (hard-stop-after)",
@@ -130,7 +133,7 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
         raise _UnusableBalancerError(
             f"cannot be asked ({read_task_error_line(result)}): check that it runs, and the setting socket"
         )
-    states, header, statistics = result["stdout"].partition("# pxname,")
+    states = result["stdout"].partition(_STATISTICS)[0]
     lines = [line.split() for line in states.splitlines() if line.strip()]
     if lines[:1] in ([["user"]], [["operator"]]):
         raise _UnusableBalancerError(
@@ -141,8 +144,7 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
         raise _UnusableBalancerError(
             "does not list its servers: set socket to a 'stats socket' of HAProxy 2.0 or newer"
         )
-    table = csv.DictReader((header + statistics).splitlines())
-    tracked = {(line["# pxname"], line["svname"]): line.get("tracked") for line in table}
+    tracked = {server: line.get("tracked") for server, line in _parse_statistics(result).items()}
     servers = [dict(zip(columns, line)) for line in lines if len(line) == len(columns)]
     return [
         _ServerState(
@@ -156,6 +158,23 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
         )
         for server in servers
     ]
+
+
+def _parse_statistics(result: Data) -> dict[tuple[str, str], Data]:
+    """Return the line of ``show stat`` for each backend and server."""
+    _states, header, statistics = str(result.get("stdout") or "").partition(_STATISTICS)
+    return {(line["# pxname"], line["svname"]): line for line in csv.DictReader((header + statistics).splitlines())}
+
+
+def _is_healthy(line: Data) -> bool:
+    """Return whether a server has passed a check, or has none. It leaves maintenance as "UP 1/3", unchecked."""
+    status = str(line.get("status"))
+    is_unchecked = status.startswith("UP 1/") or str(line.get("check_status")).endswith("INI")
+    return status == "no check" or (status.startswith("UP") and not is_unchecked)
+
+
+def _has_failed_its_check(line: Data) -> bool:
+    return line.get("status") == "DOWN" and not str(line.get("check_status")).endswith("INI")
 
 
 # -- what to change ----------------------------------------------------------------------------------------------------
@@ -232,25 +251,59 @@ def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
     return ""
 
 
-def select_replaced_servers(disable: t.Iterable[BackendServer], enabled: Data) -> list[BackendServer]:
-    """Return those servers to disable whose backend has a new one, after the loop that enables them.
+def has_checked_servers(answer: Data, balancer: str, enabled: Data) -> bool:
+    """Return whether a balancer has a verdict on each of its servers in the loop that has enabled them."""
+    statistics = _parse_statistics(answer)
+    for result in _read_loop_results(enabled):
+        server = result["__carry_out_server"]
+        if server["balancer"] != balancer or _describe_failed_switch(result, "enabled"):
+            continue
+        line = statistics.get((server["backend"], server["name"]), {})
+        # A server that was down before may have been checked last while its node was isolated.
+        has_just_failed = _has_failed_its_check(line) and result["state_after"][0]["status"].startswith("UP")
+        if not _is_healthy(line) and not has_just_failed:
+            return False
+    return True
+
+
+def select_replaced_servers(disable: t.Iterable[BackendServer], enabled: Data, health: Data) -> list[BackendServer]:
+    """Return those servers to disable whose backend has a new one that works.
 
     So a failure leaves each backend with one cluster: never with none, and never with two.
+
+    :param enabled: the loop that enables servers
+    :param health: the loop that asks the balancers afterwards
     """
     working = [
         result["__carry_out_server"]
         for result in _read_loop_results(enabled)
-        if not _describe_failed_switch(result, "enabled")
+        if not _describe_useless_server(result, health)
     ]
     served = {(server["balancer"], server["backend"]) for server in working}
     return [server for server in disable if (server["balancer"], server["backend"]) in served]
 
 
-def describe_unswitched_servers(enabled: Data, disabled: Data) -> str:
-    """Return which servers the two loops over the module ``haproxy`` have not switched, or an empty text."""
-    problems = [_describe_failed_switch(result, "enabled") for result in _read_loop_results(enabled)]
+def describe_unswitched_servers(enabled: Data, health: Data, disabled: Data) -> str:
+    """Return which new servers do not work, and which old ones are not disabled, or an empty text."""
+    problems = [_describe_useless_server(result, health) for result in _read_loop_results(enabled)]
     problems += [_describe_failed_switch(result, "disabled") for result in _read_loop_results(disabled)]
     return " ".join(dict.fromkeys(filter(None, problems)))
+
+
+def _describe_useless_server(result: Data, health: Data) -> str:
+    """Return why a server that was to be enabled is not seen to work, or an empty text."""
+    if problem := _describe_failed_switch(result, "enabled"):
+        return problem
+    server = result["__carry_out_server"]
+    answers = {answer["__carry_out_balancer"]: answer for answer in _read_loop_results(health)}
+    line = _parse_statistics(answers.get(server["balancer"], {})).get((server["backend"], server["name"]), {})
+    if _is_healthy(line):
+        return ""
+    path = f"{server['backend']}/{server['name']}"
+    if not _has_failed_its_check(line):
+        return f"HAProxy on {server['balancer']} has not reported a passed health check of {path} yet."
+    check = line.get("check_desc") or "like the server that it tracks"
+    return f"HAProxy on {server['balancer']} finds {path} down ({check}): let it reach that port of the node."
 
 
 def _read_loop_results(registered: Data) -> t.Sequence[Data]:

@@ -189,6 +189,15 @@ def test_a_balancer_that_fails_to_enable_keeps_its_old_servers_and_the_other_one
     assert site.enabled() == [["dsm/standby", "web/old1", "kmip/old1"], PRODUCTION]
 
 
+@pytest.mark.slow(reason="runs plain Ansible against a real server; test_ready_files.py has the rule")
+@pytest.mark.parametrize("site", [DIFFICULT], indirect=True, ids=["difficult"])
+def test_a_backend_whose_new_server_is_down_keeps_the_old_one(site: Site) -> None:
+    site.listeners["standby"].close()
+    problem = site.play([DR1], [OLD1], hosts="lb2", backend="tracking, health").problem
+    assert "finds health/standby down (Layer4 connection problem)" in problem and "tracking/standby down" in problem
+    assert {"health/old1", "tracking/old1"} <= set(site.balancers["lb2"].enabled())
+
+
 def test_a_trial_names_all_that_is_wrong(site: Site) -> None:
     problem = site.play([DR1], [OLD1, OLD2], trial=True, hosts=["lost", "lb1"], socket="operator").problem
     assert "lost is unreachable" in problem

@@ -70,7 +70,6 @@ def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, A
     ("state", "result", "said"),
     [
         ("disabled", {"state_after": [{"status": "MAINT"}]}, ""),
-        ("enabled", {"state_after": [{"status": "DOWN"}]}, ""),
         ("disabled", {"state_after": [{"status": "UP"}]}, "HAProxy on lb1 has not disabled dsm/a, whose status is UP."),
         (
             "enabled",
@@ -88,16 +87,41 @@ def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, A
 )
 def test_a_server_that_was_not_switched_is_named(state: Any, result: dict[str, Any], said: str) -> None:
     looped = {"__carry_out_server": {"balancer": "lb1", "backend": "dsm", "name": "a"}, **result}
-    assert haproxy.describe_unswitched_servers(**{"enabled": {}, "disabled": {}, state: {"results": [looped]}}) == said
+    assert (
+        haproxy.describe_unswitched_servers(
+            **{"enabled": {}, "health": {}, "disabled": {}, state: {"results": [looped]}}
+        )
+        == said
+    )
 
 
-def test_only_a_backend_that_has_a_new_server_loses_its_old_ones() -> None:
+@pytest.mark.parametrize(
+    ("at_first", "statistics", "is_awaited", "said"),
+    [
+        ("UP 1/3", "UP 2/3,L4OK,", False, ""),
+        ("no check", "no check,,", False, ""),
+        ("DOWN", "UP,L7OK,", False, ""),
+        ("UP 1/3", "UP 1/3,INI,", True, "has not reported a passed health check of kmip/new"),
+        ("UP 1/3", "UP 1/3,L4OK,", True, "has not reported"),
+        ("UP", "UP,* INI,", True, "has not reported"),
+        ("DOWN", "DOWN 1/2,L4OK,", True, "has not reported"),
+        ("UP 1/3", "DOWN,L4CON,Layer4 connection problem", False, "finds kmip/new down (Layer4 connection problem)"),
+        ("DOWN", "DOWN,L4TOUT,Layer4 timeout", True, "finds kmip/new down"),
+        ("MAINT", "MAINT,,", False, "has not enabled kmip/new"),
+    ],
+)
+def test_only_a_backend_whose_new_server_works_loses_its_old_ones(at_first, statistics, is_awaited, said) -> None:
     old = [haproxy.BackendServer(balancer="lb1", backend=backend, name="old") for backend in ("api", "kmip")]
     results = [
         {"__carry_out_server": {**one, "name": "new"}, "state_after": [{"status": status}]}
-        for one, status in zip(old, ("UP", "MAINT"))
+        for one, status in zip(old, ("UP", at_first))
     ]
-    assert haproxy.select_replaced_servers(old, {"results": results}) == old[:1]
+    answer = balancer("# pxname,svname,status,check_status,check_desc", "api,new,UP,L4OK,", f"kmip,new,{statistics}")
+    enabled, health = {"results": results}, {"results": [answer]}
+    assert haproxy.has_checked_servers(answer, "lb1", enabled) != is_awaited
+    assert haproxy.select_replaced_servers(old, enabled, health) == (old[:1] if said else old)
+    problem = haproxy.describe_unswitched_servers(enabled, health, {})
+    assert said in problem and bool(problem) == bool(said)
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@
 # The step "haproxy": leaves the nodes of dsm_step as the only enabled servers of its backends.
 # No rescue follows a task whose host is unreachable, so these tasks go on, and a later one fails.
 - name: Read the servers of each HAProxy
-  ansible.builtin.command:
+  ansible.builtin.command: &read_servers
     argv:
       - python3
       - -c
@@ -37,7 +37,7 @@
         msg: "{{ __carry_out_switch.problem }}"
       when: __carry_out_switch.problem | length > 0
 
-    # First, so that a backend whose new servers cannot be enabled keeps its old ones
+    # First, so that a backend whose new servers do not work keeps its old ones
     - name: Enable the servers of the nodes
       community.general.haproxy:
         socket: *socket
@@ -56,6 +56,23 @@
       any_errors_fatal: false
       register: __carry_out_enabled
 
+    # HAProxy does not check a disabled server, and shows one that was just enabled as up.
+    - name: Wait until HAProxy has checked these servers (at most 30 s)
+      ansible.builtin.command: *read_servers
+      loop: "{{ __carry_out_switch.enable | map(attribute='balancer') | unique | list }}"
+      loop_control:
+        loop_var: __carry_out_balancer
+      delegate_to: "{{ __carry_out_balancer }}"
+      become: "{{ __carry_out_balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
+      changed_when: false
+      ignore_errors: true
+      ignore_unreachable: true
+      any_errors_fatal: false
+      register: __carry_out_health
+      until: __carry_out_health | kmsops.fortanix_dsm._has_checked_servers(__carry_out_balancer, __carry_out_enabled)
+      retries: 15
+      delay: 2
+
     - name: Disable the other servers, and end their sessions
       community.general.haproxy:
         socket: *socket
@@ -64,7 +81,7 @@
         state: disabled
         shutdown_sessions: true
         fail_on_not_found: true
-      loop: "{{ __carry_out_switch.disable | kmsops.fortanix_dsm._haproxy_replaced(__carry_out_enabled) }}"
+      loop: "{{ __carry_out_switch.disable | kmsops.fortanix_dsm._haproxy_replaced(__carry_out_enabled, __carry_out_health) }}"
       loop_control: *each_server
       delegate_to: "{{ __carry_out_server.balancer }}"
       become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
@@ -83,4 +100,4 @@
         msg: "{{ __carry_out_unswitched }}"
       when: __carry_out_unswitched | length > 0
       vars:
-        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._haproxy_unswitched(__carry_out_disabled) }}"
+        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._haproxy_unswitched(__carry_out_health, __carry_out_disabled) }}"
