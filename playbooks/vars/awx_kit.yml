@@ -124,6 +124,7 @@ schedules:
 # The steps run in this order. A step that fails ends in a report, and so does an approval that is denied or
 # not answered in time. After a step with anyway the next one follows in any case: what it tells helps to decide, no more.
 # confirms: the variable that gets the name of the DR node, in this step alone. ended: what the report says, and what to do.
+# on_failure: a step between the failure and the report.
 # complete: what it says after the last step. In both, $key stands for the name of that job template.
 # Who may launch a workflow may not launch a job template, so these texts leave that to an administrator.
 workflows:
@@ -163,6 +164,8 @@ workflows:
         template: fail_over
         confirms: dsm_confirm
         variables: {dsm_open_service: true}
+        # Clients may be served by one node although this step fails, as at the first backup.
+        on_failure: {step: expand if clients are served, template: expand_cluster, variables: {__dsm_only_if_served: true}}
         ended: >-
           Clients may not reach the recovered cluster. What to do: read the summary of the step "redirect clients", correct what it names,
           and launch the workflow again. It continues where it stopped.

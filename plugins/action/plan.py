@@ -59,7 +59,8 @@ class ActionModule(ActionBase):
             if is_first_plan and params["goal"] != "status":
                 require_valid_step_durations(settings, known, self._templar.template)
             window = choose_observation_window(params, known)
-            observations = collect_planner_input(known, settings, params, window)
+            backup_places = self._templar.template(known.get("__dsm_backup_places", {}))
+            observations = collect_planner_input(known, settings, params, window, backup_places)
             if self._task.check_mode and params["goal"] == "prepare":
                 expect_new_store(observations, known)
             accepted = select_unexpired_acceptances(

@@ -160,6 +160,11 @@ requested:
   returned: success
   type: str
   sample: before:2026-11-22T12:00:00Z
+requester:
+  description: Who has last chosen a backup on this node, and when. Private to the collection.
+  returned: success
+  type: dict
+  sample: {"by": "ada", "at": "2026-11-22T14:00:00Z"}
 staged:
   description: Private data about a backup that was copied to this node.
   returned: success
@@ -323,6 +328,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
         marker=local_node.read_creation_marker(),
         restore=local_node.read_last_restore(),
         requested=local_node.read_requested_backup(),
+        requester=local_node.read_requester(),
         staged=local_node.read_staged_backup(),
         joining=_is_joining(context, membership),
         isolated=bool(firewall or local_node.select_paths_with_files([local_node.ISOLATED_MARKER])),

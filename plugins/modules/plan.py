@@ -86,6 +86,10 @@ options:
       - With V(open), whether the recovery on the host is opened as it is, so that nothing is restored.
     type: bool
     default: false
+  if_served:
+    description: Whether V(expand) leaves a recovery as it is unless that serves clients. Private to the collection.
+    type: bool
+    default: false
   tries:
     description:
       - Maximum number of backups that one run tries to restore. V(0) means all that may decrypt. A backup from a time
@@ -352,6 +356,7 @@ ARGUMENT_SPEC = dict(
     again={"type": "bool", "default": False},
     ended={"type": "bool", "default": False},
     keep={"type": "bool", "default": False},
+    if_served={"type": "bool", "default": False},
     tries={"type": "int", "default": 0},
     replaced={"type": "bool", "default": False},
     production={"type": "list", "elements": "dict", "default": [], "options": _ENDPOINT},

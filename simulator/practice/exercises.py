@@ -193,9 +193,10 @@ Get them back, and lose as little else as possible. Follow docs/disaster-runbook
 
 def _solve_deleted_keys(site: PracticeSite) -> Iterator[str]:
     yield write_command("ship_backups")
-    yield write_command(f"fail_over {CONFIRM} -e dsm_backup_id=before:{write_time(site.story.last_good_time)}")
+    choice = f"-e dsm_backup_id=before:{write_time(site.story.last_good_time)}"
+    yield write_command(f"fail_over {CONFIRM} {choice}")
     yield "site do switch the old production off"
-    yield from map(write_command, (SERVE, "expand_cluster"))
+    yield from map(write_command, (f"{SERVE} {choice}", "expand_cluster"))
 
 
 def _begin_lost_quorum(workspace: Workspace) -> PracticeSite:

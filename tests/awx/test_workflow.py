@@ -89,6 +89,16 @@ def test_clients_are_served_although_no_node_can_join(recovered: Site) -> None:
 
 
 @pytest.mark.slow(reason="plays a workflow of several jobs")
+@pytest.mark.parametrize(("failing", "grows"), [("backup_run", True), ("node_notes", False)])
+def test_a_recovery_that_serves_grows_although_its_step_has_failed(recovered: Site, failing: str, grows: bool) -> None:
+    recovered.fail(failing, "dr1", "DISK_FULL")
+    followed = Followed(recovered, APPROVED, APPROVED)
+    assert followed.names[-2:] == ["expand if clients are served", "report: redirect clients"], followed.output
+    assert followed.status == "failed" and followed.steps[-2].status == "successful"
+    assert bool(recovered.served_by()) == bool(recovered.cluster_on("spare2")) == grows
+
+
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_the_workflow_redirects_clients_from_another_host_when_the_store_is_lost(recovered: Site) -> None:
     recovered.world.hosts["store1"].alive = False
     followed = Followed(recovered, APPROVED, APPROVED, dsm_control_host="dr2", dsm_accept="STORE_UNREADABLE")

@@ -62,6 +62,7 @@ class Tried(NamedTuple):
     canaries: Table[Table[Any]] = Table()  # the last result for each address
     copies: bool = False  # the database was asked since the last change of a cluster
     this_run: RunIdentity = NO_RUN
+    isolations: tuple[str, ...] = ()  # hosts that have tried to reach production
 
 
 class Observation(NamedTuple):
@@ -90,13 +91,15 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     responding = [name for name in listed if reaches(world, "controller", world.inventory[name])]
     there = world.stores[store]
     askers = {"localhost": "controller", **({store: "store"} if there.up else {})}
+    was_shipped_to = there.log.state.accepted_fingerprint or there.backups
     reports: dict[str, Result] = {
         "cluster_info": {name: cluster_info(world, world.inventory[name]) for name in responding},
         "silent": {name: {} for name in listed if name not in responding},
         "health_info": {name: health_info(world, asker) for name, asker in askers.items()},
         "ledger": {store: ledger(there)} if there.up else {},
-        "backup_info": {store: backup_info(there)} if there.up and there.log.chain else {},
-        "backup_ship": {store: backup_ship(world, there)} if there.up and there.log.state.accepted_fingerprint else {},
+        "backup_info": {store: backup_info(there)} if there.up and ledger(there)["known"] else {},
+        "backup_ship": {store: backup_ship(world, there)} if there.up and was_shipped_to else {},
+        "isolation_probe": {name: _probe_production(world, name) for name in tried.isolations},
         "canary": tried.canaries,
         "cluster_copies": {},
         # In check mode, these two find nothing: ports, space and secrets are not part of the model.
@@ -243,6 +246,14 @@ def health_info(world: World, asker: str) -> Result:
     return {"endpoints": endpoints}
 
 
+def _probe_production(world: World, name: str) -> Result:
+    """What a node of a recovery hears from the hosts of other clusters."""
+    node = world.hosts[world.inventory.get(name, name)]
+    others = [host.name for host in world.hosts.values() if host.cluster not in ("", node.cluster)]
+    heard = {other: TIMEOUT if node.isolated else _heard(world, "node", other) for other in others}
+    return {"endpoints": [{"address": ADDRESS[other], **_checked(replies)} for other, replies in heard.items()]}
+
+
 def _heard(world: World, asker: str, name: str) -> Replies:
     """The isolation of a host has an exception for the controller."""
     is_isolated = world.hosts[name].isolated and NEIGHBOUR not in world.traits
@@ -298,7 +309,7 @@ def canary(world: World, address: str) -> Result:
 
 def ledger(store: Store) -> Result:
     """The state of the event log. A store without events does not know the cluster yet."""
-    known = bool(store.log.chain)
+    known = bool(store.log.chain) or store.log_is_damaged
     problem = "its disk is full" if store.full else "it is read-only" if store.read_only else ""
     return {
         "cluster_id": "site" if known else None,
@@ -306,6 +317,7 @@ def ledger(store: Store) -> Result:
         "head": store.log.head and store.log.head.as_dict(),
         "folded": {**store.log.folded, "pruned": {}},
         "unwritable": problem,
+        "problems": ["a line is damaged"] if store.log_is_damaged else [],
     }
 
 

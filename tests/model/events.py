@@ -7,8 +7,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from model.log import Log
 from model.world import (
     BALANCER,
+    DAY,
     FAILS,
     LEAVES,
     NEIGHBOUR,
@@ -353,6 +355,7 @@ ALL = {name: name for name in (*PRODUCTION, *STANDBY)}
 EVENTS: dict[str, Event] = {
     **TRAITS,
     "write": _write,
+    "weeks pass": lambda world: world._replace(now=world.now + 20 * DAY),
     **{f"backup of {name}": _scheduled(name) for name in ("a1", "d1", "d2")},
     "power lost at A": _power(False, *PRODUCTION),
     "power back at A": _power(True, *PRODUCTION),
@@ -417,7 +420,31 @@ EVENTS: dict[str, Event] = {
 }
 
 
+def _log_damaged(store: Store, lost: float) -> Store:
+    """No event counts after a damaged line. ``lost``: the share of the events that follow it."""
+    kept = store.log.chain[: int(len(store.log.chain) * (1 - lost))]
+    return store._replace(log=Log(kept), log_is_damaged=True) if store.log.chain else store
+
+
+def _in_store(name: str, change: Callable[[Store], Store]) -> Event:
+    return lambda world: world.with_store(name, change(world.stores[name])) if name in world.stores else None
+
+
+_OF_RECORDS: dict[str, Callable[[Store], Store]] = {
+    "falls silent": lambda store: store._replace(up=False),
+    "hides its last events": lambda store: _log_damaged(store, 0.2),
+    "hides half of its events": lambda store: _log_damaged(store, 0.5),
+    "hides all events": lambda store: _log_damaged(store, 1),
+    "hides its newest backup": lambda store: store._replace(backups=store.backups[:-1]),
+    "hides all but its oldest backup": lambda store: store._replace(backups=store.backups[:1]),
+}
+#: After these, no promise is left but that of the gate about the age of the data.
+HIDING: dict[str, Event] = {
+    f"{name} {what}": _in_store(name, change) for name in ("store", "copy") for what, change in _OF_RECORDS.items()
+}
+
+
 def happen(world: World, event: str) -> World | None:
     """Return the world after an event, or None if it cannot happen now or changes nothing."""
-    after = EVENTS[event](world)
+    after = (EVENTS.get(event) or HIDING[event])(world)
     return None if after is None or after == world else after

@@ -9,20 +9,21 @@ import math
 from collections.abc import Iterator
 
 from model.harm import Finding
-from model.world import Backup, World
+from model.world import DAY, Backup, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 
 OLD_DATA = "old data"
+TOO_OLD = "too old"
 
 
-def list_waived_times(goal: Goal, restored: Backup | None, until: float) -> tuple[float, float]:
-    """Return the first and the last time of the backups that a command gives up. An ID does so up to ``until``."""
+def _given_up_since(goal: Goal, restored: Backup | None) -> float:
+    """Return the time of the first backup that a command gives up."""
     if goal.choice.before_time:
-        return parse_utc_time(goal.choice.before_time), math.inf
+        return parse_utc_time(goal.choice.before_time)
     is_named = restored is not None and goal.choice.content in (json.loads(restored.manifest)["digest"], restored.name)
-    return (0, until) if is_named else (0, 0)
+    return 0 if is_named else math.inf
 
 
 def find_old_data(goal: Goal, step: Step, world: World, store: str) -> Iterator[Finding]:
@@ -31,16 +32,25 @@ def find_old_data(goal: Goal, step: Step, world: World, store: str) -> Iterator[
         return
     host = world.hosts[world.inventory[step.host]]
     here = world.clusters[host.cluster]
-    if not here.restored or world.used() == host.cluster or not world.stores[store].up:
+    if not here.restored or world.used() == host.cluster:
+        return
+    if not goal.choice.is_given and world.now - DAY - here.as_of > world.target_data_loss:
+        yield Finding(
+            TOO_OLD, f"{step.kind.name} {host.name} gives clients data beyond the target, and nobody was asked"
+        )
+    if not world.stores[store].up:
         return
     stored = world.stores[store].backups
     can_list_deliveries = world.landing_up and world.stores[store].log.state.accepted_fingerprint
     known = (*stored, *(world.landing if can_list_deliveries else ()))
     restored = next((one for one in stored if one.content == here.restored), None)
-    first, last = list_waived_times(goal, restored, math.inf) if goal.choice.is_given else here.waived
+    given_up_since = _given_up_since(goal, restored)
     for one in known:
-        if one.cluster == host.cluster or one.taken <= here.as_of or first <= one.taken <= last:
+        if one.cluster == host.cluster or one.taken <= here.as_of or one.taken >= given_up_since:
             continue
+        maker = world.clusters[one.cluster]
+        if maker.purpose and not maker.generation and not maker.written and maker.as_of <= here.as_of:
+            continue  # That recovery has nothing but what it was given.
         if one.taken - here.as_of > world.target_data_loss:
             yield Finding(OLD_DATA, f"{step.kind.name} {host.name} loses more than the target, and nobody was asked")
         elif one.opens_on(host):

@@ -14,9 +14,9 @@ from functools import lru_cache
 from unittest import mock
 
 from model.answers import observe
-from model.events import EVENTS, TRAITS, happen
+from model.events import EVENTS, HIDING, TRAITS, happen
 from model.harm import LOST_KEY, Finding
-from model.old_data import OLD_DATA
+from model.old_data import OLD_DATA, TOO_OLD
 from model.protection import unprotected
 from model.steps import ISOLATE_BY_HAND
 from model.story import COMMANDS, Command, Outcome, Told, forget, run, tell
@@ -69,6 +69,8 @@ TRAIT_SHARE, CUT_SHARE = 0.25, 0.3
 CUTS = range(1, 6)
 #: The collection is made for these, so they happen more often than the other events.
 DISASTERS = ("power lost at A", "A burns") * 4
+#: Some of these happen before records are hidden.
+BEFORE_A_BLIND_FAILOVER = ("store copied", "fail_over d1", "weeks pass", "write", "backup of a1", "ship")
 #: What people repair in the end.
 REPAIRS = (
     "store mounted; store returns; store has room; delivery host returns; store reads both delivery hosts; "
@@ -349,9 +351,35 @@ class Search:
             with choosing_at_random(salt):
                 self.long_stories(seconds / CHOICES)
             for one, story in self.found.values():
-                if one.rule == OLD_DATA:
+                if one.rule in (OLD_DATA, TOO_OLD):
                     found.setdefault(one.kind, (one._replace(sentence=f"{one.sentence}, with --choice {salt}"), story))
         self.found = found
+
+    def with_hidden_records(self, seconds: float) -> None:
+        """Let time pass, hide records and stores at random, and fail over. The age of the data is checked even then."""
+        self.until = time.monotonic() + seconds
+        while self.going():
+            steps = self.random.choice(DOCUMENTED).split("; ")
+            beginning_of_it = steps[: self.random.randrange(len(steps))]
+            traits = [name for name in TRAITS if self.random.random() < TRAIT_SHARE]
+            hidden = self.random.sample([*HIDING, "delivery host dies"], self.random.randrange(1, 5))
+            later = [text for text in BEFORE_A_BLIND_FAILOVER if self.random.random() < 0.7]
+            *_earlier, (world, story) = _played((*traits, "write", *beginning_of_it, *later, *hidden, DISASTERS[0]))
+            for store in world.stores:
+                self._open_unasked(world, story, Command(f"open {self.random.choice(STANDBY[:2])}", store=store))
+
+    def _open_unasked(self, world: World, story: Story, command: Command) -> None:
+        """Repeat a failover, and accept all but the question of the gate."""
+        for _try in range(TRIES):
+            outcome, story = run(world, command), (*story, str(command))
+            self.stories += 1
+            for one in outcome.findings:
+                if one.rule == TOO_OLD:
+                    self.found.setdefault(one.kind, (one, story))
+            tokens = {one.token for one in outcome.refusals if one.risk and one.code != "NEWER_BACKUP"}
+            if not tokens:
+                return
+            world, command = outcome.world, command._replace(accept=command.accept | tokens)
 
     def _begin(self) -> tuple[World, Story]:
         """Play and judge a part of a documented story on a site with random traits."""

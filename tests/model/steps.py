@@ -9,7 +9,6 @@ from typing import Any
 
 from model import answers, shipping
 from model.answers import SERVICE, Tried
-from model.old_data import list_waived_times
 from model.world import (
     ADAPTS,
     BALANCER,
@@ -176,8 +175,6 @@ class Tasks:
         need(host.cluster, "the host has no cluster")
         goes_on = host.journal is not None and host.journal["fingerprint"] == host.cluster
         self._change_host(note=Table(self._arguments["note"]))
-        if self._goal.choice.is_given or not goes_on:
-            self._change_cluster(waived=list_waived_times(self._goal, backup, until=self.world.now))
         self._check_isolation()
         journal = Table(candidate=backup.name, state="steps_done", fingerprint=host.cluster, key_opens=None)
         if goes_on:
@@ -414,6 +411,8 @@ class Tasks:
         members = [self.world.hosts[name]._replace(destination="B") for name in self.world.living(self._host().cluster)]
         self.world = self.world.with_hosts(*members).reading(self.world.sources | {"B"})
         self._change_host(inherited=False)
+        if not self._arguments["store_takes_it"]:
+            return
         if not self.world.landing_up:
             # Clients are served by now, which a missing first backup must not hold up.
             raise Stopped("the first backup does not arrive")
@@ -434,6 +433,8 @@ class Tasks:
         self.world = self.world.reading(sources)
         last = self.world.stores[self._store].backups[-1]
         self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._arguments["why"]))
+        if self._arguments["production"]:
+            self.tried = self.tried._replace(isolations=tuple(self._arguments["others"]))
 
     def _do_ship(self) -> None:
         """The real step verifies, too. Here that is left to the next steps, so that a run can end in between."""
@@ -477,7 +478,7 @@ class Tasks:
     # -- parts of several steps ---------------------------------------------------------------------------------------
     def _record(self, event: Data) -> None:
         """Append to the event log, unless the plan has said that there is none to write to."""
-        if event and self._run.event_log():
+        if event and self._run.event_log() and not self.world.stores[self._store].log_is_damaged:
             if not self.world.stores[self._store].takes:
                 raise Stopped("the event cannot be recorded")
             subject = event.get("subject", self._arguments["node"])

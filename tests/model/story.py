@@ -13,7 +13,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from model.answers import Tried, observation, observe
-from model.events import EVENTS, happen
+from model.events import EVENTS, HIDING, happen
 from model.harm import TOKEN, Finding, circles, half_done, harmful, is_a_word, misled, waits_while_equal
 from model.old_data import find_old_data
 from model.steps import Impossible, Stopped, Tasks
@@ -61,7 +61,7 @@ COMMANDS: dict[str, Goal] = {
     "move to a1,a2,a3": Goal("move", hosts=PRODUCTION),
     "join at a1,a2,a3": Goal("move", hosts=PRODUCTION, redirect_clients=False, accepted_by_person=False),
     "lead to a1,a2,a3": Goal("move", hosts=PRODUCTION, accepted_by_person=False),
-    **{f"replace a3 by {name}": Goal("replace", name, broken_node="a3") for name in STANDBY},
+    **{f"replace a3 by {name}": Goal("replace", name, broken_node="a3") for name in (*STANDBY, "a2")},
     "move to a1,a2,d2": Goal("move", hosts=("a1", "a2", "d2"), dead_nodes=frozenset({"a3", "s1"})),
     "lead to d1,d2,s1": Goal("move", hosts=STANDBY, accepted_by_person=False),
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
@@ -296,7 +296,7 @@ class Told(NamedTuple):
 
 def tell(world: World, text: str) -> Told:
     """Play one step of a story."""
-    if text in EVENTS:
+    if text in EVENTS or text in HIDING:
         return Told(happen(world, text))
     command = Command.read(text)
     if command.store not in world.stores:

@@ -32,7 +32,7 @@ from model.world import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import planner, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, replica_count
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
@@ -562,6 +562,20 @@ KNOWN = (
         "clients are led to a recovery while the store has a newer backup, and is silent",
         f"prepare d1; fail_over d1; {SAVED}; store dies; power lost at A; open d1 accepting IS_IT_OFF:unknown",
         without(service_rules.no_backup_is_newer),
+        "refused STORE_UNREADABLE:d1",
+    ),
+    Known(
+        "the second store is weeks behind, and the first one is silent",
+        f"prepare d1; store copied; weeks pass; {SAVED}; store dies; power lost at A; "
+        "open d1 using copy accepting IS_IT_OFF:c1",
+        instead("find_excessive_age", never, client_gate),
+        "refused NEWER_BACKUP:age",
+    ),
+    Known(
+        "a member is named as the new node",
+        "a3 dies; replace a3 by a2",
+        instead("replacement_keeps_the_size", lambda *_: (), goal_rules),
+        "refused BELOW_MINIMUM",
     ),
     Known(
         "nodes have joined, and hold nothing",
@@ -913,7 +927,7 @@ GROWN_AT_HOME = (
         (
             (
                 "prepare d1; prepare d2; write; backup of a1; ship; prepare d1 again; fail_over d1 with backup 1; "
-                "fail_over d2; prune; power lost at A; open d1 accepting IS_IT_OFF:c1"
+                "fail_over d2; prune; power lost at A; open d1 accepting IS_IT_OFF:c1,NEWER_BACKUP"
             ),
             "refused NEWER_RECOVERY",
         ),
@@ -975,7 +989,8 @@ def test_a_replaced_node_gets_the_newest_backup_whose_master_key_it_had(meanwhil
 )
 def test_an_interrupted_redirection_heeds_a_recovery_that_was_made_since(first: str, second: str, wants: str) -> None:
     lost = "prepare d1; prepare d2; write; backup of a1; ship; power lost at A"
-    assert wrong(Known("", f"{lost}; {first}; {second}; open d1 accepting IS_IT_OFF:c1", [], wants)) == []
+    again = first.partition(" cut after")[0]
+    assert wrong(Known("", f"{lost}; {first}; {second}; {again}", [], wants)) == []
 
 
 @pytest.mark.parametrize(

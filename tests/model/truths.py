@@ -67,10 +67,8 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     here = after.clusters[host.cluster]
     if goal.kind == "open" and after.used() != host.cluster:
         return "clients are led elsewhere"
-    # The run says that no backups are made while the store takes nothing, or its disk is not mounted.
-    can_deliver = after.stores[store].takes and not after.stores[store].disk
     goes_without = "dsm_recovery_sources" in after.unset and any(code.startswith("TEMPLATE_MISSING") for code in accept)
-    if goal.kind == "open" and can_deliver and not goes_without and not here.delivers:
+    if goal.kind == "open" and not goes_without and not here.delivers:
         return "it makes no backups"
     restored = next((one for one in after.stores[store].backups if one.content == here.restored), None)
     if restored is None or not after.stores[store].up:
@@ -123,6 +121,12 @@ def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accep
     new, one = after.inventory[goal.host], after.clusters.get(after.used())
     if not one or new not in one.members - one.guests or goal.broken_node in one.members - {new}:
         return "clients do not use a cluster with the new node in place of the broken one"
+    is_accepted = any(code.startswith("BELOW_MINIMUM") for code in accept)
+    if (
+        len(one.members - one.guests) < min(3, len(before.clusters[after.used()].members - one.guests))
+        and not is_accepted
+    ):
+        return "production has shrunk below three members"
     return f"{new} is still isolated" if after.hosts[new].isolated else ""
 
 

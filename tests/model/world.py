@@ -40,6 +40,7 @@ REDIRECT_FAILS = "the command that redirects clients fails"
 NO_BALANCER = "the load balancer does not answer runs"
 #: What a host notes before and after the commands that redirect clients
 REDIRECTING, OPENED = "redirecting", "opened"
+DAY = 86400
 #: The beginning of each story, in seconds since 1970
 EPOCH = 1_800_000_000
 Writes = frozenset[int]
@@ -108,7 +109,6 @@ class Cluster(NamedTuple):
     spoiled: bool = False  # the master key of a backup did not open here
     proved: bool = False
     written: Writes = frozenset()  # the part of its data that clients have written here
-    waived: tuple[float, float] = (0, 0)  # the times of the backups that a person gave up by choosing its own
     as_of: int = 0  # when its backup was taken
     given_up: bool = False  # a person has said so
     delivers: bool = False
@@ -172,11 +172,12 @@ class Store(NamedTuple):
     disk: Store | None = None
     full: bool = False
     read_only: bool = False
+    log_is_damaged: bool = False
 
     @property
     def takes(self) -> bool:
         """Whether anything can be written."""
-        return self.up and not self.full and not self.read_only
+        return self.up and not self.full and not self.read_only and not self.log_is_damaged
 
 
 class World(NamedTuple):
@@ -216,7 +217,7 @@ class World(NamedTuple):
 
     @property
     def target_data_loss(self) -> int:
-        return 120 if STRICT in self.traits else 3 * 86400
+        return 120 if STRICT in self.traits else 3 * DAY
 
     def later(self) -> World:
         return self._replace(now=self.now + 60)

@@ -49,8 +49,12 @@ def test_after_an_upgrade_the_last_backup_of_the_old_release_is_promised_and_ser
 def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepared: GuideSite) -> None:
     damage(prepared, ship(prepared, "newest", after=60 * DAY))
     prepared.lose_production()
+    prepared.hostvars["store1"] = {"dsm_target_data_loss": prepared.variables.pop("dsm_target_data_loss")}
+    prepared.world.hosts["store2"] = Host("store2", "203.0.113.51", False, has_dsm=False, alive=False)
+    prepared.groups["dsm_second_store"] = ["store2"]
     stopped = prepared.play("fail_over", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
+    assert "days old" in stopped.summary and "read the store store2 or the delivery host landing" in stopped.summary
     assert "it is damaged. This loses 60" in stopped.summary and "(target: 2 hours)" in stopped.summary
     assert prepared.world.works(prepared.cluster_on("dr1")) and prepared.world.hosts["dr1"].isolated
     assert not prepared.served_by()
@@ -60,12 +64,13 @@ def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepare
 def test_a_backup_that_was_restored_for_a_look_does_not_get_the_clients(prepared: GuideSite) -> None:
     golden = prepared.events("shipped")[0][1]
     ship(prepared, "known then", after=30 * DAY)
-    looked = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=golden)
+    looked = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=golden, awx_user_name="bob")
     assert f"dsm_backup_id={golden}" in looked.command_with("dsm_open_service"), looked.output
     ship(prepared, "made since")
     prepared.lose_production()
     stopped = prepared.paste(prepared.play("cluster_status").command_with("dsm_open_service"))
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
+    assert f"The choice of {golden} was made by bob at 20" in stopped.summary
     assert stopped.summary.index("dsm_start_over") < stopped.summary.index("dsm_accept=")
     played = prepared.paste(stopped.command_with("dsm_start_over"))
     assert played.code == 0 and "made since" in served_keys(prepared), played.output
@@ -79,6 +84,34 @@ def test_a_delivery_stays_known_when_its_host_is_lost_after_the_restore(prepared
     prepared.lose_production()
     stopped = prepared.play("fail_over", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"} and "out of reach" in stopped.summary, stopped.output
+
+
+def test_a_damaged_event_log_hides_no_delivery(prepared: GuideSite) -> None:
+    prepared.let_delivery_host_survive()
+    prepared.wait(5 * HOUR)
+    prepared.deliver_scheduled("not shipped")
+    (log,) = prepared.file("store1", STORE).glob("*/ledger.jsonl")
+    log.write_bytes(b"?" + log.read_bytes())
+    prepared.lose_production()
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
+    checked = prepared.play("fail_over", "--check", dsm_disaster_at=now, dsm_target_data_loss=0, **OPENING)
+    assert "waits at the delivery host" in checked.summary and checked.command_with("ship_backups"), checked.output
+    assert "old at the disaster (target: 0 s)" in checked.summary and "cannot read" not in checked.summary
+
+
+def test_only_a_cancelled_recovery_that_clients_could_reach_is_asked_about(prepared: GuideSite) -> None:
+    """The isolation lets the store through, so that the recovery gets a last backup in both cases."""
+    prepared.world.controllers.append("store1")
+    assert prepared.play("fail_over", dsm_confirm="dr1").code == 0
+    cancel = prepared.play("abort_recovery", dsm_confirm="dr1", dsm_attested_by="Ada").command_with("WAS_OPENED")
+    restored = prepared.save()
+    for is_isolated in (True, False):
+        prepared.go_back(restored)
+        prepared.world.hosts["dr1"].isolated = is_isolated
+        assert "as the last backup" in prepared.paste(cancel).summary
+        prepared.lose_production()
+        checked = prepared.play("fail_over", "--check", **OPENING)
+        assert checked.codes == (set() if is_isolated else {"NEWER_BACKUP"}), checked.output
 
 
 def test_a_rehearsal_that_falls_back_beyond_the_target_fails_and_cleans_up(prepared: GuideSite) -> None:

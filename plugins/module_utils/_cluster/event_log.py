@@ -200,6 +200,12 @@ class EventLog:
         return backups if isinstance(backups, t.Mapping) else {}
 
     @property
+    def idle_backups(self) -> dict[str, str]:
+        """The last backups of recoveries that never had clients, each with the backup that was restored there."""
+        restored = [record for record in _read_table(self.folded.get("clusters")).values() if "restored" in record]
+        return {record["idle_backup"]: record["restored"] for record in restored if "idle_backup" in record}
+
+    @property
     def last_backup_start(self) -> BackupStartRecord:
         """The record of the last backup that a run started."""
         return self.folded.get("started") or {}

@@ -191,6 +191,11 @@ def read_requested_backup() -> str | None:
     return (_read_text(REQUEST_NOTE) or "").strip() or None
 
 
+def read_requester() -> dict[str, t.Any] | None:
+    """Return who has last chosen a backup on this node (``by``) and when (``at``), or None."""
+    return _read_object(f"{REQUEST_NOTE}.json") or None
+
+
 def read_staged_backup() -> dict[str, t.Any] | None:
     """Return what a run has noted about the backup that it copied to this node, while that copy is there."""
     note = _read_object(STAGED_NOTE)

@@ -87,6 +87,7 @@ class ClusterRecord(t.TypedDict, total=False):
     begun_by: str
     restored: str
     before: str  # the last good time, if a person has chosen the backup by that
+    idle_backup: str  # its last backup, if it was seen never to have had clients
     proved: bool
 
 

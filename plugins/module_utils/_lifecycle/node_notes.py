@@ -16,7 +16,15 @@ from .._base.errors import DsmError, Refused
 from .._base.filesystem import atomic_write
 
 DIRECTORY = "/var/lib/kmsops"
-NAMES = ("asked-to-redirect", "isolated", "opened.json", "requested", "restore-note.json", "staged.json")
+NAMES = (
+    "asked-to-redirect",
+    "isolated",
+    "opened.json",
+    "requested",
+    "requested.json",
+    "restore-note.json",
+    "staged.json",
+)
 
 
 def update_notes(notes: t.Mapping[str, t.Any], check_mode: bool) -> bool:

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The last check before clients get a recovery: compares its data with the newest that is known to exist. Pure.
+"""The last check before clients get a recovery: is newer data known, and is its data too old? Pure.
 
-It checks the choice of the backup, so it imports nothing that takes part in that choice.
+The first question relies on records. The second one needs only the clock, so it holds when records are missing.
+The gate checks the choice of the backup, so it imports nothing that takes part in that choice.
 """
 
 from __future__ import annotations
@@ -13,30 +14,89 @@ import math
 import typing as t
 
 from .._cluster.parsers import versions
-from .site import Backup, Cluster, Node, Site, WaivedPeriod
+from .site import Backup, Cluster, Node, Site
+
+DAY = 86400
+#: Seconds that people are assumed to take from a disaster to the failover, unless they say when it happened
+TIME_TO_DECIDE = DAY
+#: Stands for the choice of a backup by its ID, which gives up all others
+ALL_TIME = -math.inf
 
 
-class UnapprovedLoss(t.NamedTuple):
-    """What clients would lack, and no choice of a person covers."""
+class NewerData(t.NamedTuple):
+    """Backups whose data clients would lack, and that no choice of a person covers."""
 
     seconds: float  # infinite if the times do not tell
-    restored: Backup
     newest: Backup
+    lost: tuple[Backup, ...]
     left_to_try: tuple[Backup, ...]
 
 
-def find_unapproved_loss(recovery: Cluster, node: Node, waiver: WaivedPeriod, site: Site) -> UnapprovedLoss | None:
-    """Return the loss that a person has to accept before clients reach a recovery, or None if the gate is open."""
-    lost = [backup for backup in list_newer_backups(recovery, site) if not waiver.covers(backup)]
+class DataAge(t.NamedTuple):
+    """How old data is."""
+
+    seconds: float  # infinite if the times do not tell
+    is_at_disaster: bool  # otherwise it counts up to now
+
+
+class UnapprovedLoss(t.NamedTuple):
+    """The questions of the gate. It has at least one of the two."""
+
+    restored: Backup
+    newer: NewerData | None
+    age: DataAge | None
+
+
+def find_unapproved_loss(
+    recovery: Cluster, node: Node, given_up_since: float | None, site: Site
+) -> UnapprovedLoss | None:
+    """Return the loss that a person has to accept before clients reach a recovery, or None if the gate is open.
+
+    :param given_up_since: the time from which this command gives up data by choosing a backup, None if it chooses none
+    """
+    origin = site.find_origin_backup(recovery)
+    lost = [backup for backup in list_newer_backups(recovery, site) if not _is_given_up(backup, given_up_since)]
+    newer = _weigh_newer_backups(origin, lost, node, site)
+    age = find_excessive_age(origin, site) if given_up_since is None else None
+    return UnapprovedLoss(origin, newer, age) if newer or age else None
+
+
+def read_allowed_loss(site: Site) -> float:
+    """Return the seconds of data that a failover may give up without a question."""
+    return 0 if site.allows_no_loss else site.target_data_loss
+
+
+def find_excessive_age(backup: Backup, site: Site) -> DataAge | None:
+    """Return the age of a backup if that is beyond the target, or unknown."""
+    if site.now is None:
+        return None
+    # A time far in the future shows a wrong clock, and hides any age.
+    if not backup.taken or backup.taken.earliest > site.now + DAY:
+        return DataAge(math.inf, is_at_disaster=False)
+    allowed = read_allowed_loss(site)
+    # A time long before the backup is mistyped, or is left from an earlier disaster.
+    if site.disaster_at is not None and site.disaster_at >= backup.taken.earliest - DAY:
+        age = backup.taken.age(min(site.disaster_at, site.now))
+        return DataAge(age, is_at_disaster=True) if age > allowed else None
+    age = backup.taken.age(site.now)
+    return DataAge(age, is_at_disaster=False) if age - TIME_TO_DECIDE > allowed else None
+
+
+def _is_given_up(backup: Backup, since: float | None) -> bool:
+    """Return whether a choice covers a backup. One without a time may be the newest of all."""
+    return since is not None and (not backup.taken or backup.taken.latest >= since)
+
+
+def _weigh_newer_backups(origin: Backup, lost: list[Backup], node: Node, site: Site) -> NewerData | None:
+    """Return the question about backups that would be lost, unless none is left to try and the gap is allowed."""
     if not lost:
         return None
-    origin = site.find_origin_backup(recovery)
     newest = max(lost, key=lambda backup: (measure_backup_gap(origin, backup), backup.number))
     seconds = measure_backup_gap(origin, newest)
     left_to_try = tuple(backup for backup in lost if _is_left_to_try(backup, node, site))
-    if not left_to_try and seconds <= site.target_data_loss:
+    if not left_to_try and seconds <= read_allowed_loss(site):
         return None
-    return UnapprovedLoss(seconds, origin, newest, left_to_try)
+    return NewerData(seconds, newest, tuple(lost), left_to_try)
 
 
 def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
@@ -47,6 +107,8 @@ def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
     generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
 
     def is_newer(backup: Backup) -> bool:
+        if backup.given and origin.taken:
+            return backup.given.earliest > origin.taken.latest
         if generation.get(backup.cluster, 0) > generation.get(origin.cluster, math.inf):
             return True
         # A recovery goes on making backups if clients have never come, or have gone back.

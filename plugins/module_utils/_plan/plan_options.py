@@ -39,6 +39,7 @@ def build_goal(params: Result, site: Site, check_mode: bool) -> Goal:
         start_over=params["again"],
         accepted_by_person=bool(seen["people"]["accepted"].strip()),
         wanted_size=params["size"],
+        grows_only_if_served=params["if_served"],
         minimum_size=params["minimum_size"],
         dead_nodes=frozenset(params["also_dead"]),
         move_to=params["move"].get("target", ""),

@@ -52,6 +52,7 @@ def build_plan_result(params: Result, check_mode: bool) -> Data:
     site = site._replace(
         second_store=seen["second_store"],
         other_store_group=_name_other_store_group(seen),
+        unread=tuple(seen["unread"]),
         redirection_has_parts=seen["redirection_has_parts"],
         redirects_by_tasks=seen["redirects_by_tasks"],
         silent_runners=list_silent_command_hosts(seen["runners"], seen["reports"], seen["inventory"]["stores"]),

@@ -20,6 +20,7 @@ from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules.goal_rules import check_goal
 from .rules.host_rules import is_the_right_host
 from .rules.join_rules import same_release
+from .rules.result_rules import check_result
 from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
 from .steps.host_steps import RESET
@@ -38,16 +39,17 @@ _CERTAIN_RULES = SETUP_RULES | {is_the_right_host, same_release}
 def build_plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
     planned = _plan_move(goal, site) if goal.kind == "move" else _plan_steps(goal, site)
-    if _restores_before_it_stops(goal, planned):
+    postponed = planned.refusals if _restores_before_it_stops(goal, planned) else ()
+    if postponed:
         planned = planned._replace(refusals=())
     if not planned.refusals and _goes_in_a_circle(goal, planned):
         # Repeating the run does not help until a person has changed something.
         last = goal.done[-1]
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
-    warning = plan_notes.choose_plan_warning(goal, planned, site)
-    if goal.kind == "fail_over" and not planned.refusals and not site.production_with_quorum():
-        warning = f"{warning} {warn_of_newer_data(goal, predict_site(planned.steps, site))}".strip()
-    return planned._replace(warning=warning)
+    warnings = [plan_notes.choose_plan_warning(goal, planned, site), *map(plan_notes.announce_refusal, postponed)]
+    if goal.kind == "fail_over" and not planned.refusals:
+        warnings.append(warn_of_newer_data(goal, predict_site(planned.steps, site)))
+    return planned._replace(warning=" ".join(filter(None, warnings)))
 
 
 def advance_goal(goal: Goal, step: Step) -> Goal:
@@ -113,6 +115,8 @@ def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
     """
     draft = _PlanDraft(check_goal(goal, site), plan_notes.list_site_notes(goal, site))
     step = choose_next_step(goal, site) if draft.has_steps(goal) else None
+    if not step:
+        draft.read_back(goal, site)
     for _round in range(MOST_STEPS):
         if not step or (only_while_equal and not find_move_sides(goal, site).are_equal):
             break
@@ -140,6 +144,11 @@ class _PlanDraft:
         if any(map(self._goal_is_refused, _WITHOUT_STEPS)):
             return False
         return not (goal.kind == "move" and self._goal_is_refused("CLIENTS_ELSEWHERE"))
+
+    def read_back(self, goal: Goal, site: Site) -> None:
+        """Add why a goal is not reached although no step is left."""
+        if all(refusal.is_accepted(goal.accept) for refusal in self._against_the_goal):
+            self._against_the_goal += check_result(goal, site)
 
     def consider(self, goal: Goal, step: Step, site: Site) -> None:
         """Add a step with the reasons against it."""

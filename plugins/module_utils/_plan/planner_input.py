@@ -69,6 +69,7 @@ class PlannerInput(t.TypedDict):
     reports: ModuleReports
     store: str
     second_store: str
+    unread: list[str]
     runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
     redirection_has_parts: bool
     redirects_by_tasks: bool
@@ -82,5 +83,5 @@ class PlannerInput(t.TypedDict):
     inventory: InventoryInput
     has_key: bool
     has_secrets: bool
-    times: tuple[str, str, float, float]  # see :class:`observed_backups.TimeSettings`
+    times: tuple[str, str, float, float, bool, str]  # see :class:`observed_backups.TimeSettings`
     this_run: tuple[str, list[str]]  # see :class:`observed_cluster.RunIdentity`

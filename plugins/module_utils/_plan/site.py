@@ -11,7 +11,6 @@ that nobody knows, which is never the same as "no".
 from __future__ import annotations
 
 import enum
-import math
 import typing as t
 
 from .._base.reasons import Reason
@@ -108,6 +107,8 @@ class Node(t.NamedTuple):
     command_problems: tuple[tuple[str, Reason], ...] = ()  # variables whose command names another host, with the reason
     config_path: str = CONFIG_PATH
     requested_backup: str = ""  # what an unfinished failover was asked for, as people write it
+    requested_by: str = ""  # who has last chosen a backup there
+    requested_at: str = ""
     confused_with: str = ""  # the member whose name the inventory gives it, if that is another node
     config_problems: tuple[Reason, ...] = ()  # what speaks against the file that a cluster would be created from
     state_files: tuple[str, ...] = ()  # some files that prove its cluster
@@ -154,6 +155,7 @@ class Backup(t.NamedTuple):
     can_be_fetched: bool = True  # false for a delivery that is broken, or whose source has fallen silent
     is_divergent: bool = False  # its cluster made it after it was replaced, and no last backup has ended that
     staged_on: str = ""  # the host that has its copy, if it is only known from there
+    given: BackupTime | None = None  # its cluster never had clients, so it only has the data of that time
 
     @property
     def taken_text(self) -> str:
@@ -171,17 +173,6 @@ class Backup(t.NamedTuple):
 
 #: Stands for the backup of a cluster if nothing tells which one that was
 UNKNOWN_ORIGIN = Backup(number=0, cluster="")
-
-
-class WaivedPeriod(t.NamedTuple):
-    """The period whose backups a person has given up by choosing an older one. By default, it is empty."""
-
-    since: float = -math.inf
-    until: float = -math.inf
-
-    def covers(self, backup: Backup) -> bool:
-        """Return whether a backup is from that period. One without a time may be the newest of all."""
-        return self.since <= (backup.taken.latest if backup.taken else math.inf) <= self.until
 
 
 class Cluster(t.NamedTuple):
@@ -214,10 +205,9 @@ class Cluster(t.NamedTuple):
     why: str = ""  # what was seen, unless it has a quorum
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
     listed: frozenset[str] = NONE  # nodes that its control plane lists, even without a majority
-    backup_was_chosen: bool = False  # a person asked for its backup, and not for the newest one
+    chosen: str = ""  # what a person asked for in place of the newest backup, as dsm_backup_id has it
     noted_origin: Backup = UNKNOWN_ORIGIN  # what the ID of its backup tells, also after a restore that has failed
     passed_over: tuple[Backup, ...] = ()  # the time of a newer one that was known then, and may be out of reach now
-    waiver: WaivedPeriod = WaivedPeriod()  # as its node has noted it
     restore_is_planned: bool = False  # a plan looks ahead, and no run has finished that restore
     is_old: bool = False  # it was created more than a day ago
     is_own: bool = False  # this very run has created it
@@ -230,6 +220,10 @@ class Cluster(t.NamedTuple):
     def has_quorum(self) -> bool:
         """Whether DSM reports a quorum, so that the cluster can write."""
         return self.state == SERVING
+
+    @property
+    def backup_was_chosen(self) -> bool:
+        return bool(self.chosen)
 
     @property
     def permanent_members(self) -> frozenset[str]:
@@ -288,6 +282,8 @@ class Store(t.NamedTuple):
         None  # one that its event log has as restored, and neither as accepted nor as cancelled
     )
     last_good_time: str = ""  # by which a person has chosen the backup of that recovery
+    recovery_begun_at: str = ""
+    recovery_begun_by: str = ""
 
     def knows(self, cluster: str) -> bool:
         """Return whether the event log says that a cluster has been production."""
@@ -331,9 +327,11 @@ class Site(t.NamedTuple):
     reached_by_store: frozenset[str] = NONE  # those of them that the store reaches, which an isolation would prevent
     took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
     seen_isolated: frozenset[str] = NONE  # their own firewall holds, or they are silent to the store alone
+    cut_off_from_production: frozenset[str] = NONE  # nodes that have tried its API in vain, although that responds
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
     in_other_store: tuple[Backup, ...] = ()  # backups of which only the other store has a good copy
     other_store_group: str = ""
+    unread: tuple[str, ...] = ()  # the stores and delivery hosts whose backups this run could not list, in words
     staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     silent_runners: tuple[SilentCommandHost, ...] = ()
@@ -343,6 +341,9 @@ class Site(t.NamedTuple):
     delivery_problems: tuple[Reason, ...] = ()  # why the delivery host cannot be read
     canary_problems: tuple[Reason, ...] = ()  # why the canary could not be written or checked
     target_data_loss: float = THREE_DAYS  # seconds
+    allows_no_loss: bool = False  # that target is set to 0, which only the gate takes literally
+    now: float | None = None  # released filters plan without a clock
+    disaster_at: float | None = None  # as a person has given it
     prepare_every_days: int = 3  # for a node that opens no scheduled backup
     canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
     listed_as_production: frozenset[str] = NONE  # by people; nothing else may know these nodes

@@ -46,6 +46,8 @@ BEGINS_OBSERVATION = "__dsm_begins_observation"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 #: The loop of the task ends with localhost, which may ask while the host before it does.
 CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
+#: The task asks from an isolated node. Its answers tell whether that isolation holds, and nothing about the endpoints.
+PROBES_ISOLATION = "__dsm_probes_isolation"
 #: The task logs in anew, instead of using a connection that SSH has kept open.
 NEW_LOGIN = "__dsm_new_login"
 #: Keys that Ansible adds to the result of a module
@@ -148,6 +150,10 @@ class ModuleAction(ActionBase):
 
     def _probe(self) -> Data:
         """Return what the endpoints answer to a host. If the task allows that, the controller asks them meanwhile."""
+        if self._variable(PROBES_ISOLATION):
+            result = self._call()
+            self._cache.put("isolation_probe", self._host, {"endpoints": result.get("endpoints") or []})
+            return result
         if not self._variable(CONTROLLER_PROBES_TOO) or not controller_probe.can_probe_in_thread(
             self._task.environment
         ):

@@ -12,8 +12,10 @@ import datetime
 import re
 import typing as t
 
+from ...module_utils._api.canary_rules import parse_iso_time
 from ...module_utils._base import names
 from ...module_utils._base.module import check_reported_identity
+from ...module_utils._base.parsers.durations import parse_duration
 from ...module_utils._base.settings import appliance, site_task_files, unreadable_variables, variables
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._lifecycle.firewall import firewall_policy
@@ -21,10 +23,11 @@ from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, check_redirection_home, is_at_home
 from ...module_utils._plan.observe import observed_appliance
 from ...module_utils._plan.observe.host_reports import ModuleReports, NodeReport
+from ...module_utils._plan.observe.observed_backups import TimeSettings
 from ...module_utils._plan.plan_types import ACCEPTED_BY_NAME, ACCEPTED_BY_TOKEN
 from ...module_utils._plan.planner_input import HostInput, InventoryGroups, PeopleInput, PlannerInput, VariableProblem
 from ...module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
-from ...module_utils._plan.site import CANARY
+from ...module_utils._plan.site import CANARY, THREE_DAYS
 from ...module_utils._plan.steps.registry import STEP_KINDS
 from ...module_utils._store.ledger.ledger_state import fold_events
 from ...module_utils._store.packed_catalogue import unpack_backups
@@ -34,6 +37,7 @@ from .._redirect import task_files
 from .._settings import derived_variables, duration_settings, host_variables
 from .._settings.setting_lookup import Settings
 from .observation_cache import WHOLE_RUN, ObservationCache, ObservationWindow
+from .unread_places import list_unread_places
 
 Variables = t.Mapping[str, t.Any]
 #: Task variable: the plan directly follows an observation, so all results of that observation count.
@@ -41,8 +45,7 @@ _JUST_OBSERVED = "__dsm_just_observed"
 _ROTATED = "dsm_master_key_rotated_at"
 _MAX_AGE = "dsm_backup_max_age"
 _LOSS = "dsm_target_data_loss"
-#: Three days, in seconds. It counts if no host has _MAX_AGE or _LOSS.
-_DEFAULT_MAX_AGE = 259200
+_DISASTER = "dsm_disaster_at"
 #: Commands that may name the host that they act on
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
 _OF_STEPS = {name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME}
@@ -59,7 +62,7 @@ _READ = (
     HOME_STEPS,
     site_task_files.ISOLATION,
     firewall_policy.VARIABLE,
-    _LOSS,
+    _DISASTER,
     *_NEEDED,
 )
 
@@ -77,11 +80,12 @@ def choose_observation_window(params: Variables, task_vars: Variables) -> Observ
 
 
 def collect_planner_input(
-    task_vars: Variables, settings: Settings, params: Variables, window: ObservationWindow
+    task_vars: Variables, settings: Settings, params: Variables, window: ObservationWindow, backup_places: Variables
 ) -> PlannerInput:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
     :param params: its other options
+    :param backup_places: see :func:`list_unread_places`
     """
     is_move = bool(params["move"])
     reports = _read_reports(window)
@@ -120,6 +124,7 @@ def collect_planner_input(
         "reports": reports,
         "store": store,
         "second_store": _find_second_store_group(task_vars, settings),
+        "unread": list_unread_places(backup_places, reports, store),
         "runners": _choose_command_hosts(settings, command_sources),
         "redirection_has_parts": any(
             site_task_files.may_redirect_partly(given.get(AWAY_STEPS)) for given in command_sources
@@ -144,7 +149,7 @@ def collect_planner_input(
         },
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets and not closed_secrets,
-        "times": _read_time_settings(known, is_move, task_vars),
+        "times": _read_time_settings(known, is_move, task_vars, settings),
         "this_run": _record_initial_clusters(reports["cluster_info"]),
     }
 
@@ -207,15 +212,28 @@ def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> tuple[str, 
 
 
 def _read_time_settings(
-    known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables
-) -> tuple[str, str, float, float]:
-    """Return when the master key was rotated, the present time, the maximum age of a backup, and the target loss."""
-    rotated_at = str(_find_first_value(_ROTATED, known) or "")
-    now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables, settings: Settings
+) -> TimeSettings:
     max_age = _LOSS if is_move else _MAX_AGE
-    given = {name: _find_first_value(name, known) or _DEFAULT_MAX_AGE for name in (max_age, _LOSS)}
+    given = {max_age: _find_first_value(max_age, known), _LOSS: settings.value(_LOSS)}
     seconds = duration_settings.parse_durations(given, task_vars)
-    return rotated_at, now, float(seconds[max_age]), float(seconds[_LOSS])
+    disaster_at = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
+    return TimeSettings(
+        rotated_at=str(_find_first_value(_ROTATED, known) or ""),
+        now=datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
+        max_age=seconds[max_age] or THREE_DAYS,
+        target_data_loss=seconds[_LOSS] or THREE_DAYS,
+        allows_no_loss=0 in map(parse_duration, settings.list_site_values(_LOSS)),
+        disaster_at=_format_disaster_time(str(disaster_at or "")),
+    )
+
+
+def _format_disaster_time(text: str) -> str:
+    """Return a time in UTC, or "" if it is none. Playbooks have refused that before."""
+    try:
+        return f"{parse_iso_time(text):%Y-%m-%dT%H:%M:%SZ}"
+    except ValueError:
+        return ""
 
 
 def _build_host_input(

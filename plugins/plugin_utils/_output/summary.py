@@ -126,6 +126,8 @@ def _build_summary(run: RunNotes, failed: t.Collection[str]) -> _SummaryBuilder:
     told.add([f"Report: {page}" for page in dict.fromkeys(run.pages)], list(dict.fromkeys(run.copies)))
     told.add(list(_format_unreachable_hosts(run, failed)))
     told.add(_format_resume_advice(run, failed) if failed else _choose_next_command(run))
+    if failed and not run.goes_on:
+        told.add(run.last_plan.after_failure)
     return told
 
 

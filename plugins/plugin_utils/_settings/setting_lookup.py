@@ -12,12 +12,14 @@ Tasks use the filter ``_setting``, and actions :class:`Settings`. The defaults a
 from __future__ import annotations
 
 import contextlib
+import math
 import typing as t
 
 import jinja2
 from ansible import template
 from ansible.errors import AnsibleUndefinedVariable
 
+from ...module_utils._base.parsers.durations import parse_duration
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.variables import SameAs, VariableScope
 from . import host_variables
@@ -30,6 +32,7 @@ CALLING_ROLE = "carry_out_entry"
 SELECTION = "__dsm_selection"
 #: Types for which 0 and false are values
 _COUNTED = ("int", "float", "bool", variables.DURATION)
+_GROUPS = tuple(name for name in variables.BY_NAME if name.endswith("_group"))
 Evaluate = t.Callable[[t.Any], t.Any]
 
 
@@ -56,6 +59,8 @@ class Settings:
         :param host: the host that it is needed for, if that may be another one than the host of the task
         :param anywhere: whether a value counts that the inventory has for other hosts only, as it does for all groups
         """
+        if variables.BY_NAME[name].scope is VariableScope.STRICTEST:
+            return min(self.list_site_values(name), key=_rank_duration, default="")
         given = self._given(name, host)
         if given is None and (anywhere or name.endswith("_group")):
             given = (self._of_inventory("localhost", SELECTION) or {}).get(name)
@@ -69,6 +74,24 @@ class Settings:
         if key:
             return self._evaluate_of_host(inherited.get(key)) or variables.find_variable_default(name)
         return inherited
+
+    def list_site_values(self, name: str) -> list[t.Any]:
+        """Return the values that the hosts of the site have for a variable. One of the play replaces them."""
+        of_task = self.read_for_play([name]).get(name)
+        if of_task is not None and of_task != self._read_inventory_value(self._of_task("inventory_hostname"), name):
+            return [of_task]
+        groups = self._task_vars.get("groups") or {}
+        # While dsm_store_group names the second store, the first one is only found in its usual group.
+        names = [variables.find_variable_default("dsm_store_group"), *map(self.value, _GROUPS)]
+        hosts = dict.fromkeys(host for group in names for host in groups.get(group, ()))
+        values = [of_task, *(self._read_inventory_value(host, name) for host in ("localhost", *hosts))]
+        return [value for value in values if _is_set(name, value)]
+
+    def _read_inventory_value(self, host: str, name: str) -> t.Any:
+        """Return a variable of a host as a plain value, or None if it cannot be read."""
+        with contextlib.suppress(*host_variables.FAILURES):
+            return host_variables.evaluate_variables({name: self._of_inventory(host, name)}, [name]).get(name)
+        return None
 
     def has_option(self, name: str) -> bool:
         """Return whether the role that runs got the option that stands for a variable."""
@@ -141,6 +164,12 @@ class Settings:
             self._hosts[host] = self._task_vars["hostvars"][host] if is_known else {}
         known = self._hosts[host]
         return self._evaluate_of_host(known[name]) if name in known else None
+
+
+def _rank_duration(value: t.Any) -> float:
+    """Return a key that sorts an unclear duration first, so that it is refused, and 0 last, which sets no limit."""
+    seconds = parse_duration(value)
+    return -math.inf if seconds is None else seconds or math.inf
 
 
 def _is_set(name: str, value: t.Any) -> bool:

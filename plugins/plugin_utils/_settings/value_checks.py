@@ -92,7 +92,9 @@ def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
         for value in names.parse_item_list(str(given.get(name) or ""), " ,\n"):
             if names.find_matching_names(value, known):
                 continue
-            near = difflib.get_close_matches(names.normalise_name(value), known, 1, 0.6)
+            # The host with the most similar name is likely to be a healthy member.
+            may_guess = name not in ("dsm_broken_node", "dsm_new_node")
+            near = difflib.get_close_matches(names.normalise_name(value), known, 1, 0.6) if may_guess else []
             found.add(
                 "HOST_UNKNOWN",
                 f"{name} is {value}, but the inventory has no host {value}",

@@ -542,6 +542,14 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
             "related": {},
         }
 
+    def before_report(step: Data, ending: str) -> dict[str, t.Any]:
+        return {
+            "identifier": step["step"],
+            "unified_job_template": job(step["template"]),
+            "extra_data": dict(step["variables"]),
+            "related": {"always_nodes": [{"identifier": ending}]},
+        }
+
     for step, following in zip(steps, [*steps[1:], None]):
         after = following["step"] if following else "report"
         node: dict[str, t.Any] = {"identifier": step["step"], "related": {}}
@@ -563,8 +571,10 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
         else:
             ending = f"report: {step['step']}"
             node["related"]["success_nodes"] = [{"identifier": after}]
-            node["related"]["failure_nodes"] = [{"identifier": ending}]
-            nodes.append(report(ending, _describe_early_end(step), False))
+            on_failure = [before_report(step["on_failure"], ending)] if "on_failure" in step else []
+            on_failure.append(report(ending, _describe_early_end(step), False))
+            node["related"]["failure_nodes"] = [{"identifier": on_failure[0]["identifier"]}]
+            nodes += on_failure
         nodes.append(node)
     nodes.append(report("report", given["complete"], True))
     return {

@@ -33,7 +33,7 @@
     cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
     brief: true
   delegate_to: "{{ __carry_out_other_store | default(inventory_hostname) }}"
-  loop: "{{ __carry_out_stores | reject('eq', __carry_out_store) | list }}"
+  loop: "{{ __carry_out_other_stores }}"
   loop_control:
     loop_var: __carry_out_other_store
   when: carry_out_goal.goal in ['fail_over', 'open']
@@ -42,8 +42,6 @@
   any_errors_fatal: false
   vars:
     ansible_ssh_timeout: 5
-    # While dsm_store_group names the second store, the first one is only found in its usual group.
-    __carry_out_stores: "{{ groups.get('dsm_store', [])[:1] + groups.get('dsm_second_store_group' | kmsops.fortanix_dsm._setting, [])[:1] }}"
 
 # Results of nodes from the last minute count, unless a cluster was changed since.
 - name: Ask all hosts that this may be about, and plan the steps to the goal

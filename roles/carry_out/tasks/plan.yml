@@ -17,6 +17,7 @@
     ended: "{{ carry_out_goal.ended | default(false) }}"
     keep: "{{ carry_out_goal.keep | default(false) }}"
     replaced: "{{ carry_out_goal.replaced | default(false) }}"
+    if_served: "{{ __dsm_only_if_served | default(false) }}"
     tries: "{{ 'dsm_tries' | kmsops.fortanix_dsm._setting | default(0, true) }}"
     production: "{{ __carry_out_production }}"
     store: "{{ __carry_out_store }}"
@@ -24,4 +25,5 @@
     after: "{{ __carry_out_after | default({}) }}"
   vars:
     __dsm_just_observed: true
+    __dsm_backup_places: {stores: "{{ [__carry_out_store] + __carry_out_other_stores }}", sources: "{{ __carry_out_sources }}"}
   register: carry_out_plan

@@ -44,6 +44,10 @@ __carry_out_request: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_ta
 
 # -- hosts
 __carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
+# While dsm_store_group names the second store, the first one is only found in its usual group.
+__carry_out_other_stores: >-
+  {{ (groups.get('dsm_store', [])[:1] + groups.get('dsm_second_store_group' | kmsops.fortanix_dsm._setting, [])[:1])
+     | reject('eq', __carry_out_store) | list }}
 __carry_out_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm._setting }}"
 __carry_out_node_groups:
   - "{{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}"
@@ -60,6 +64,7 @@ __carry_out_known: >-
        hostvars, __carry_out_node_groups, __carry_out_other_groups | select('in', groups) | map('extract', groups) | flatten) }}
 
 # -- the run
+__carry_out_operator: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
 __carry_out_step: "{{ carry_out_plan.next }}"
 # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
 __carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
@@ -86,10 +91,13 @@ __carry_out_not_recorded: >-
 __carry_out_begins_with_copy: "{{ ['record/begin_or_end_report', 'copy_backup'] is subset(carry_out_plan.round.files) }}"
 # What record/record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
-# The cluster that a plan takes waiting deliveries for, if two share their directory
+# The cluster that a plan takes waiting deliveries for, if two share their directory. A damaged event log may name none.
 __carry_out_delivering: >-
-  {{ carry_out_ledger.folded | kmsops.fortanix_dsm._rival_of(
-       inventory_hostname | kmsops.fortanix_dsm._reported_cluster if carry_out_goal.goal | default('') == 'open' else '') }}
+  {{ carry_out_ledger.folded | default({}) | kmsops.fortanix_dsm._rival_of(
+       inventory_hostname | kmsops.fortanix_dsm._reported_cluster if carry_out_goal.goal | default('') == 'open' else '')
+     | default(__carry_out_last_stored_cluster, true) }}
+__carry_out_last_stored_cluster: >-
+  {{ ([''] + carry_out_catalogue.clusters | default([]) | map(attribute='generations') | flatten | map(attribute='fingerprint') | list) | last }}
 __carry_out_deliveries: >-
   {{ __carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}) }}

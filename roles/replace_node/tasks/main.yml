@@ -31,7 +31,5 @@
 
 - name: Show the result, and what is left to do by hand
   kmsops.fortanix_dsm.show:
-    answer: >-
-      {{ replace_node_broken }} is replaced. If the old machine is down, wipe it before it gets power again, or it rejoins the cluster.
-      {{ (inventory_hostname == replace_node_broken) | ternary('', 'Remove ' ~ replace_node_broken ~ ' from the inventory.') }}
+    answer: "{{ carry_out_plan.answer }}"
   when: not ansible_check_mode

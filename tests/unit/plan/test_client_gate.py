@@ -16,11 +16,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Backup,
     ProductionGeneration,
     SealTarget,
-    WaivedPeriod,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
-HOUR = 3600
+HOUR, DAY = 3600, 86400
 ON_D1 = frozenset({SealTarget("d1")})
 GENERATIONS = (ProductionGeneration(1, "old"), ProductionGeneration(2, "prod"), ProductionGeneration(3, "later"))
 OPEN = None
@@ -34,7 +33,7 @@ def delivery(hour, **fields):
     return Backup(0, "prod", taken=BackupTime.at(hour * HOUR))._replace(**fields)
 
 
-def ask(stored=(), unshipped=None, waiver=None, origin=None, **of_recovery):
+def ask(stored=(), unshipped=None, given_up_since=None, origin=None, allows_no_loss=False, **of_recovery):
     """Return the lost hours and the numbers of the backups that are left to try, or None if the gate is open."""
     cluster = recovery(**{"restored": "b2", **of_recovery})
     backups = [backup(1), origin or backup(2), *stored]
@@ -42,8 +41,10 @@ def ask(stored=(), unshipped=None, waiver=None, origin=None, **of_recovery):
         cluster, backups=backups, unshipped=unshipped, recorded=GENERATIONS, empty="d2", target_data_loss=2 * HOUR
     )
     site = with_host(with_host(site, "d1", release="5.4"), "p1", cluster="prod")
-    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], waiver or WaivedPeriod(), site)
-    return loss and (loss.seconds / HOUR, [one.number for one in loss.left_to_try])
+    loss = client_gate.find_unapproved_loss(
+        cluster, site.nodes["d1"], given_up_since, site._replace(allows_no_loss=allows_no_loss)
+    )
+    return loss and (loss.newer.seconds / HOUR, [one.number for one in loss.newer.left_to_try])
 
 
 @cases(
@@ -91,16 +92,62 @@ def test_deliveries(unshipped, answer):
 
 
 @cases(
-    "waiver answer",
+    "given_up_since answer",
     {
-        "all after a time": (WaivedPeriod(3 * HOUR, math.inf), OPEN),
-        "a time that leaves one": (WaivedPeriod(4 * HOUR, math.inf), (1, [3])),
-        "all that existed": (WaivedPeriod(until=9 * HOUR), OPEN),
-        "one has come since": (WaivedPeriod(until=3 * HOUR), (7, [9])),
+        "all after a time": (3 * HOUR, OPEN),
+        "a time that leaves one": (4 * HOUR, (1, [3])),
+        "an ID": (client_gate.ALL_TIME, OPEN),
+        "only the node has noted it": (None, (7, [3, 9])),
     },
 )
-def test_what_a_choice_covers(waiver, answer):
-    assert ask([backup(3), backup(9)], waiver=waiver) == answer
+def test_what_a_choice_covers(given_up_since, answer):
+    assert ask([backup(3), backup(9)], given_up_since=given_up_since, chosen="backup-2") == answer
+
+
+def test_a_choice_covers_a_backup_without_a_time():
+    assert ask([backup(3, taken=None)], given_up_since=9 * HOUR) is OPEN
+
+
+def test_with_a_target_of_0_any_known_loss_is_a_question():
+    assert ask([backup(3, taken=BackupTime.at(2 * HOUR + 1), verified=False)], allows_no_loss=True) == (1 / HOUR, [])
+    assert ask(allows_no_loss=True) is OPEN
+
+
+@cases(
+    "facts answer",
+    {
+        "a day to decide, and the target": ({"now": DAY + 2 * HOUR}, OPEN),
+        "a second more": ({"now": DAY + 2 * HOUR + 1}, (DAY + 2 * HOUR + 1, False)),
+        "a long outage": ({"now": 20 * DAY, "disaster_at": 2 * HOUR}, OPEN),
+        "no day is added to a time that is given": ({"now": DAY, "disaster_at": 2 * HOUR + 1}, (2 * HOUR + 1, True)),
+        "a disaster in the future": ({"now": 3 * HOUR, "disaster_at": 9 * DAY}, (3 * HOUR, True)),
+        "a backup from just after the disaster": ({"now": 20 * DAY, "disaster_at": -DAY}, OPEN),
+        "the time of an earlier disaster": ({"now": 20 * DAY, "disaster_at": -DAY - 1}, (20 * DAY, False)),
+        "a clock that is a little behind": ({"now": -DAY}, OPEN),
+        "a backup from the future": ({"now": -DAY - 1}, (math.inf, False)),
+        "0 leaves the day": ({"now": DAY, "allows_no_loss": True}, OPEN),
+        "0 with a time": ({"now": DAY, "disaster_at": 1, "allows_no_loss": True}, (1, True)),
+        "no store": ({"now": 20 * DAY, "store": None}, (20 * DAY, False)),
+    },
+)
+def test_the_clock_is_asked_although_nothing_newer_is_known(facts, answer):
+    origin = backup(1, taken=BackupTime(0, HOUR))
+    cluster = recovery(noted_origin=origin)
+    site = plan_sites.site(cluster, backups=[origin], target_data_loss=2 * HOUR, **facts)
+    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], None, site)
+    assert loss == (answer and (origin, None, answer))
+    for choice in (client_gate.ALL_TIME, 0, 10 * DAY):
+        assert client_gate.find_unapproved_loss(cluster, site.nodes["d1"], choice, site) is OPEN
+
+
+def test_data_without_a_time_is_too_old():
+    assert client_gate.find_excessive_age(backup(1, taken=None), plan_sites.site(now=0)) == (math.inf, False)
+
+
+def test_a_cluster_that_never_had_clients_has_only_what_it_was_given():
+    assert ask([backup(9, of="other", given=BackupTime.at(2 * HOUR))]) is OPEN
+    assert ask([backup(9, of="other", given=BackupTime.at(3 * HOUR))]) == (7, [9])
+    assert ask([backup(9, of="other", given=BackupTime.at(HOUR))], origin=backup(2, taken=None)) == (math.inf, [9])
 
 
 @cases(
@@ -153,8 +200,9 @@ def test_the_gap_is_the_longest_that_the_times_allow():
 
 def test_the_loss_names_both_ends():
     site = plan_sites.site(recovery(), backups=[backup(1), backup(2), backup(3)], unshipped=(delivery(4),))
-    loss = client_gate.find_unapproved_loss(recovery(), site.nodes["d1"], WaivedPeriod(), site)
-    assert (loss.restored.number, loss.newest.number) == (1, 0)
+    loss = client_gate.find_unapproved_loss(recovery(), site.nodes["d1"], None, site)
+    assert (loss.restored.number, loss.newer.newest.number) == (1, 0)
+    assert [one.number for one in loss.newer.lost] == [2, 3, 0]
 
 
 def test_the_gate_imports_nothing_of_the_choice():

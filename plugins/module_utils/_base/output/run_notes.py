@@ -55,6 +55,8 @@ class PlanDigest(t.NamedTuple):
     ending: t.Sequence[str] = ()
     #: What people do after this run
     following: t.Sequence[str] = ()
+    #: What they can do although it has failed
+    after_failure: t.Sequence[str] = ()
     #: Whether a step comes next
     goes_on: bool = False
 

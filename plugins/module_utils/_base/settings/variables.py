@@ -43,6 +43,8 @@ class VariableScope(enum.Enum):
     SITE = enum.auto()
     #: As for SITE. The inventory of the store wins over the variables of a play even on the store itself.
     STORE = enum.auto()
+    #: The variables of all nodes, stores and delivery hosts: a site has one such duration, and the shortest one counts.
+    STRICTEST = enum.auto()
 
 
 class RepeatRule(enum.Enum):
@@ -697,7 +699,9 @@ SUBJECTS = {
             DerivedDefault("`3d`"),
             OPEN,
             "Recovery point objective (RPO). Set it to at least the time between two backups. "
-            "A failover that gives up more [asks first](failover.md#the-gate-before-clients).",
+            "A failover that gives up more [asks first](failover.md#the-gate-before-clients), with `0` for any known "
+            "loss. For all else, `0` is the default. If hosts have different values, the shortest one counts.",
+            scope=VariableScope.STRICTEST,
         ),
         Variable("dsm_target_recovery_time", DURATION, None, OPEN, "Recovery time objective (RTO)."),
         Variable(
@@ -962,7 +966,12 @@ SUBJECTS = {
             "Statement that production is stopped: who says so (`by`) and how they know (`reason`).",
         ),
         Variable(
-            "dsm_disaster_at", "str", None, OPEN, "Time of the disaster in UTC. Used to compute the recovery point."
+            "dsm_disaster_at",
+            "str",
+            None,
+            OPEN,
+            "Time of the disaster in UTC. The recovery point, and the age that "
+            "[the gate](failover.md#the-gate-before-clients) checks, count up to it.",
         ),
         Variable(
             "dsm_scenario",

@@ -12,8 +12,10 @@ from ..._base.settings.appliance import ASSUMED
 from ..client_gate import list_newer_backups
 from ..facts import last_copies, move_record
 from ..facts.backup_requests import index_backup_digests
+from ..facts.client_facts import never_had_clients
 from ..facts.goal_facts import find_move_sides, is_said_not_to_decrypt
 from ..facts.newer_data import check_rehearsal_fallback
+from ..facts.site_facts import store_takes_backups
 from ..messages import data_loss
 from ..observe.host_reports import (
     ReportedMarker,
@@ -197,8 +199,16 @@ def _build_wipe_events(run: ObservedRun, step: Step) -> Data:
     if cluster and cluster.stage is Stage.RESTORED and run.goal.kind == "abort":
         # Noted first, so that an interrupted cancellation can be completed.
         data = {"fingerprint": cluster.name, "called_off": True, "by": run.given.attested_by}
+        data.update(_build_idle_backup_record(run, cluster))
         return {"before": {"kind": "trial_reset", "subject": run.goal.host or node.name, "data": data}, "after": {}}
     return {"before": {}, "after": _build_event_after_wipe(run, step.host, cluster) if cluster else {}}
+
+
+def _build_idle_backup_record(run: ObservedRun, cluster: Cluster) -> Data:
+    """Return the last backup of a recovery that never had clients. Only the first wipe still sees all of its nodes."""
+    backup = last_copies.find_last_backup(run.goal, cluster, run.site)
+    is_idle = cluster.name not in run.goal.wiped and never_had_clients(cluster, run.site)
+    return {"idle_backup": backup} if backup and is_idle else {}
 
 
 def _build_event_after_wipe(run: ObservedRun, host: str, cluster: Cluster) -> Data:
@@ -211,7 +221,8 @@ def _build_event_after_wipe(run: ObservedRun, host: str, cluster: Cluster) -> Da
         command_says_so = cluster.has_failed and journal.get("key_opens") is False
         key_did_not_open = command_says_so or is_said_not_to_decrypt(run.goal, cluster)
         backup = journal.get("candidate") if key_did_not_open else ""
-        return {"kind": "trial_reset", "data": {"fingerprint": cluster.name, "did_not_open": backup or "", **machine}}
+        data = {"fingerprint": cluster.name, "did_not_open": backup or "", **machine}
+        return {"kind": "trial_reset", "data": {**data, **_build_idle_backup_record(run, cluster)}}
     if run.goal.kind == "move" and host not in run.goal.hosts:
         return {"kind": "set_aside", "data": {**machine, "moved": True, "home": run.given.at_home}}
     return {"kind": "set_aside", "data": machine} if run.goal.kind == "prepare" else {}
@@ -356,11 +367,14 @@ def _build_last_backup_arguments(run: ObservedRun, step: Step) -> Data:
     """Return why it is pinned, and whether it is of a recovery, which may lack a destination."""
     cluster = run.site.clusters[step.cluster]
     is_on_this_host = bool(step.source) and step.source == run.goal.host
+    may_be_isolated = cluster.stage is Stage.RESTORED
     return {
         "why": LAST_BACKUP,
         "of_recovery": bool(step.source),
         # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
         "needs_destination": is_on_this_host and not cluster.makes_backups,
+        # What its nodes cannot reach while their isolation holds
+        "production": _list_production_endpoints(run) if may_be_isolated and run.site.production_with_quorum() else [],
     }
 
 
@@ -395,6 +409,10 @@ def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
         "is_repeated": bool(move and move.redirected),
         "for_tasks": node_lists.build_redirection_nodes(run, step),
     }
+
+
+def _build_first_backup_arguments(run: ObservedRun, _step: Step) -> Data:
+    return {"writes_canary": not run.site.canary_problems, "store_takes_it": store_takes_backups(run.site)}
 
 
 def _build_announcement_arguments(run: ObservedRun, step: Step) -> Data:
@@ -479,6 +497,6 @@ _OF_KIND: dict[StepKind, t.Callable[[ObservedRun, Step], Data]] = {
     ACCEPT: _build_approval_arguments,
     REDIRECT: _build_redirection_arguments,
     ANNOUNCE: _build_announcement_arguments,
-    ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},
+    ENABLE_BACKUPS: _build_first_backup_arguments,
     TAKE_LAST_BACKUP: _build_last_backup_arguments,
 }

@@ -50,6 +50,16 @@ def explain_client_reach(cluster: Cluster, site: Site) -> str:
     return "nothing shows that it is still isolated, or where the service name points"
 
 
+def never_had_clients(recovery: Cluster, site: Site) -> bool:
+    """Return whether no run has opened a recovery, and the isolation of each of its nodes is seen to hold.
+
+    That isolation may let the store through, so this is not enough to wipe it without a last backup.
+    """
+    if _find_sign_of_lifted_isolation(recovery, site) or judge_client_use(recovery, site) is not ClientUse.NO:
+        return False
+    return recovery.members <= site.seen_isolated | site.cut_off_from_production
+
+
 def find_sign_of_use(cluster: Cluster, site: Site) -> str:
     """Return a sign that clients use a cluster now, or "". This asks for more than :func:`explain_client_reach`.
 

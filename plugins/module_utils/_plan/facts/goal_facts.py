@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.names import may_be_same_node
 from ..._cluster.quorum import is_majority
 from ..plan_types import Goal
 from ..site import NONE, NOT_RESTORED, RECOVERING, RECOVERY, Cluster, Site, Stage
@@ -107,6 +108,12 @@ def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
     """Return whether a host is such a member, and the store may lack what clients wrote there last."""
     cluster = site.cluster_on(host)
     return cluster is not None and is_former_member(host, goal, site) and not has_saved_all_writes(goal, cluster, site)
+
+
+def find_broken_member(goal: Goal, production: Cluster, site: Site) -> str:
+    """Return the member that people have named as broken, or "" if it has left."""
+    others = production.members - goal.dead_nodes - {site.nodes[goal.host].name}
+    return next((member for member in sorted(others) if may_be_same_node(member, goal.broken_node)), "")
 
 
 class MoveSides(t.NamedTuple):

@@ -2,41 +2,51 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks whether newer data exists than a recovery has, and says what is lost and how to lose less. Pure.
+"""Turns the questions of the gate into a refusal, and says how to lose less. Pure.
 
 Whether clients may come is decided in :mod:`client_gate`. Only the advice here knows how backups are chosen.
 """
 
 from __future__ import annotations
 
-import math
-
 from ..._base.output.playbook_commands import format_command, format_prepare_command
 from ..._base.output.rerun_offers import build_offer
-from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
-from ..._store.backups.freshness import format_age
-from ..client_gate import UnapprovedLoss, find_unapproved_loss, measure_backup_gap
+from ..._base.parsers.json_documents import parse_utc_time
+from ..client_gate import (
+    ALL_TIME,
+    NewerData,
+    UnapprovedLoss,
+    find_excessive_age,
+    find_unapproved_loss,
+    measure_backup_gap,
+)
+from ..messages.loss_wording import describe_age, describe_loss, format_gap, is_of_unapproved_recovery
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import OLDER_DATA, Goal, Refusal
-from ..site import Backup, Cluster, Node, Site, Stage, WaivedPeriod
-from .backup_choice import choose_best_backup, decrypts_no_backup, find_restore_obstacle, should_decrypt
+from ..site import Backup, Cluster, Site, Stage
+from .backup_choice import choose_best_backup, decrypts_no_backup, should_decrypt
+from .backup_requests import TIME_FORM
+from .site_facts import serves_clients
 
 
 def find_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> UnapprovedLoss | None:
-    """Return the answer of the gate. A choice in the command takes the place of the one that the node has noted."""
-    waiver = recovery.waiver
+    """Return the answer of the gate. Only a choice in this command counts, and none that a node has noted."""
+    given_up_since = None
     if goal.choice.before_time:
-        waiver = WaivedPeriod(since=parse_utc_time(goal.choice.before_time), until=math.inf)
+        given_up_since = parse_utc_time(goal.choice.before_time)
     elif goal.choice.content and goal.choice.content == site.find_origin_backup(recovery).content:
-        waiver = WaivedPeriod(until=math.inf)
-    return find_unapproved_loss(recovery, site.nodes[host], waiver, site)
+        given_up_since = ALL_TIME
+    return find_unapproved_loss(recovery, site.nodes[host], given_up_since, site)
 
 
 def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal | None:
-    """Return the question that the gate has. Its token names both backups, so that it covers no greater loss."""
+    """Return the question that the gate has, if any."""
     loss = find_data_loss(goal, host, recovery, site)
-    if not loss:
-        return None
+    return build_loss_refusal(goal, host, recovery, loss, site) if loss else None
+
+
+def build_loss_refusal(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Refusal:
+    """Return a question of the gate. Its token names both ends of the loss, so that it covers no greater one."""
     remedy = _choose_loss_remedy(goal, host, recovery, loss, site)
     # Shipping takes less time than a restore that would have to be repeated.
     saves_a_restore = (
@@ -44,13 +54,17 @@ def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Ref
     )
     return Refusal(
         code="NEWER_BACKUP",
-        about=loss.newest.name or loss.newest.taken_text.replace(":", "") or "unknown",
-        why=_describe_loss(host, recovery, loss, site),
+        about=_name_in_token(loss.newer.newest) if loss.newer else "age",
+        why=describe_loss(host, recovery, loss, site),
         remedy=remedy,
         risk=OLDER_DATA,
         with_backup=loss.restored.name.partition("-")[0],
         lets_restore=not saves_a_restore,
     )
+
+
+def _name_in_token(backup: Backup) -> str:
+    return backup.name or backup.taken_text.replace(":", "") or "unknown"
 
 
 def warn_of_newer_data(goal: Goal, site: Site) -> str:
@@ -59,98 +73,103 @@ def warn_of_newer_data(goal: Goal, site: Site) -> str:
     :param site: as it should be after the run
     """
     recovery = site.cluster_on(goal.host)
-    if not recovery or recovery.stage is not Stage.RESTORED:
+    if not recovery or recovery.stage is not Stage.RESTORED or serves_clients(recovery, site):
         return ""
-    refusal = check_data_loss(goal, goal.host, recovery, site)
-    if not refusal:
+    loss = find_data_loss(goal, goal.host, recovery, site)
+    # While production works, another delivery is always on its way.
+    if not loss or (site.production_with_quorum() and not loss.age and not omits_noted_choice(goal, recovery)):
         return ""
+    refusal = build_loss_refusal(goal, goal.host, recovery, loss, site)
     advice = refusal.remedy.text
     for offer in refusal.remedy.offers:
-        advice += f": {format_command('fail_over', dsm_confirm=goal.host, **dict(offer.variables))}"
-    return f"NEWER DATA EXISTS: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
+        command = format_command("fail_over", dsm_confirm=goal.host, **dict(offer.variables))
+        advice = advice.replace(offer.text, f"{offer.text}: {command}")
+    headline = "NEWER DATA EXISTS" if loss.newer else "THE DATA IS OLD"
+    return f"{headline}: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
+
+
+def omits_noted_choice(goal: Goal, recovery: Cluster) -> bool:
+    """Return whether a person has chosen the backup of a recovery, and this command chooses none."""
+    return recovery.backup_was_chosen and not goal.choice.is_given
 
 
 def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
     """Return why a rehearsal fails that had to take an older backup, or "" if that loses no more than the target."""
     # While production works, another delivery is always on its way.
-    site = site._replace(unshipped=(), in_other_store=())
+    site = site._replace(unshipped=(), in_other_store=(), unread=(), allows_no_loss=False)
     if site.store:
         # No rehearsal would take the backup of a replaced cluster instead of one of production.
         counting = (site.production().cluster, site.find_origin_backup(rehearsal).cluster)
         backups = tuple(backup for backup in site.backups if backup.cluster in counting)
         site = site._replace(store=site.store._replace(backups=backups))
     loss = find_data_loss(goal, goal.host, rehearsal._replace(passed_over=()), site)
-    if not loss or loss.seconds <= site.target_data_loss:
+    if not loss or not loss.newer or loss.newer.seconds <= site.target_data_loss:
         return ""
-    if loss.newest.is_damaged or loss.newest.suspect:
+    if loss.newer.newest.is_damaged or loss.newer.newest.suspect:
         advice = f"see what is wrong with the newer backups: {format_command('verify_backups')}"
     else:
         advice = (
             "after a rotation of the master key, set dsm_master_key_rotated_at. After an upgrade, install that release "
             f"on {goal.host}. Then prepare it again: {format_prepare_command(goal.host)}"
         )
-    return f"NEWER_BACKUP: {_describe_loss(goal.host, rehearsal, loss, site)}. What to do: {advice}"
-
-
-# -- what is lost ------------------------------------------------------------------------------------------------------
-
-
-def _describe_loss(host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> str:
-    verb = "would get" if recovery.restore_is_planned else "has got"
-    data = f"backup {loss.restored.name}" if loss.restored.name else "data of an unknown time"
-    chosen = ", which a person chose" if recovery.backup_was_chosen else ""
-    newest = _describe_newest(loss.newest, site.nodes[host], site)
-    target = _format_gap(site.target_data_loss)
-    return f"{host} {verb} {data}{chosen}. {newest}. This loses {_format_gap(loss.seconds)} (target: {target})"
-
-
-def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
-    """Return where the newest data is, and what is known against it."""
-    taken = backup.taken_text or "an unknown time"
-    if backup in (site.unshipped or ()) and backup.can_be_fetched:
-        return f"A backup of {taken} waits at the delivery host"
-    if backup in site.in_other_store:
-        return f"The other store has {backup.name}"
-    if backup not in site.backups:
-        return f"A backup of {taken} was seen earlier, and is broken or out of reach"
-    if not backup.name:
-        return "This run takes a last backup, which is newer"
-    if obstacle := find_restore_obstacle(backup, node):
-        return f"The store has {backup.name}, but {obstacle.why}"
-    return f"The store has {backup.name}{', which is suspect' if backup.suspect else ''}"
-
-
-def _format_gap(seconds: float) -> str:
-    return "an unknown amount of data" if math.isinf(seconds) else format_age(seconds)
+    return f"NEWER_BACKUP: {describe_loss(goal.host, rehearsal, loss._replace(age=None), site)}. What to do: {advice}"
 
 
 # -- how to lose less --------------------------------------------------------------------------------------------------
 
 
 def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Remedy:
-    """Return how the best of the backups that are left is tried."""
     if not goal.is_failover:
         return Remedy(RemedyAction.OPEN, host)
-    if not loss.left_to_try:
-        return build_remedy(
-            "no newer backup is left to try here. See whether the old site, a second store or another DR node can "
-            "bring one back"
-        )
+    if loss.newer and loss.newer.left_to_try:
+        remedy = _advise_on_newer_backup(goal, host, recovery, loss.newer, site)
+    else:
+        remedy = _advise_looking_elsewhere(loss, site)
+    return offer_both_ways(recovery.chosen, remedy) if omits_noted_choice(goal, recovery) else remedy
+
+
+def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
+    """Return how to keep a choice, and how to drop it. Only people know whether later data is damaged."""
+    keep = build_offer("Either keep that choice, which gives up all keys made since: add", dsm_backup_id=chosen)
+    first = (
+        f"find out why it was chosen, and decide. {keep.text}. "
+        "Or take newer data, which brings back any damage that the choice was to undo: "
+    )
+    return to_newer_data._replace(first=first + to_newer_data.first, offered=(keep, *to_newer_data.offered))
+
+
+def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
+    advice = (
+        "no newer backup is left to try here. See whether the old site, a second store or another DR node can "
+        "bring one back"
+    )
+    if loss.age and not loss.age.is_at_disaster and not loss.newer and not site.production_with_quorum():
+        advice += f". If production stopped soon after that backup, give that time as dsm_disaster_at={TIME_FORM}"
+    return build_remedy(advice)
+
+
+def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: NewerData, site: Site) -> Remedy:
+    """Return how the best of the backups that are left is tried."""
     production = site.production().cluster
-    better = max(reversed(loss.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
+    better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better in site.in_other_store:
         return build_remedy(build_offer("to go on with the other store, add", dsm_store_group=site.other_store_group))
-    if better.cluster != production and loss.restored.cluster == production:
-        # No command is offered, because it would lose all that clients have written to production.
-        how = f"start over with dsm_backup_id={better.name}" if better.name else "ship it, and repeat this run"
-        return build_remedy(
-            "that backup is of a cluster that production has replaced. Only if clients used that cluster last, "
-            f"{how} (docs/failover.md). Otherwise accept this"
-        )
+    if better.cluster != production and site.find_origin_backup(recovery).cluster == production:
+        return _advise_on_other_cluster(better, site)
     if better not in site.backups:
         return Remedy(_choose_shipping(host, recovery, site), host)
-    conditions = _describe_conditions(better, host, recovery, loss)
+    conditions = _describe_conditions(better, host, recovery, newer, site)
     return _advise_restore(better, goal, host, recovery, site)._replace(first=conditions)
+
+
+def _advise_on_other_cluster(backup: Backup, site: Site) -> Remedy:
+    """Return words without a command, which would lose all that clients have written to production."""
+    how = f"start over with dsm_backup_id={backup.name}" if backup.name else "ship it, and repeat this run"
+    if is_of_unapproved_recovery(backup, site):
+        condition = "only if clients used that recovery last"
+    else:
+        condition = "that backup is of another cluster than production. Only if clients used that cluster last"
+    return build_remedy(f"{condition}, {how} (docs/failover.md). Otherwise accept this")
 
 
 def _choose_shipping(host: str, recovery: Cluster, site: Site) -> RemedyAction:
@@ -184,18 +203,14 @@ def _is_simple_to_start_over(recovery: Cluster) -> bool:
     return recovery.stage is Stage.RESTORED and not recovery.backup_was_chosen and not recovery.was_opened
 
 
-def _describe_conditions(better: Backup, host: str, recovery: Cluster, loss: UnapprovedLoss) -> str:
+def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: NewerData, site: Site) -> str:
     """Return what people have to know before they name a backup. The gate has no question about a named one."""
     sentences = []
-    if better != loss.newest:
-        sentences.append(
-            f"{better.name} is not tried yet, and loses {_format_gap(measure_backup_gap(better, loss.newest))}"
-        )
-    if math.isfinite(recovery.waiver.since):
-        sentences.append(
-            f"Somebody has asked for data from before {format_utc_time(recovery.waiver.since)}. "
-            "If later data is damaged, do not start over, but accept this"
-        )
+    if better != newer.newest:
+        gap = format_gap(measure_backup_gap(better, newer.newest))
+        sentences.append(f"{better.name} is not tried yet, and loses {gap}")
+    if age := find_excessive_age(better, site):
+        sentences.append(f"{better.name} {describe_age(age, site)}")
     if better.suspect:
         sentences.append(f"Only take {better.name} if you know that it is good: {better.suspect}")
     if recovery.stage is Stage.ACCEPTED or recovery.was_opened:

@@ -216,7 +216,8 @@ def _list_unfinished_failover_steps(site: Site) -> dict[str, str]:
     hosts = [host for host in site.hosts_with(production.name) if site.nodes[host].name in production.up]
     steps = build_plan(Goal("open", hosts[0], may_restore=False), site).steps if hosts else ()
     # Only a backup in the store shows that a cluster makes them.
-    visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if site.backups else (LIFT_ISOLATION, REDIRECT)
+    would_show = bool(site.backups) and site.can_record
+    visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if would_show else (LIFT_ISOLATION, REDIRECT)
     return {step.summary(site): step.kind.name for step in steps if step.kind in visible}
 
 

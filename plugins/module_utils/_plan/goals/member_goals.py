@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.names import may_be_same_node
-from ..facts.goal_facts import find_move_sides
+from ..facts.goal_facts import find_broken_member, find_move_sides
 from ..facts.site_facts import find_current_recovery, is_starting_recovery, serves_clients
 from ..plan_types import Goal, Step
 from ..site import UNACCEPTED, Cluster, Site
@@ -26,6 +25,9 @@ def expand_cluster(goal: Goal, site: Site) -> Step | None:
     If clients have been let in, they reach this member like the others.
     """
     cluster = site.cluster_on(goal.peer) if goal.peer else find_current_recovery(site)
+    is_served = cluster is not None and serves_clients(cluster, site)
+    if goal.grows_only_if_served and not is_served:
+        return None
     if not cluster:
         return Step(JOIN, goal.host)
     if is_starting_recovery(cluster):
@@ -67,7 +69,7 @@ def replace_node(goal: Goal, site: Site) -> Step | None:
     production = site.production_with_quorum()
     if not production:
         return Step(AWAIT_QUORUM, cluster=site.production().cluster)
-    broken = _find_broken_member(goal, production, site)
+    broken = find_broken_member(goal, production, site)
     if broken and broken not in production.up:
         return Step(REMOVE, node=broken, cluster=production.name)
     if step := plan_cluster_growth(goal, [goal.host], production, site):
@@ -89,12 +91,6 @@ def replace_node(goal: Goal, site: Site) -> Step | None:
         or plan_lowering_copies(goal, production)
         or plan_member_record(production, site)
     )
-
-
-def _find_broken_member(goal: Goal, production: Cluster, site: Site) -> str:
-    """Return the member that people have named as broken, or "" if it has left."""
-    others = production.members - goal.dead_nodes - {site.nodes[goal.host].name}
-    return next((member for member in sorted(others) if may_be_same_node(member, goal.broken_node)), "")
 
 
 # -- parts: each returns the next step to the state that it names, or None if that holds -------------------------------

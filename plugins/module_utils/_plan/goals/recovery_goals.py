@@ -88,7 +88,7 @@ def _sort_confirmed_last(hosts: list[str], confirmed: str) -> list[str]:
 def open_service(goal: Goal, site: Site) -> Step | None:
     """The same, and clients use that cluster. If a person accepts it, it is production, and makes backups.
 
-    What needs the store is left to a later run while the store cannot be written.
+    While the store cannot be written, its records and the first backup are left to a later run.
     """
     if step := fail_over(goal, site):
         return step
@@ -100,11 +100,14 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     is_unfinished = site.nodes[goal.host].is_redirecting and must_finish_redirection(goal, site)
     if is_unfinished or not serves_clients(cluster, site):
         return Step(REDIRECT, goal.host, nodes=cluster.up)
-    if not goal.accepted_by_person or not store_takes_backups(site):
+    if not goal.accepted_by_person:
         return None
     if step := plan_member_record(cluster, site):
         return step
     if cluster.makes_backups or goes_without_backups(goal, site):
+        return None
+    # Only a backup in the store shows the effect.
+    if goal.did(ENABLE_BACKUPS) and not store_takes_backups(site):
         return None
     return Step(ENABLE_BACKUPS, goal.host)
 

@@ -23,6 +23,7 @@ from ..facts.backup_choice import (
 from ..facts.newer_data import find_data_loss
 from ..plan_types import BackupChoice, Goal
 from ..site import Backup, Cluster, Node, Site
+from .loss_wording import describe_unread_places
 
 
 def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
@@ -52,9 +53,8 @@ def format_restore_notes(site: Site, node: Node, number: int | None, choice: Bac
     if delivery := find_newer_delivery(chosen, choice, site):
         later = format_time_between(chosen, delivery)
         yield f"Not shipped yet: a backup waits at the delivery host that is {later} newer than {chosen.name}."
-    may_wait_unseen = site.unshipped is None or bool(site.delivery_problems)
-    if may_wait_unseen and not newer and not site.production_with_quorum():
-        yield "The store cannot read the delivery host, which may have newer backups."
+    if site.unread and not newer and not site.production_with_quorum():
+        yield f"{describe_unread_places(site)}."
     if stray := _find_later_foreign_backup(chosen, choice, site):
         yield (
             f"Backup {stray.name} was taken later, and counts as one of a former production. If both clusters "

@@ -6,11 +6,13 @@
 
 from __future__ import annotations
 
+from ..._base.names import may_be_same_node
 from ..._base.output.playbook_commands import THIS_RUN, YOUR_NAME, format_command
 from ..facts.goal_facts import MoveSides, find_move_sides, split_members_for_move
 from ..plan_types import Goal, Plan, join_names
 from ..planner import build_plan, predict_site
 from ..site import Site
+from ..steps.member_steps import JOIN, KEEP_MEMBER
 
 #: The variables that allow each stage of a move
 _JOIN: dict[str, str] = {}
@@ -82,7 +84,23 @@ def format_run_result(goal: Goal, site: Site, planned: Plan) -> list[str]:
         return _describe_restored_last_backup(goal.host, site)
     if goal.kind == "save_former" and not planned.steps:
         return _describe_saved_last_backup(site)
+    if goal.kind == "replace" and not planned.steps and not planned.refusals:
+        return [_describe_replacement(goal, site)]
     return []
+
+
+def _describe_replacement(goal: Goal, site: Site) -> str:
+    """Return what became of the broken node. It is only said to be replaced if this run has added a member."""
+    broken = goal.broken_node
+    members = f"Production has {', '.join(sorted(site.production().members))}."
+    has_added_one = goal.did(JOIN) or goal.did(KEEP_MEMBER)
+    is_still_a_member = any(may_be_same_node(name, broken) for name in (goal.host, site.nodes[goal.host].name))
+    if is_still_a_member and not has_added_one:
+        return f"{broken} is a working member, so nothing was replaced. {members}"
+    result = f"{broken} is replaced." if has_added_one else f"{broken} is no member, and {goal.host} was one already."
+    wipe = "If the old machine is down, wipe it before it gets power again, or it rejoins the cluster."
+    inventory = "" if is_still_a_member else f" Remove {broken} from the inventory."
+    return f"{result} {members} {wipe}{inventory}"
 
 
 def _format_move_result(goal: Goal, site: Site, planned: Plan) -> list[str]:

@@ -12,7 +12,7 @@ from ..._base.output.playbook_commands import format_command
 from ..facts import recovery_config
 from ..facts.goal_facts import explain_wipe_token, find_move_sides, holds_last_writes
 from ..facts.site_facts import find_current_recovery, has_last_backup, lacks_last_backup, store_takes_backups
-from ..plan_types import Goal, Plan, Step
+from ..plan_types import Goal, Plan, Refusal, Step
 from ..rules.setup_rules import describe_enabling_backups, goes_without_backups
 from ..site import NO_MAJORITY, Site, Stage
 from ..steps.host_steps import RESET
@@ -84,6 +84,11 @@ def choose_plan_warning(goal: Goal, planned: Plan, site: Site) -> str:
         or _warn_of_no_backups(goal, site)
         or _warn_of_majority_move(goal, site)
     )
+
+
+def announce_refusal(refusal: Refusal) -> str:
+    """Return the warning of a run that restores although it will keep clients out."""
+    return f"THIS RUN RESTORES, AND THEN STOPS FOR {refusal.code}: {refusal.why}."
 
 
 def warn_before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -182,25 +187,19 @@ def _was_never_saved(host: str, site: Site) -> bool:
 
 
 def _warn_of_no_backups(goal: Goal, site: Site) -> str:
-    """Return the warning for people who lead clients to a cluster whose backups the run does not enable."""
+    """Return the warning for people who lead clients to a cluster of which the store gets no backup."""
     cluster = site.cluster_on(goal.host)
     if goal.kind != "open" or (cluster and cluster.makes_backups):
         return ""
     again = Remedy(RemedyAction.OPEN, goal.host).text
     if not goal.accepted_by_person:
         return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not accepted as production. To accept it: {again}"
-    if store_takes_backups(site):
+    if store_takes_backups(site) or goes_without_backups(goal, site):
         return _warn_of_waived_backups(goal, site)
-    why = _describe_store_problem(site)
-    return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
-
-
-def _describe_store_problem(site: Site) -> str:
-    if site.store is None:
-        return "does not respond"
-    if site.store.log_is_damaged:
-        return "has a damaged event log (verify_backups prints the repair)"
-    return f"cannot be used ({site.store.problem or 'it is empty'})"
+    return (
+        f"NO BACKUP IS STORED: the store can take neither the first backup of {goal.host} nor the record of this "
+        f"failover. When it works again: {again}"
+    )
 
 
 def _warn_of_waived_backups(goal: Goal, site: Site) -> str:

@@ -11,8 +11,9 @@ from ..._base.output.run_notes import PlanDigest
 from ..client_gate import list_newer_backups
 from ..execution.run_facts import ObservedRun
 from ..facts.goal_facts import find_move_sides
+from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
 from ..facts.replica_count import ENOUGH
-from ..facts.site_facts import find_current_recovery, list_guests, production_works
+from ..facts.site_facts import find_current_recovery, list_guests, production_works, serves_clients
 from ..plan_types import Goal, Plan
 from ..site import Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
@@ -46,6 +47,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     # The plan announces these joins. By the time of the summary, they are over.
     past = [] if run.given.check_mode or planned.refusals else plan_notes.list_join_notes(planned.steps)
     left_out = (*plan_notes.describe_silent_hosts(site), *planned.restore_notes, *past)
+    said_elsewhere = " ".join([planned.warning, *(refusal.why for refusal in planned.refusals)])
     return PlanDigest(
         standing=_format_present_state(run),
         standing_meanwhile=_format_state_during_step(goal, planned),
@@ -56,8 +58,9 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         # The many steps of a move stand above the summary.
         steps=[] if goal.kind == "move" else plan_wording.format_numbered_steps(planned, site) or ["Nothing to do."],
         notes=[note for note in planned.notes if note not in left_out],
-        restore_notes=list(planned.restore_notes),
+        restore_notes=[note for note in planned.restore_notes if note.rstrip(".") not in said_elsewhere],
         ending=(answer or _format_goal_result(goal, site)) if is_a_result and is_about_clients else [],
+        after_failure=_suggest_growth_meanwhile(goal, site),
         following=_suggest_next_command(goal, site, planned, bool(answer))
         if is_reached
         else _suggest_after_check_mode(run, planned),
@@ -146,6 +149,8 @@ def _suggest_next_command(goal: Goal, site: Site, planned: Plan, has_answer: boo
     cluster = _find_goal_recovery(goal, site)
     if not cluster:
         return []
+    if goal.kind == "fail_over" and omits_noted_choice(goal, cluster) and warn_of_newer_data(goal, site):
+        return []  # The warning has both ways, and a person has to decide.
     if cluster.stage is not Stage.ACCEPTED:
         # These runs warn of an unaccepted recovery, and their warning has the command.
         is_said = goal.kind in ("open", "expand") and bool(planned.warning)
@@ -153,6 +158,16 @@ def _suggest_next_command(goal: Goal, site: Site, planned: Plan, has_answer: boo
     if len(cluster.up) < ENOUGH and goal.is_failover and _can_grow(site):
         return [f"Next: add nodes, because the service stops if one fails: {Remedy(RemedyAction.EXPAND).text}"]
     return [_WHAT_IS_LEFT]
+
+
+def _suggest_growth_meanwhile(goal: Goal, site: Site) -> list[str]:
+    """Return the command that adds nodes to a recovery which serves clients. No later failure holds that up."""
+    cluster = site.cluster_on(goal.host)
+    if goal.kind != "open" or goal.start_over or not cluster or not serves_clients(cluster, site):
+        return []
+    if len(cluster.up) >= ENOUGH or not _can_grow(site):
+        return []
+    return [f"Meanwhile, add nodes, because the service stops if one fails: {Remedy(RemedyAction.EXPAND).text}"]
 
 
 def _can_grow(site: Site) -> bool:

@@ -210,6 +210,10 @@ class RemedyAction(enum.Enum):
         *_THEN_AGAIN,
         _RerunWords("If it never comes back, add", dsm_also_dead="{listed}"),
     )
+    REPAIR_EVENT_LOG = (
+        f"repair its event log with the command that this prints: {_RUN}verify_backups. Then ",
+        _AGAIN,
+    )
     REPAIR_STORE = "start the store, or mount its disk"
     SET = "set {detail} in the inventory"
     TRUST_CERTIFICATE = (

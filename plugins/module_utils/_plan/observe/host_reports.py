@@ -98,6 +98,7 @@ class NodeReport(t.TypedDict, total=False):
     isolated: bool
     firewall: t.Literal["holds", "broken"] | None
     requested: str | None
+    requester: Result | None
     staged: Result | None
     free: int | None
     state_files: list[str]
@@ -126,6 +127,7 @@ class ModuleReports(t.TypedDict, total=False):
     cluster_info: t.Mapping[str, NodeReport]
     silent: t.Mapping[str, Result]  # hosts that did not respond to it
     health_info: t.Mapping[str, HealthReport]
+    isolation_probe: t.Mapping[str, HealthReport]  # ``health_info`` on isolated nodes, about production
     ledger: t.Mapping[str, Result]
     backup_info: t.Mapping[str, Result]
     canary: t.Mapping[str, Result]  # by the address that it was sent to

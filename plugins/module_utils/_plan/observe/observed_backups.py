@@ -35,6 +35,8 @@ class TimeSettings(t.NamedTuple):
     now: str = ""
     max_age: float = THREE_DAYS  # that people allow for the newest backup
     target_data_loss: float = THREE_DAYS
+    allows_no_loss: bool = False
+    disaster_at: str = ""
 
 
 NO_TIMES = TimeSettings()
@@ -52,6 +54,10 @@ def read_stored_backups(
     rotated = parse_zoned_time(times.rotated_at)
     now = parse_zoned_time(times.now)
     seals = _SealTracker(known, log, f"{rotated:%Y-%m-%dT%H:%M:%SZ}" if rotated else "")
+    given = {
+        idle: backup_time.read_record_time(origin, log.backups.get(origin) or {})
+        for idle, origin in log.idle_backups.items()
+    }
     found = []
     for entry in published:
         taken = backup_time.read_result_time(entry)
@@ -77,6 +83,7 @@ def read_stored_backups(
             is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
             suspect=_describe_suspicion(entry),
             is_in_doubt=any(why.get("code") == IN_DOUBT for why in entry.get("suspect") or ()),
+            given=next((given[name] for name in entry["ids"] if name in given), None),
         )
         found.append(backup)
     return tuple(_mark_divergent(found, log))

@@ -33,7 +33,6 @@ from ..site import (
     Cluster,
     ClusterState,
     Purpose,
-    WaivedPeriod,
 )
 from . import observed_appliance
 from .host_reports import (
@@ -139,10 +138,9 @@ class ObservedCluster:
             has_failed=restore.has_failed,
             replaces=self._replaced_generation() or int(self._journal.get("replaces") or 0),
             keys_proved=self._log.is_proved(self._name) or bool(self._journal.get("proved")),
-            backup_was_chosen=bool(self._journal.get("chosen")),
+            chosen=self._choice(),
             noted_origin=self._origin(restore.restored or self._journal.get("candidate") or ""),
             passed_over=self._passed_over(),
-            waiver=self._waiver(),
             is_old=self._is_old(),
             is_own=self._is_own(),
             is_of_another_run=self._has_appeared() and not self._is_own(),
@@ -320,19 +318,11 @@ class ObservedCluster:
         newest_known = self._journal.get("newest_known")
         return (Backup(number=0, cluster="", taken=BackupTime.at(newest_known)),) if newest_known else ()
 
-    def _waiver(self) -> WaivedPeriod:
-        """Return what the person gave up who chose its backup."""
-        last_good = parse_zoned_time(self._journal.get("before") or "")
-        since = last_good.timestamp() if last_good else -math.inf
-        # A recovery that has been left for a day may be from another emergency.
-        if last_good and not self._is_old():
-            return WaivedPeriod(since, until=math.inf)
-        newest_known = self._journal.get("newest_known")
-        return (
-            WaivedPeriod(since, until=newest_known)
-            if self._journal.get("chosen") and newest_known
-            else WaivedPeriod(since)
-        )
+    def _choice(self) -> str:
+        """Return the value of dsm_backup_id by which a person has chosen its backup, or ""."""
+        if last_good_time := self._journal.get("before"):
+            return f"before:{last_good_time}"
+        return self._journal["candidate"] if self._journal.get("chosen") else ""
 
     def _is_own(self) -> bool:
         process = self._sources.this_run.process

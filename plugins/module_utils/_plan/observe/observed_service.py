@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..site import NONE, Site, Stage
-from .host_reports import ReportedEndpoint, Result
+from .host_reports import HealthReport, ReportedEndpoint, Result
 from .node_identities import NodeIdentities
 
 #: States of an endpoint that answers read requests.
@@ -132,6 +132,19 @@ def find_nodes_silent_to_store(
 
     answering_the_store = answering(from_store)
     return answering(from_all) - answering_the_store if answering_the_store else NONE
+
+
+def find_cut_off_nodes(
+    probes: t.Mapping[str, HealthReport], from_others: t.Sequence[ReportedEndpoint], known: NodeIdentities
+) -> frozenset[str]:
+    """Return the nodes that got no connection to any address that they have tried, although other hosts got one."""
+    open_to_others = {endpoint["address"] for endpoint in from_others if _is_connected(endpoint)}
+    found = set()
+    for host, probe in probes.items():
+        has_tried_an_open_one = any(endpoint["address"] in open_to_others for endpoint in probe["endpoints"])
+        if has_tried_an_open_one and not any(map(_is_connected, probe["endpoints"])):
+            found.add(known.name_node_of_host(host))
+    return frozenset(found)
 
 
 def _find_recorded_service_nodes(site: Site, redirected: frozenset[str]) -> frozenset[str]:

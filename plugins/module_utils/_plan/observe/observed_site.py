@@ -17,7 +17,7 @@ from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import FoldedLog
 from ..._store.backups.backup_time import BackupTime
 from ..facts import move_record
-from ..facts.backup_requests import index_backup_digests
+from ..facts.backup_requests import index_backup_digests, parse_zoned_time
 from ..site import CONFIG, NEVER, UNKNOWN_CLUSTER, Backup, Cluster, Node, ProductionGeneration, Site, Stage, Store
 from . import observed_appliance
 from .host_reports import ModuleReports, NodeReport, Result, list_reported_endpoints, read_cluster_marker
@@ -30,7 +30,7 @@ from .observed_backups import (
     read_unshipped_backups,
 )
 from .observed_cluster import NO_RUN, ObservationSources, ObservedCluster, RunIdentity
-from .observed_service import ObservedServiceName, find_nodes_silent_to_store, find_responding_nodes
+from .observed_service import ObservedServiceName, find_cut_off_nodes, find_nodes_silent_to_store, find_responding_nodes
 
 
 def build_observed_site(
@@ -108,19 +108,24 @@ class _SiteBuilder:
         clusters = {name: self._cluster(name) for name in sorted(set(self._cluster_on.values()) - {""})}
         deliveries = self._reports["backup_ship"].get(self._store_host, {})
         listed = [str(endpoint.get("name") or endpoint["address"]) for endpoint in production]
+        # A new store cannot be compared with the deliveries.
+        was_shipped_to = bool(self._log.production or deliveries)
+        times = self._sources.times
         site = Site(
             nodes={host.name: self._node(host) for host in self._hosts if host.name in self._cluster_on},
             clusters=clusters,
             store=self._store(clusters),
             in_other_store=tuple(self._list_other_store()),
             staged=tuple(self._staged(clusters)),
-            # Nothing was ever shipped to a new store, which therefore cannot be compared with the deliveries.
-            unshipped=read_unshipped_backups(deliveries, self._log, self._known) if self._log.production else (),
+            unshipped=read_unshipped_backups(deliveries, self._log, self._known) if was_shipped_to else (),
             silent=frozenset(host.name for host in self._hosts if host.name not in self._cluster_on),
             unset=unset | self._missing_files(),
             delivery_problems=read_delivery_problems(deliveries),
-            target_data_loss=self._sources.times.target_data_loss,
-            prepare_every_days=max(1, round(self._sources.times.max_age / 86400)),
+            target_data_loss=times.target_data_loss,
+            allows_no_loss=times.allows_no_loss,
+            now=_parse_timestamp(times.now),
+            disaster_at=_parse_timestamp(times.disaster_at),
+            prepare_every_days=max(1, round(times.max_age / 86400)),
             canary_since=self._canary_since(),
             listed_as_production=frozenset(map(self._known.name, listed)),
         )
@@ -133,6 +138,9 @@ class _SiteBuilder:
         site = site._replace(
             reached_by_store=find_responding_nodes(from_store, self._known),
             seen_isolated=find_nodes_silent_to_store(from_store, self._sources.endpoints, self._known) | firewalled,
+            cut_off_from_production=find_cut_off_nodes(
+                self._reports.get("isolation_probe", {}), self._sources.endpoints, self._known
+            ),
         )
         return service_name.added_to(site, self._redirected())
 
@@ -142,6 +150,7 @@ class _SiteBuilder:
         name = self._known.name_node_of_host(host.name)
         target = self._known.seal_target(name)
         against_restore = _read_reasons(self._reports.get("restore", {}).get(host.name, {}))
+        requester = report.get("requester") or {}
         return Node(
             name,
             target.machine,
@@ -158,6 +167,8 @@ class _SiteBuilder:
             command_problems=host.command_problems,
             config_path=host.config_path,
             requested_backup=str(report.get("requested") or ""),
+            requested_by=str(requester.get("by") or ""),
+            requested_at=str(requester.get("at") or ""),
             confused_with=self._known.confused.get(host.name, ""),
             config_problems=observed_appliance.check_creation_config(
                 host, self._sources.reports, self._sources.endpoints, self._known
@@ -195,6 +206,7 @@ class _SiteBuilder:
             return None
         recovery = self._log.open_recovery
         has_backups = bool(self._log.backups)
+        begun_at, begun_by = self._log.find_beginning(recovery)
         return Store(
             backups=tuple(self._sources.backups),
             accepted=tuple(sorted(self._accepted(name, clusters.get(name)) for name in self._sources.generations)),
@@ -205,6 +217,8 @@ class _SiteBuilder:
             if recovery
             else None,
             last_good_time=self._log.find_last_good_time(recovery),
+            recovery_begun_at=begun_at,
+            recovery_begun_by=begun_by,
             cannot_list_backups=has_backups and self._store_host not in self._reports["backup_info"],
         )
 
@@ -273,6 +287,11 @@ class _SiteBuilder:
             elif self._known.knows(address):
                 found += read_failure_reasons(result, "it cannot be checked", "CANARY_NOT_PROVED", remedy)
         return tuple(found)
+
+
+def _parse_timestamp(text: str) -> float | None:
+    moment = parse_zoned_time(text)
+    return moment.timestamp() if moment else None
 
 
 def _read_cluster_name(host: str, report: NodeReport) -> str:

@@ -12,8 +12,8 @@ from ..._base.names import may_be_same_node
 from ..._base.output.playbook_commands import format_command
 from ..._base.output.rerun_offers import build_offer
 from ..facts.backup_choice import choose_best_backup, has_another_backup
-from ..facts.goal_facts import find_move_sides, is_given_up, may_leave
-from ..facts.newer_data import check_data_loss
+from ..facts.goal_facts import find_broken_member, find_move_sides, is_given_up, may_leave
+from ..facts.newer_data import build_loss_refusal, find_data_loss, omits_noted_choice
 from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import (
     find_current_recovery,
@@ -43,6 +43,7 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
         clients_use_production,
         names_are_free,
         move_is_meant,
+        replacement_keeps_the_size,
     )
     for rule in rules:
         if refusals := list(rule(goal, site)):
@@ -172,15 +173,16 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """A recovery that a repeated failover finds would pass the gate. If not, people are told, and it stays."""
+    """A recovery that a repeated failover finds has the newest backup, or a chosen one. If not, people are told."""
     recovery = site.cluster_on(goal.host)
     if goal.kind != "fail_over" or not recovery or recovery.stage is not Stage.RESTORED or goal.done:
         return
     # People who ask for another backup are told what it takes to wipe the recovery.
     if goal.start_over or has_another_backup(recovery, goal.choice, site) or serves_clients(recovery, site):
         return
-    if refusal := check_data_loss(goal, goal.host, recovery, site):
-        yield refusal
+    loss = find_data_loss(goal, goal.host, recovery, site)
+    if loss and loss.newer and not omits_noted_choice(goal, recovery):
+        yield build_loss_refusal(goal, goal.host, recovery, loss, site)
 
 
 def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -265,10 +267,18 @@ def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A person has named each node that a move wipes, and three machines stay."""
-    leaving = find_move_sides(goal, site).leaving - goal.dead_nodes
+    leaving = find_move_sides(goal, site).leaving
     if not leaving:
         return
     staying = {site.nodes[host].name for host in goal.hosts}
+    if wiped := leaving - goal.dead_nodes:
+        yield from _check_move_confirmation(goal, staying, wiped, site)
+    if len(staying) < ENOUGH:
+        remedy = build_remedy("add hosts to the group that it moves to")
+        yield Refusal("BELOW_MINIMUM", site.production().cluster, _describe_too_few(staying), remedy, DELAY)
+
+
+def _check_move_confirmation(goal: Goal, staying: set[str], leaving: frozenset[str], site: Site) -> t.Iterator[Refusal]:
     wrongly_named = join_names(node for node in staying if goal.may_leave and may_leave(goal, node, site))
     not_named = join_names(node for node in leaving if not may_leave(goal, node, site))
     confirm = build_remedy(build_offer("write", dsm_confirm=join_names(leaving)))
@@ -278,7 +288,21 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         )
     elif not_named:
         yield Refusal("CONFIRM_MISSING", "", f"{not_named} would leave and be wiped, which is not confirmed", confirm)
-    if len(staying) < ENOUGH:
-        why = f"production would only have {join_names(staying)}, and needs three machines to survive the loss of one"
-        remedy = build_remedy("add hosts to the group that it moves to")
-        yield Refusal("BELOW_MINIMUM", site.production().cluster, why, remedy, DELAY)
+
+
+def replacement_keeps_the_size(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """Three members remain if the new node of a replacement is a member already, and so adds none."""
+    production = site.production_with_quorum()
+    if goal.kind != "replace" or not production or goal.done:
+        return
+    node = site.nodes[goal.host]
+    is_member = node.cluster == production.name and node.name in production.permanent_members
+    staying = production.permanent_members - {find_broken_member(goal, production, site)}
+    if is_member and len(staying) < ENOUGH:
+        why = f"{goal.host} is a member already, so {_describe_too_few(staying)}"
+        remedy = build_remedy("add the new machine to the nodes of the inventory, and name it with dsm_new_node")
+        yield Refusal("BELOW_MINIMUM", production.name, why, remedy, DELAY)
+
+
+def _describe_too_few(members: t.Iterable[str]) -> str:
+    return f"production would only have {join_names(members)}, and needs three machines to survive the loss of one"

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.rerun_offers import build_offer
 from ..._cluster.parsers import versions
 from ..facts.backup_choice import choose_best_backup, find_restore_obstacle, may_try_backup
 from ..facts.client_facts import find_sign_of_use
+from ..facts.newer_data import offer_both_ways
 from ..facts.site_facts import serves_clients
+from ..messages.loss_wording import describe_choice
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, Node, Site, Stage
@@ -171,16 +172,18 @@ def _find_last_sealed_release(node: Node, site: Site) -> str | None:
 
 def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The run is asked for a backup if an unfinished failover was. The newest one may have the corrupted data."""
-    requested = site.nodes[step.host].requested_backup
+    node = site.nodes[step.host]
+    requested, person, time = node.requested_backup, node.requested_by, node.requested_at
     if not requested and site.store and site.store.last_good_time:
         # The DR node that was asked for that time may be lost.
         requested = f"before:{site.store.last_good_time}"
+        person, time = site.store.recovery_begun_by, site.store.recovery_begun_at
     cluster = site.cluster_on(step.host)
     goes_on_with_it = bool(cluster and cluster.restoring)
     if not requested or goal.kind == "rehearse" or goal.choice.is_given or goes_on_with_it:
         return
-    why = f"the last failover was asked for {requested}, and this run would restore the newest backup"
-    remedy = build_remedy(build_offer("to keep that choice, add", dsm_backup_id=requested))
+    why = f"this run would restore the newest backup. {describe_choice(requested, person, time)}"
+    remedy = offer_both_ways(requested, build_remedy("accept this"))
     yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA)
 
 

@@ -167,8 +167,8 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.find_backup_with(cluster.restored)
     if not backup or backup.cluster == production:
         return
-    # A person who asks for an earlier backup knows that. But people restore a last backup to fetch keys from it.
-    if goal.choice.is_given or (cluster.backup_was_chosen and not backup.is_last):
+    # A person who asks for an earlier backup knows that.
+    if goal.choice.is_given:
         return
     why = f"{step.host} has the data of a production that was replaced, and lacks what clients wrote to the later one"
     yield Refusal("REPLACED_DATA", backup.cluster, why, Remedy(RemedyAction.OTHER_HOST, step.host), OLDER_DATA)
@@ -181,7 +181,7 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         return
     if refusal := check_data_loss(goal, step.host, recovery, site):
         yield refusal
-    is_chosen = bool(goal.choice.content) or (recovery.backup_was_chosen and not recovery.is_old)
+    is_chosen = bool(goal.choice.content) or (goal.choice.is_given and recovery.backup_was_chosen)
     if site.store is None and not is_chosen:
         why = f"the store does not respond, and may have a newer backup than {step.host} has"
         yield Refusal("STORE_UNREADABLE", step.host, why, advise_on_unusable_store(site), OLDER_DATA)

@@ -53,6 +53,8 @@ def advise_starting_former_production(former: Cluster, site: Site) -> Remedy:
 
 def advise_on_unusable_store(site: Site) -> Remedy:
     """Return what helps while the store cannot be used."""
+    if site.store and site.store.log_is_damaged:
+        return Remedy(RemedyAction.REPAIR_EVENT_LOG)
     if site.second_store:
         return Remedy(RemedyAction.OTHER_STORE, detail=site.second_store)
     return Remedy(RemedyAction.REPAIR_STORE)

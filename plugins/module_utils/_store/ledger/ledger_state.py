@@ -341,6 +341,8 @@ class EventLogState:
         self.trials.setdefault(event.subject, {}).update(_make_record(event, TrialRecord(open=False)))
         if fingerprint:
             self._cluster(str(fingerprint))["called_off"] = bool(event.data.get("called_off"))
+        if fingerprint and event.data.get("idle_backup"):
+            self._cluster(str(fingerprint))["idle_backup"] = str(event.data["idle_backup"])
         if refused:
             self._since_join(event.subject)["did_not_open"].append(str(refused))
             self.unopened.append(_make_record(event, AttemptRecord(node=event.subject, backup=str(refused))))

@@ -51,7 +51,7 @@
       changed_when: false
       failed_when: false
       when:
-        - (carry_out_ledger.folded | default({})).accepted_fingerprint | default('', true) | length > 0
+        - __carry_out_delivering | length > 0
         - __carry_out_ask.deliveries | default(true)
         - __carry_out_deliveries.options | length > 0
       vars:

@@ -37,7 +37,7 @@
          | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}
     node: "{{ carry_out_plan.host.node }}"
     name: "{{ __carry_out_service_name }}"
-    operator: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
+    operator: "{{ __carry_out_operator }}"
     job: "{{ awx_job_id | default(tower_job_id | default('', true), true) | string }}"
     version: "{{ carry_out_plan.host.release }}"
     target_data_loss: "{{ 'dsm_target_data_loss' | kmsops.fortanix_dsm._setting | default(omit, true) }}"

@@ -6,3 +6,6 @@
   kmsops.fortanix_dsm.node_notes:
     notes:
       requested: "{{ carry_out_plan.host.requested }}"
+      requested.json:
+        by: "{{ 'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default(__carry_out_operator, true) | string }}"
+        at: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"

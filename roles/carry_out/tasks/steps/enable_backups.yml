@@ -33,6 +33,7 @@
 - name: Take, ship and verify the first backup of the cluster
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_ship
+  when: __carry_out_step.store_takes_it
   vars:
     backup_ship_members: ["{{ inventory_hostname }}"]
     backup_ship_store: "{{ __carry_out_store }}"

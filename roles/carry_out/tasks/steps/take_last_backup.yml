@@ -51,3 +51,20 @@
       kmsops.fortanix_dsm.show:
         warning: >-
           NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}
+
+# If it holds, no later failover has to ask about that backup.
+- name: Check whether the isolation of the recovery still holds
+  kmsops.fortanix_dsm.health_info:
+    endpoints: "{{ __carry_out_step.production }}"
+    timeout: 3
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_member) }}"
+  delegate_to: "{{ __carry_out_member }}"
+  loop: "{{ __carry_out_step.others }}"
+  loop_control:
+    loop_var: __carry_out_member
+  when: __carry_out_step.production | length > 0
+  failed_when: false
+  ignore_unreachable: true
+  any_errors_fatal: false
+  vars:
+    __dsm_probes_isolation: true

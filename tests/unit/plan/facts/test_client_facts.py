@@ -11,6 +11,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.cl
     explain_client_reach,
     find_sign_of_use,
     judge_client_use,
+    never_had_clients,
 )
 
 UNSEEN = "nothing shows that it is still isolated, or where the service name points"
@@ -89,3 +90,18 @@ def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
 )
 def test_only_a_sign_of_clients_stops_what_a_run_does_by_itself(seen, says):
     assert find_sign_of_use(seen.clusters["rec"], seen) == says
+
+
+@cases(
+    "seen is_known",
+    {
+        "it cannot reach production": (isolated(service="p1", cut_off_from_production=names("d1")), True),
+        "its own firewall holds": (isolated(service="p1", seen_isolated=names("d1")), True),
+        "only a note says so": (isolated(service="p1"), False),
+        "one node of two": (isolated(recovery("d1 d2"), service="p1", seen_isolated=names("d1")), False),
+        "a run has opened it": (isolated(recovery(was_opened=True), service="p1", seen_isolated=names("d1")), False),
+        "nothing shows where clients are": (isolated(seen_isolated=names("d1")), False),
+    },
+)
+def test_a_recovery_never_had_clients_if_its_isolation_is_seen_to_hold(seen, is_known):
+    assert never_had_clients(seen.clusters["rec"], seen) == is_known

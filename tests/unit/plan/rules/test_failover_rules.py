@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import math
 from typing import Any
 
 import plan_sites
@@ -32,7 +31,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     SealTarget,
     Site,
     Store,
-    WaivedPeriod,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
     JOIN,
@@ -166,9 +164,6 @@ def test_a_newer_backup_is_offered_and_never_restored_unasked(goal: Goal) -> Non
     assert refused(goal, site) == {"NEWER_BACKUP": True}
     assert "loses 2 hours" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
     assert "reset" not in steps(accepting(goal, "NEWER_BACKUP"), site)
-    assert "reset" not in steps(
-        goal, lost(backup(1), backup(3), on_dr=RECOVERED._replace(waiver=WaivedPeriod(until=math.inf)))
-    )
 
 
 @pytest.mark.parametrize("on_dr", [None, RECOVERED])
@@ -209,9 +204,16 @@ def test_later_backups_that_do_not_count_are_mentioned() -> None:
     assert "Backup id2 was taken later" in told(FAIL_OVER, lost(backup(1), backup(2, "called off")))
 
 
-def test_a_recovery_that_was_chosen_days_ago_is_questioned() -> None:
-    site = lost(backup(1), backup(3), on_dr=RECOVERED._replace(backup_was_chosen=True, is_old=True))
-    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "which a person chose" in told(OPEN, site)
+def test_a_choice_only_counts_in_a_command_that_repeats_it() -> None:
+    site = lost(backup(1), backup(3), on_dr=RECOVERED._replace(chosen="before:2026-01-01T02:00:00Z"))
+    site = plan_sites.with_host(site, "dr", requested_by="Ada", requested_at="noon")
+    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and refused(FAIL_OVER, site) == {}
+    for said in (told(OPEN, site), build_plan(FAIL_OVER, site).warning):
+        assert "The choice of before:2026-01-01T02:00:00Z was made by Ada at noon" in said
+        assert "gives up all keys made since: add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
+        assert "brings back any damage" in said and "-e dsm_backup_id=id3 -e dsm_start_over=true" in said
+    assert refused(OPEN._replace(choice=BackupChoice(frozenset({3}), "2026-01-01T02:00:00Z")), site) == {}
+    assert "STORE_UNREADABLE" in refused(OPEN, site._replace(store=None))
     assert refused(OPEN._replace(choice=BackupChoice(content="b1")), site) == {}
 
 
@@ -279,8 +281,8 @@ def test_clients_are_served_without_the_store_and_a_later_run_records_that() -> 
     site = lost(on_dr=RECOVERED)
     for store in (None, site.store._replace(problem="read-only")):
         goal = accepting(OPEN, "STORE_UNREADABLE")
-        assert steps(goal, site._replace(store=store)) == ["accept", "lift_isolation", "redirect"]
-        assert build_plan(goal, site._replace(store=store)).warning.startswith("NO BACKUPS ARE MADE")
+        assert steps(goal, site._replace(store=store)) == ["accept", "lift_isolation", "redirect", "enable_backups"]
+        assert build_plan(goal, site._replace(store=store)).warning.startswith("NO BACKUP IS STORED")
     serving = lost(on_dr=RECOVERED._replace(generation=2), service=DR)
     serving.nodes["dr"] = serving.nodes["dr"]._replace(isolated=False)
     assert steps(OPEN, serving) == ["catch_up", "enable_backups"]
@@ -366,9 +368,11 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
 
 
 def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:
-    chosen = plan_sites.recovery(backup_was_chosen=True, waiver=WaivedPeriod(until=7200), keys_proved=True)
+    chosen = plan_sites.recovery(chosen="backup-1", keys_proved=True)
     backups = [plan_sites.backup(number, taken=BackupTime.at(number * 3600)) for number in (1, 2)]
-    planned = build_plan(Goal("fail_over", "d1"), plan_sites.site(chosen, backups=backups))
+    planned = build_plan(
+        Goal("fail_over", "d1", choice=BackupChoice(content="b1")), plan_sites.site(chosen, backups=backups)
+    )
     assert planned.refusals == ()
     assert any(note.startswith("The store has backup-2, which is 1 h") for note in planned.notes)
 
@@ -404,6 +408,28 @@ def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() 
     assert refused(OPEN._replace(only_checks=True), site) == {"NEWER_BACKUP": True}
     assert "This loses 8 hours (target: 2 hours)" in build_plan(FAIL_OVER._replace(only_checks=True), site).warning
     assert refused(OPEN, lost(*site.backups, on_dr=RECOVERED, target_data_loss=7200)) == {"NEWER_BACKUP": True}
+
+
+def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> None:
+    late = {"now": backup(1).taken.earliest + 20 * 86400, "unread": ("the store s1", "the delivery host h")}
+    question = "20 days old (target: 3 days). This run cannot read the store s1 or the delivery host h"
+    for goal, on_dr in ((OPEN, None), (FAIL_OVER, None), (FAIL_OVER, RECOVERED)):
+        planned = build_plan(goal, lost(on_dr=on_dr, **late))
+        assert not planned.refusals and question in planned.warning
+    restored = lost(on_dr=RECOVERED, **late)
+    (refusal,) = build_plan(OPEN, restored).refusals
+    assert refusal.code == "NEWER_BACKUP" and question in refusal.why
+    assert refused(accepting(OPEN, refusal.token), restored) == {}
+    delivered = restored._replace(unshipped=(backup(4)._replace(number=0),))
+    assert "ship_backups" in told(accepting(OPEN, refusal.token), delivered)
+    serving = plan_sites.with_host(restored._replace(service=DR), "dr", isolated=False)
+    assert refused(OPEN, serving) == {}
+
+
+def test_no_loss_is_claimed_for_a_recovery_that_may_never_have_had_clients() -> None:
+    said = told(OPEN, lost(backup(1), backup(2, "called off", is_last=True), on_dr=RECOVERED))
+    assert "No run could see whether clients wrote there" in said
+    assert "This loses" not in said and "replaced" not in said
 
 
 def test_the_token_of_a_loss_covers_no_greater_one() -> None:

@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a run must have observed before it ends well, although its goal has no step that could bring that about. Pure.
+
+All else that a goal claims is read back by the goal itself: it names a step until the site shows the effect.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.output.rerun_offers import build_offer
+from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..plan_types import DELAY, Goal, Refusal
+from ..site import Site
+from .setup_rules import goes_without_backups
+
+
+def check_result(goal: Goal, site: Site) -> list[Refusal]:
+    """Return why a goal is not reached on a site for which it has no step."""
+    rules = (first_backup_is_stored, declaration_is_recorded, new_members_are_up)
+    return [refusal for rule in rules for refusal in rule(goal, site)]
+
+
+def first_backup_is_stored(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """The store has a backup of the cluster that has got the clients, unless a person goes without backups."""
+    cluster = site.cluster_on(goal.host)
+    if goal.kind != "open" or not cluster or not goal.accepted_by_person:
+        return
+    if not cluster.makes_backups and not goes_without_backups(goal, site):
+        yield _refuse_for_the_store(f"the backups of {goal.host} are switched on, but none is seen to arrive", site)
+
+
+def declaration_is_recorded(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """The event log has the production that a person declares. Otherwise a failover would restore another one."""
+    is_recorded = site.store is not None and not site.store.has_missed(site.production().cluster)
+    if goal.kind == "declare" and not is_recorded:
+        yield _refuse_for_the_store("the event log is not seen to have this production", site)
+
+
+def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """DSM runs on each host that a replacement or a move wants as a member, once it has joined."""
+    production = site.production_with_quorum()
+    if goal.kind not in ("replace", "move") or not production:
+        return
+    for host in goal.hosts or [goal.host]:
+        if site.nodes[host].name in production.members - production.up:
+            why = f"{host} is a member of production, but is down there"
+            yield Refusal("NOT_SERVING", host, why, Remedy(RemedyAction.CHECK_PODS, host))
+
+
+def _refuse_for_the_store(lack: str, site: Site) -> Refusal:
+    def refuse(code: str, problem: str, remedy: Remedy) -> Refusal:
+        return Refusal(code, "store", f"{lack}, because the store {problem}", remedy, DELAY)
+
+    if site.store is None:
+        return refuse("STORE_UNREADABLE", "does not respond", _then_again("start the store, or mount its disk"))
+    if site.store.log_is_damaged:
+        return refuse("LEDGER_BROKEN", "has a damaged event log", Remedy(RemedyAction.REPAIR_EVENT_LOG))
+    if site.store.problem:
+        repair = _then_again("repair the disk of the store, or free space there")
+        return refuse("STORE_NOT_WRITABLE", f"cannot be written ({site.store.problem})", repair)
+    return refuse("OTHER_STORE", "does not know production", _then_again("mount the disk of the store"))
+
+
+def _then_again(repair: str) -> Remedy:
+    return build_remedy(f"{repair}. Then ", build_offer("run this again"))

@@ -1,0 +1,43 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Names the stores and delivery hosts whose backups a run has not seen. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.names import format_known_hosts_name
+from ...module_utils._plan.observe.host_reports import ModuleReports, Result
+from ...module_utils._ship.screening.backup_owners import PRODUCTION
+from .._shipping.ship_plan import read_source_location
+
+
+def list_unread_places(places: Result, reports: ModuleReports, store: str) -> list[str]:
+    """Return each place for which a run has no list of backups, in words.
+
+    :param places: the hosts of the ``stores``, and the ``sources`` as :func:`known_sources.merge_sources` returns them
+    :param store: the store that reads the sources
+    """
+    unread = [f"the store {host}" for host in places.get("stores", ()) if host and host not in reports["backup_info"]]
+    result = reports["backup_ship"].get(store, {})
+    listed = {source["place"] for source in (result.get("details") or result).get("at_sources") or ()}
+    for source in _select_sources_of_production(places.get("sources", ())):
+        address = read_source_location(source)[0]
+        if source.get("bucket"):
+            place, words = address, f"the bucket {address}"
+        else:
+            place = format_known_hosts_name(address, int(source.get("port") or 22))
+            words = f"the delivery host {source.get('name') or address}"
+        # A source without an address is a directory of the store.
+        if address and place not in listed:
+            unread.append(words)
+    return list(dict.fromkeys(unread))
+
+
+def _select_sources_of_production(sources: t.Sequence[Result]) -> t.Sequence[Result]:
+    """Return where production delivers. In an outdated inventory, that may be any source."""
+    return [source for source in sources if PRODUCTION in source["named_for"]] or sources
