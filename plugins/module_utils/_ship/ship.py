@@ -682,9 +682,10 @@ class Shipment(IntakeRun):
 
     def _may_have_another_release(self, cluster: arguments.Options, written: float) -> bool:
         """Return whether the cluster had another DSM release at its last record before a time, or at a later one."""
-        records = [event for event in self.observed if event.data.get("fingerprint") == cluster["fingerprint"]]
+        of_cluster = [event for event in self.observed if event.data.get("fingerprint") == cluster["fingerprint"]]
+        records = [event for event in of_cluster if event.data.get("version")]
         earlier = sum(parse_utc_time(event.time) <= written for event in records)
-        releases = [str(event.data.get("version") or "") for event in records[max(0, earlier - 1) :]]
+        releases = [str(event.data["version"]) for event in records[max(0, earlier - 1) :]]
         return any(versions.releases_differ(release, cluster["version"]) for release in releases)
 
     def _origin(self, delivery: Delivery, clock_skew: int | None) -> dict[str, t.Any]:

@@ -49,7 +49,8 @@ def build_cluster_options(
     return {
         "cluster": {
             "fingerprint": seen.get("fingerprint", log.production) or "",
-            "version": seen.get("version", log.version) or "",
+            # The cluster may have been upgraded since the event log has heard of it.
+            "version": seen.get("version") or "",
             "uid": seen.get("uid") or "",
             "generation": seen.get("generation") or log.generation(log.production).get("generation") or 1,
             "members": seen.get("nodes", log.members()) or [],

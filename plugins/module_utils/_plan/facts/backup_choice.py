@@ -10,10 +10,12 @@ be. They order the attempts, and in a disaster they forbid none.
 
 from __future__ import annotations
 
+import itertools
 import math
 import typing as t
 
 from ..._base.parsers.json_documents import parse_utc_time
+from ..._cluster.parsers import versions
 from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.decryptability import (
     Certainty,
@@ -300,8 +302,11 @@ def list_backups_to_keep(site: Site) -> list[Backup]:
     return [backup for backup, _target in list_needed_backups(site)]
 
 
-def list_needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | None]]:
-    """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens."""
+def list_needed_backups(site: Site, last_seen_release: str = "") -> t.Iterator[tuple[Backup, SealTarget | None]]:
+    """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens.
+
+    :param last_seen_release: of production, "" if it is unknown
+    """
     known = [backup for backup in list_backups_newest_first(site) if not backup.suspect]
     # The newest one records who has a copy of the master key, even if it is damaged.
     for backup in known[:1] + _select_dependable(known):
@@ -317,9 +322,14 @@ def list_needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | Non
             if set(_judge_decryption(backup, node).against) <= {DecryptionObstacle.DAMAGED}
         ]
         sure = (backup for backup in known if surely_decrypts(backup, node))
-        for backup in (
-            _select_per_master_key(may_open) + _select_dependable(sure) + _select_around_upgrade(may_open, target)
-        ):
+        needed = _select_per_master_key(may_open) + _select_dependable(sure)
+        if target.release:
+            # A backup of an unknown release never takes the place of this one.
+            of_its_release = _select_dependable(backup for backup in may_open if backup.release)
+            needed += of_its_release
+            if of_its_release and not versions.is_same_release(target.release, last_seen_release):
+                needed += _select_around_upgrade(known, may_open, of_its_release[0])
+        for backup in needed:
             yield backup, target
 
 
@@ -331,18 +341,17 @@ def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
     return found
 
 
-def _select_around_upgrade(may_open: t.Sequence[Backup], target: SealTarget) -> list[Backup]:
-    """Return the last backup that is known to have the release of a target, and those of an unknown release after it.
+def _select_around_upgrade(known: t.Sequence[Backup], may_open: t.Sequence[Backup], last: Backup) -> list[Backup]:
+    """Return the backups of an unknown release between the last one of a release and the first one of another.
 
-    Backups that are shipped after an upgrade may have been made before or after it. It is unknown which ones open.
+    They may have been made before or after the upgrade. It is unknown which ones open.
 
-    :param may_open: the backups that may open there, newest first
+    :param known: all backups, newest first; ``may_open``: those that may open on the node in question
     """
-    certain = _select_dependable(backup for backup in may_open if backup.release)
-    if not target.release or not certain:
-        return []
-    unknown = may_open[: may_open.index(certain[0])]
-    return certain + [backup for backup in unknown if not backup.is_damaged][-UNKNOWN_KEPT:]
+    later = reversed(known[: known.index(last)])
+    between = itertools.takewhile(lambda backup: not versions.releases_differ(backup.release, last.release), later)
+    usable = {backup.number for backup in may_open if not backup.is_damaged}
+    return [backup for backup in between if backup.number in usable][:UNKNOWN_KEPT]
 
 
 def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:

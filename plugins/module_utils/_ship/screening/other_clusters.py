@@ -20,12 +20,15 @@ from ..sources import Source
 
 
 def read_recorded_cluster(events: t.Iterable[Event], fingerprint: str) -> dict[str, t.Any]:
-    """Return what a manifest needs of a cluster whose nodes were not asked, as it was last recorded."""
-    facts: dict[str, t.Any] = {"version": "", "members": [], "sealed_for": []}
+    """Return what a manifest needs of a cluster whose nodes were not asked, as it was last recorded.
+
+    Its release is unknown: it may have been upgraded since.
+    """
+    facts: dict[str, t.Any] = {"members": [], "sealed_for": []}
     for event in events:
         if event.kind in ("observed_members", "shipped") and event.data.get("fingerprint") == fingerprint:
             facts.update({key: event.data[key] for key in facts if event.data.get(key)})
-    return {**facts, "fingerprint": fingerprint}
+    return {**facts, "fingerprint": fingerprint, "version": ""}
 
 
 def report_other_cluster_backups(
