@@ -37,7 +37,7 @@ def list_reasons_to_keep(
     site = build_site_for_recovery(entries, state, rotated_at)
     known = {backup.name for backup in list_backups_newest_first(site)}
     found = {backup.name: [_UNKNOWN] for backup in site.backups if backup.name not in known}
-    found.update(_explain_needed_backups(site))
+    found.update(_explain_needed_backups(site, state.version))
     released = {entry.id for entry in entries if entry.notes.released}
     return {
         **{name: why for name, why in found.items() if name not in released},
@@ -84,9 +84,9 @@ def build_site_from_manifests(entries: t.Sequence[BackupEntry]) -> Site:
     return Site({}, {}, Store(tuple(backups)))
 
 
-def _explain_needed_backups(site: Site) -> dict[str, list[DocumentProblem]]:
+def _explain_needed_backups(site: Site, last_seen_release: str = "") -> dict[str, list[DocumentProblem]]:
     machines: dict[str, set[str]] = {}
-    for backup, target in list_needed_backups(site):
+    for backup, target in list_needed_backups(site, last_seen_release):
         machines.setdefault(backup.name, set()).update([target.machine] if target else [])
     return {
         name: [
