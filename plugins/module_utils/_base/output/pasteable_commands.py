@@ -179,7 +179,9 @@ def _build_rerun_variables(start: RunInvocation, added: t.Mapping[str, t.Any]) -
 
 def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables of another command: its own, then those of this run that describe the site."""
-    for_this_run = (RepeatRule.DECISION, RepeatRule.ADJUSTMENT)
+    # What a run asks people to accept follows from its adjustments, such as the age for pruning.
+    confirms_this_run = playbook == start.playbook and "dsm_accept" in named
+    for_this_run = [RepeatRule.DECISION] if confirms_this_run else [RepeatRule.DECISION, RepeatRule.ADJUSTMENT]
     carried = {
         name: value
         for name, value in _select_showable_variables(start).items()
