@@ -103,7 +103,7 @@ def test_the_site_that_still_serves_is_shipped_with_its_own_facts(replaced: Site
     assert not replaced.ship().get("failed")
     assert replaced.list_owners() == [OLD, OLD]
     backup = replaced.list_stored()["2"]
-    assert (backup["version"], backup["members"][0]["name"]) == (RELEASES[OLD], "node-a")
+    assert (backup["version"], backup["members"][0]["name"]) == ("", "node-a")
 
 
 def test_old_deliveries_do_not_hide_that_production_makes_none(replaced: Sites) -> None:

@@ -75,12 +75,12 @@ CLUSTERS = {
     "no member responds": (
         FOLDED,
         {},
-        {"fingerprint": "old", "version": "5.3", "uid": "", "generation": 1, "members": FOLDED["members"]},
+        {"fingerprint": "old", "version": "", "uid": "", "generation": 1, "members": FOLDED["members"]},
     ),
     "no member responds, and a recovery is not accepted yet": (
         {**FOLDED, "production_fingerprint": "new", "accepted_fingerprint": "old", "accepted_members": [{"name": "c"}]},
         {},
-        {"fingerprint": "old", "version": "5.3", "uid": "", "generation": 1, "members": [{"name": "c"}]},
+        {"fingerprint": "old", "version": "", "uid": "", "generation": 1, "members": [{"name": "c"}]},
     ),
     "neither knows": (
         {"production_fingerprint": None},

@@ -10,12 +10,10 @@ be. They order the attempts, and in a disaster they forbid none.
 
 from __future__ import annotations
 
-import itertools
 import math
 import typing as t
 
 from ..._base.parsers.json_documents import parse_utc_time
-from ..._cluster.parsers import versions
 from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.decryptability import (
     Certainty,
@@ -26,9 +24,7 @@ from ..._store.backups.decryptability import (
 )
 from ..plan_types import NEWEST, BackupChoice
 from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
-
-#: Most backups of an unknown release that are kept for one node. The oldest are the most likely to open.
-UNKNOWN_KEPT = 48
+from .unknown_releases import select_backups_around_upgrade
 
 #: What only records say. They can be wrong, so that a person may try such a backup.
 _BY_RECORDS_ONLY = frozenset({DecryptionObstacle.NO_COPY, DecryptionObstacle.SEALED_FOR_OTHER_RELEASE})
@@ -327,8 +323,8 @@ def list_needed_backups(site: Site, last_seen_release: str = "") -> t.Iterator[t
             # A backup of an unknown release never takes the place of this one.
             of_its_release = _select_dependable(backup for backup in may_open if backup.release)
             needed += of_its_release
-            if of_its_release and not versions.is_same_release(target.release, last_seen_release):
-                needed += _select_around_upgrade(known, may_open, of_its_release[0])
+            if of_its_release:
+                needed += select_backups_around_upgrade(known, may_open, of_its_release[0], last_seen_release)
         for backup in needed:
             yield backup, target
 
@@ -339,19 +335,6 @@ def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
     for rotations in dict.fromkeys(backup.key_rotations for backup in newest):
         found += _select_dependable(backup for backup in newest if backup.key_rotations == rotations)
     return found
-
-
-def _select_around_upgrade(known: t.Sequence[Backup], may_open: t.Sequence[Backup], last: Backup) -> list[Backup]:
-    """Return the backups of an unknown release between the last one of a release and the first one of another.
-
-    They may have been made before or after the upgrade. It is unknown which ones open.
-
-    :param known: all backups, newest first; ``may_open``: those that may open on the node in question
-    """
-    later = reversed(known[: known.index(last)])
-    between = itertools.takewhile(lambda backup: not versions.releases_differ(backup.release, last.release), later)
-    usable = {backup.number for backup in may_open if not backup.is_damaged}
-    return [backup for backup in between if backup.number in usable][:UNKNOWN_KEPT]
 
 
 def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
