@@ -59,6 +59,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import 
     awx,
     config_selection,
     host_key_files,
+    pruning_timer,
     setup_report,
     store_setup,
     watcher_config,
@@ -181,11 +182,11 @@ def plan_store_and_timers(seen: dict[str, t.Any], wish: dict[str, t.Any]) -> dic
 
 
 def check_timer_settings(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
-    """Return the durations and counts at which the timers of a store would fail, when nobody is watching."""
+    """Return the durations at which timers would fail, when nobody is watching. Pruning has a check of its own."""
     if not wish.get("timers"):
         return []
     given = wish.get("timer_variables") or {}
-    checked = {name: given.get(name) for name in (*variables.DURATIONS, "dsm_keep_history")}
+    checked = {name: given.get(name) for name in variables.DURATIONS if name not in pruning_timer.VARIABLES}
     return check_variable_values(checked) + duration_settings.check_durations(
         {"backup_store_timer_spread": wish.get("timer_spread")}
     )
@@ -256,6 +257,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_command_seconds": stopwatch.sum_command_seconds,
     "_dns_records": dns_records.build_dns_records,
     "_duration": duration_settings.format_duration_setting,
+    "_check_pruning_timer": pruning_timer.check_pruning_timer,
     "_retention_slips": check_retention_variables,
     "_duration_problems": duration_settings.check_durations,
     "_failed_commands": failed_commands.describe_failed_commands,

@@ -95,8 +95,9 @@ def plan_store_setup(wish: Result, seen: Result) -> dict[str, t.Any]:
         "no_drop_box": bool(wish["drop_user"])
         and not _wants_drop_box(wish)
         and (_read_drop_box_home(seen) != "" or any(_read_texts(seen["drop_files"])[:2])),
+        # In this order, a timer that has to stop never runs with the new settings.
+        "no_timers": bool(leftovers),
         "timers": bool(wish["timers"]) and not _has_timers(seen),
-        "no_timers": bool(leftovers) and not wish["leave_timers"],
         "confine": bool(unconfined_keys),
     }
     reasons = (
@@ -326,6 +327,8 @@ def _check_drop_box(wish: Result, seen: Result) -> list[Reason]:
 def _list_unwanted_units(wish: Result, seen: Result) -> list[str]:
     wanted = set(map(_build_unit_name, wish["timers"]))
     paths = [file["path"] for file in seen["units"]]
+    if wish["leave_timers"]:
+        paths = [path for path in paths if wish.get("stop_pruning") and "kmsops-store-prune." in path]
     return sorted(path for path in paths if posixpath.splitext(posixpath.basename(path))[0] not in wanted)
 
 
@@ -372,7 +375,7 @@ def _check_jobs(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
     jobs = [timer["job"] for timer in wish["timers"]]
     is_second_store = bool(wish["second"])
     has_job_twice = len(jobs) != len(set(jobs))
-    would_lose_ship_timer = not wish["leave_timers"] and f"{UNITS}/kmsops-store-ship.timer" in leftovers
+    would_lose_ship_timer = f"{UNITS}/kmsops-store-ship.timer" in leftovers
     pulls_backups = not set(jobs).isdisjoint(_PULLING)
     if has_job_twice:
         found.add(

@@ -1,11 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check the settings of the pruning timer
+  ansible.builtin.set_fact:
+    __backup_store_pruning: >-
+      {{ backup_store_timers | kmsops.fortanix_dsm._check_pruning_timer(
+           __backup_store_timer_given | combine(backup_store_timer_variables), query('ansible.builtin.varnames', '^(?!__)')) }}
+
 - name: Check the timer schedules with systemd
   ansible.builtin.command:
     argv: [systemd-analyze, calendar, "{{ __backup_store_timer.calendar }} UTC"]
     stdin: ''
-  loop: "{{ backup_store_timers }}"
+  loop: "{{ __backup_store_timers }}"
   loop_control:
     loop_var: __backup_store_timer
     label: "{{ __backup_store_timer.job }}"
@@ -17,7 +23,7 @@
 - name: Check which timers are active
   ansible.builtin.command:
     argv: [systemctl, show, --property=ActiveState, --property=UnitFileState, "kmsops-store-{{ __backup_store_timer.job }}.timer"]
-  loop: "{{ backup_store_timers }}"
+  loop: "{{ __backup_store_timers }}"
   loop_control:
     loop_var: __backup_store_timer
     label: "{{ __backup_store_timer.job }}"

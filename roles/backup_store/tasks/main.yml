@@ -23,6 +23,11 @@
     loop_var: __backup_store_step
   when: not ansible_check_mode
 
+- name: Warn of the settings of the pruning timer
+  kmsops.fortanix_dsm.show:
+    warning: "{{ __backup_store_checked.warnings }}"
+  when: __backup_store_checked.warnings | default([]) | length > 0
+
 # The timers need them, too. A second store pulls from no bucket.
 - name: Give the store the credentials of the buckets
   ansible.builtin.copy:

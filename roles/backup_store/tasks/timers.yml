@@ -75,7 +75,7 @@
     daemon_reload: true
     enabled: true
     state: restarted
-  loop: "{{ backup_store_timers }}"
+  loop: "{{ __backup_store_timers }}"
   loop_control:
     loop_var: __backup_store_timer
     label: "kmsops-store-{{ __backup_store_timer.job }}"

@@ -66,7 +66,8 @@ __backup_store_wish:
   drop_path: "{{ backup_store_drop_path }}"
   drop_keys: "{{ __backup_store_drop_keys }}"
   drop_texts: ["{{ __backup_store_drop_conf }}", "{{ __backup_store_drop_keys_text }}"]
-  timers: "{{ backup_store_timers }}"
+  timers: "{{ __backup_store_timers }}"
+  stop_pruning: "{{ __backup_store_checked.is_stopped | default(false) }}"
   leave_timers: "{{ backup_store_leave_timers | bool }}"
   timer_spread: "{{ backup_store_timer_spread }}"
   timer_variables: "{{ __backup_store_timer_given | combine(backup_store_timer_variables) }}"
@@ -88,8 +89,8 @@ __backup_store_looked:
   drop_files: "{{ __backup_store_drop_told.results if backup_store_drop_user else [] }}"
   drop_directories: "{{ __backup_store_drop_seen.results if backup_store_drop_user else [] }}"
   sshd: "{{ __backup_store_sshd if backup_store_drop_user else {} }}"
-  calendars: "{{ __backup_store_calendars.results if backup_store_timers else [] }}"
-  running: "{{ __backup_store_running.results if backup_store_timers else [] }}"
+  calendars: "{{ __backup_store_calendars.results if __backup_store_timers else [] }}"
+  running: "{{ __backup_store_running.results if __backup_store_timers else [] }}"
   collection: "{{ __backup_store_collection if backup_store_timers else {} }}"
   units: "{{ __backup_store_here.units | default([]) }}"
   timer_files: "{{ __backup_store_timer_told.results if backup_store_timers else [] }}"
@@ -105,6 +106,9 @@ __backup_store_drop_keys: "{{ [backup_store_drop_keys] | select | flatten(levels
 __backup_store_drop_keys_text: "{{ __backup_store_drop_keys | join('\n') }}\n"
 
 # -- timers -----------------------------------------------------------------------------------------------------------
+# Those that may run: look_at_timers.yml takes out a pruning timer with unsafe settings.
+__backup_store_checked: "{{ __backup_store_pruning | default({}) if backup_store_timers else {} }}"
+__backup_store_timers: "{{ __backup_store_checked.timers | default(backup_store_timers) }}"
 __backup_store_timer_inventory: "{{ backup_store_etc }}/timers.yml"
 __backup_store_timer_config: "{{ backup_store_etc }}/timers.cfg"
 __backup_store_collections: "{{ backup_store_venv | dirname }}/collections-{{ (__backup_store_packed.stdout | default(''))[:16] }}"
@@ -153,6 +157,6 @@ __backup_store_timer_paths:
 __backup_store_timer_files: >-
   {{ [{'path': __backup_store_timer_inventory, 'template': 'timer_inventory.yml.j2'},
       {'path': __backup_store_timer_config, 'template': 'timer_ansible.cfg.j2'}]
-     + backup_store_timers | kmsops.fortanix_dsm.dsm_store_units }}
+     + __backup_store_timers | kmsops.fortanix_dsm.dsm_store_units }}
 __backup_store_timer_texts: >-
   {{ __backup_store_rendered.results | map(attribute='ansible_facts.__backup_store_timer_text') | list }}

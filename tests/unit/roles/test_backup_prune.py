@@ -50,8 +50,8 @@ def test_timers_get_every_variable_of_retention_and_none_that_they_would_refuse(
     passed = yaml.safe_load(path.read_text("utf-8"))["__backup_store_timer_names"]
     retention = {one.name for one in variables.SUBJECTS["Retention"] if one.name.startswith(("dsm_keep", "dsm_max"))}
     assert retention <= set(passed)
-    given = {"dsm_max_age": "1M", "dsm_backup_grace": "2h", "dsm_keep_history": {"yearly": 1}}
+    given = {"dsm_max_age": "1M", "dsm_backup_grace": "2M", "dsm_keep_history": {"yearly": 1}}
     wish = {"timers": [{"job": "prune"}], "timer_spread": "5M", "timer_variables": given}
     named = [reason["message"].split()[0] for reason in check_timer_settings(wish)]
-    assert named == ["dsm_max_age", "dsm_keep_history", "backup_store_timer_spread"]
+    assert named == ["dsm_backup_grace", "backup_store_timer_spread"]
     assert check_timer_settings({**wish, "timers": []}) == []

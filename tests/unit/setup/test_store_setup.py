@@ -241,6 +241,11 @@ CASES = {
         [],
         [],
     ),
+    "a pruning timer with a slip is never left": (
+        {**units("kmsops-store-prune.timer"), "stop_pruning": True, "leave_timers": True},
+        ["no_timers"],
+        [],
+    ),
     "no wheel is there": ({"python": {"rc": 1}, "wheelhouse": "/wheels"}, ["python"], ["WHEELHOUSE_EMPTY"]),
     "no wheels for buckets are there": (
         {"buckets": True, "python": {"rc": 1}, "wheelhouse": "/wheels", "wheels": WHEELS},

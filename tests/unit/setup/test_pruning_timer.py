@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A timer prunes only with settings that the playbook would take."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.pruning_timer import check_pruning_timer
+
+SHIP, PRUNE = {"job": "ship"}, {"job": "prune"}
+
+
+@pytest.mark.parametrize(
+    ("given", "names"),
+    [
+        ({}, ["dsm_keep_histroy"]),
+        ({"dsm_keep_histroy": {}}, []),
+        ({"dsm_max_age": "6m"}, []),
+        ({"dsm_max_age": "1M"}, []),
+        ({"dsm_keep_history": {"yearly": 1}}, []),
+    ],
+)
+def test_a_slip_stops_only_the_pruning_timer(given: dict[str, Any], names: list[str]) -> None:
+    checked = check_pruning_timer([SHIP, PRUNE], given, names)
+    assert checked["timers"] == [SHIP] and checked["is_stopped"]
+    assert "stopped" in checked["warnings"][0] and [*given, *names][0] in checked["warnings"][1]
+    assert check_pruning_timer([SHIP], given, names) == {"timers": [SHIP], "is_stopped": False, "warnings": []}
+
+
+def test_a_warning_stops_nothing() -> None:
+    checked = check_pruning_timer([PRUNE], {"dsm_max_age": 30, "dsm_keep": "3"}, [])
+    assert checked["timers"] == [PRUNE] and "write 30d or 30s" in checked["warnings"][0]
