@@ -381,6 +381,7 @@ Why a backup is kept or deleted:
   FROZEN: It is kept, because deletion by age is suspended.
   GOLDEN: It is kept, because it is known to decrypt on a DR node.
   KEEP_NOTHING: The settings would keep no copy at all.
+  LARGE_EXPIRY: Most of the history has expired at once, so it is held for 30 days.
   LAST_PAIR: It is kept, because it is the newest that a DR node can decrypt.
   NEWEST: It is kept, because it is among the newest.
   NOT_FAILED: It is kept, because it no longer fails verification as it did when the plan was made.
@@ -455,6 +456,7 @@ The API, the canary and the probe:
 
 Readiness and evidence:
   DATA_LOSS: Reports how much data a recovery would lose, against the target.
+  HISTORY_REACH: Reports how far back the stored backups reach.
   DELIVERY_FAILED: A restored cluster could not deliver its backups to `dsm_recovery_backup`.
   DRILL_FAILED: The last rehearsal or recovery did not pass.
   EVIDENCE_DAMAGED: A signature was altered.

@@ -42,6 +42,7 @@ Reasons that you can accept:
   JOIN_UNKNOWN: Give module `restore` the `sealed_for` of the backup, or accept this to try it.
   KEY_DID_NOT_OPEN: >-
     Repeat the run, which tries an older backup next. Or use another DR node, or [record a rotation](upgrades.md#after-a-rotation-of-the-master-key).
+  LARGE_EXPIRY: Check the [retention settings](backups.md#a-large-expiry-waits). If you accept this, `prune_backups` deletes the held backups at once.
   LATE: Check that DSM delivers, and run `ship_backups`. In a disaster, carry on with `fail_over`.
   LEDGER_BROKEN: Repair [the event log](troubleshooting.md#the-event-log-is-damaged).
   LEDGER_MISSING: Run module `ledger` on the store in the same play. Accept this if you have no store.

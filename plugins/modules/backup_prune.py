@@ -96,6 +96,10 @@ options:
     type: str
     default: ''
     version_added: 0.2.0
+  hold_large_expiry:
+    description: Private. Role C(backup_prune) sets it, so that a large expiry waits for 30 days.
+    type: bool
+    default: false
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -212,6 +216,11 @@ accepted:
   returned: success
   type: list
   elements: dict
+cautions:
+  description: Private. The warnings that role C(backup_prune) shows.
+  returned: success
+  type: list
+  elements: str
 summary:
   description: The result in one sentence.
   returned: success
@@ -238,6 +247,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.ba
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
     list_reasons_to_keep,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
@@ -266,6 +276,7 @@ def argument_spec() -> dict[str, t.Any]:
         "headroom": {"type": "float", "default": 0.1},
         "incoming_grace": {"type": "float", "default": 604800},
         "rotated_at": {"type": "str", "default": ""},
+        "hold_large_expiry": {"type": "bool", "default": False},
         **build_accept_spec(),
     }
 
@@ -281,7 +292,7 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
     metrics.require_metrics_path(params["metrics"])
     store = open_chosen_store(params)
     run = PruneRun(store, policy, list_reasons_to_keep, params["run_id"], not context.check_mode)
-    results = run.run(params["accept"])
+    results = run.run(params["accept"], hold_large_expiry=params["hold_large_expiry"])
     if not context.check_mode:
         with run.guarded("the metrics"):
             metrics.record_retention_policy(store, run.policy)
@@ -300,7 +311,12 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
     summary = f"{'Would delete' if context.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
     if lost_history:
         summary += f" The store is too small for the history, which loses {len(lost_history)} of them."
-    results.update(summary=summary, cluster_id=store.identity.cluster_id)
+    if run.unheld_for_room:
+        summary += f" Of a large expiry, {run.unheld_for_room} cannot wait, because the store needs the room."
+    doubts = retention_notes.check_age_against_interval(run.plan, policy) + retention_notes.explain_hold(run.expiry)
+    results.update(
+        summary=summary, cautions=retention_notes.format_warnings(doubts), cluster_id=store.identity.cluster_id
+    )
     return ModuleOutcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)
 
 

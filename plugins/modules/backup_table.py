@@ -85,6 +85,10 @@ table:
   returned: success
   type: list
   elements: str
+holds:
+  description: For each cluster, the backups that the last pruning has held, and until when.
+  returned: success
+  type: dict
 summary:
   description: The same, with runs of older backups that are alike folded into two rows.
   returned: success
@@ -92,6 +96,7 @@ summary:
   elements: str
 """
 
+import time
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
@@ -104,6 +109,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.ba
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
     list_reasons_to_keep,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
     ClusterBackups,
     build_backup_listing,
@@ -115,6 +121,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
     build_store_spec,
     read_cluster_options,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import expiry_hold
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
@@ -153,14 +160,24 @@ def select_cluster_stores(root: str, cluster: t.Mapping[str, str]) -> list[Clust
 def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) -> ClusterBackups:
     """Return the backups of a cluster with the plan of retention, which makes no room for a next backup here."""
     entries = store.entries()
+    now = time.time()
+    plan = plan_pruning(store, entries, policy or RetentionPolicy(keep=1), list_reasons_to_keep, DiskSpace())
+    record = expiry_hold.read_expiry_record(store)
+    doubts = []
+    if policy:
+        record = expiry_hold.judge_expiry(plan, policy, record, now)
+        plan, record = expiry_hold.apply_hold(plan, policy, record, DiskSpace(*store.free()))
+        doubts = retention_notes.check_age_against_interval(plan, policy)
     return ClusterBackups(
         cluster_id=store.identity.cluster_id,
         entries=entries,
         state=store.ledger.state(),
         log_remedy=store.ledger.remedy if store.ledger.chain().problems else "",
-        plan=plan_pruning(store, entries, policy or RetentionPolicy(keep=1), list_reasons_to_keep, DiskSpace()),
+        plan=plan,
         truncated={entry.id for entry in entries if entry.usable and store.check_file_sizes(entry)},
         has_policy=policy is not None,
+        history=retention_notes.describe_history(plan, now),
+        warnings=retention_notes.format_warnings(doubts + retention_notes.explain_hold(record)),
     )
 
 
@@ -178,14 +195,16 @@ def build_backup_table(context: ModuleContext) -> ModuleOutcome:
     if not params["dr_nodes"]:
         remarks.append("The inventory has no DR node, so there is none that could decrypt a backup.")
     rotated_at = "" if wrong_time else policy.rotated_at
+    stores = select_cluster_stores(params["store"], read_cluster_options(params))
     listings = [
         build_backup_listing(read_cluster_backups(store, None if wrong else policy), params["dr_nodes"], rotated_at)
-        for store in select_cluster_stores(params["store"], read_cluster_options(params))
+        for store in stores
     ]
     return ModuleOutcome(
         False,
         table=remarks + format_backup_table(listings, fold=False),
         summary=remarks + format_backup_table(listings, fold=True),
+        holds={store.identity.cluster_id: expiry_hold.read_expiry_record(store)._asdict() for store in stores},
     )
 
 

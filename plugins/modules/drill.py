@@ -158,6 +158,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+cautions:
+  description: Private. Warnings about the store for the summary of a rehearsal.
+  returned: success
+  type: list
+  elements: str
 drill:
   description: The record as it is now.
   returned: success
@@ -199,11 +204,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
     redirection,
     time_to_serve,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
     open_chosen_store,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.expiry_hold import read_expiry_record
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 
@@ -296,7 +303,8 @@ def update_drill_record(context: ModuleContext) -> ModuleOutcome:
         found = drill_record.add_approval(found, store.ledger.chain().events)
     if not context.check_mode:
         drill_files.write_drill(store, found)
-    return ModuleOutcome(False, drill=found)
+    hold = retention_notes.explain_hold(read_expiry_record(store))
+    return ModuleOutcome(False, drill=found, cautions=retention_notes.format_warnings(hold))
 
 
 def _begin_step(

@@ -141,8 +141,13 @@ def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -
 
 
 def test_an_age_that_looks_like_days_keeps_its_meaning_with_a_warning(prepared: Site) -> None:
-    prepared.variables.update(dsm_max_age=30)
+    for day in range(12):
+        prepared.wait(86400)
+        prepared.deliver_scheduled(f"key of day {day}")
+    assert prepared.play("ship_backups").code == 0
     for playbook in ("check_setup", "prune_backups"):
-        played = prepared.play(playbook)
+        played = prepared.play(playbook, dsm_max_age=30)
         assert played.code == 0 and "write 30d or 30s" in played.summary, played.output
-    assert "backup_prune" in [call.module for call in played.calls]
+    assert "Deleted 0 of 13" in played.summary, played.summary
+    (command,) = [line.strip() for line in played.summary_lines if "dsm_accept=LARGE_EXPIRY" in line]
+    assert "Deleted 9 of 13" in prepared.paste(command).summary

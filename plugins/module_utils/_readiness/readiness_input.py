@@ -17,9 +17,17 @@ from .._base.filesystem import disk
 from .._base.output.playbook_commands import format_prepare_command
 from .._base.parsers import cron
 from .._base.parsers.json_documents import parse_utc_time
+from .._base.reasons import Reason
 from .._cluster.event_log import EventLog
+from .._plan.observe.observed_store import list_reasons_to_keep
+from .._report.retention_notes import describe_history, explain_hold
 from .._store.backups import freshness
 from .._store.ledger import ledger_state
+from .._store.retention.expiry_hold import read_expiry_record
+from .._store.retention.free_space import DiskSpace
+from .._store.retention.large_expiry import ExpiryRecord
+from .._store.retention.prune import plan_pruning
+from .._store.retention.retention_policy import RetentionPolicy
 from .._store.store import ClusterStore, read_store_identities
 from .._store.store_info import read_store_info
 from . import drill_files
@@ -56,6 +64,9 @@ def build_readiness_reports(
         log = EventLog(folded)
         looked = bool(seen.production or seen.standby)
         own = looked and (len(stores) == 1 or _is_queried_cluster(store, log, seen))
+        entries = store.entries()
+        keep_all = RetentionPolicy(keep=1, rotated_at=seen.rotated_at)
+        retention = plan_pruning(store, entries, keep_all, list_reasons_to_keep, DiskSpace())
         known = replace(
             seen if own else _build_unqueried_input(log, seen),
             now=now + behind,
@@ -73,8 +84,10 @@ def build_readiness_reports(
             missing_directories=[path for path in recovery_directories if not os.path.isdir(path)],
             store_path=root,
             unwritable=disk.check_directory_writable(store.root),
+            history=describe_history(retention, now + behind),
+            holds=_list_holds(store, seen),
         )
-        if known.schedule and (published := freshness.list_newest_manifests(store.entries())):
+        if known.schedule and (published := freshness.list_newest_manifests(entries)):
             late = freshness.check_freshness(
                 published, now=known.now, schedule=cron.parse_cron_schedule(known.schedule), grace=known.grace
             )
@@ -84,6 +97,19 @@ def build_readiness_reports(
     return sorted(
         found, key=lambda report: (-list(VERDICTS.values()).index(report["verdict"]), report["cluster"]["id"])
     )
+
+
+def _list_holds(store: ClusterStore, seen: ReadinessInput) -> list[Reason]:
+    """Return the large expiries of a cluster that wait in this store, and in the second one."""
+    own = read_expiry_record(store)
+    second = seen.surroundings.get("second_store") or {}
+    reported = second.get("holds", {}).get(store.identity.cluster_id)
+    if not reported:
+        return explain_hold(own)
+    other = ExpiryRecord(reported["settings"], tuple(reported["held"]), reported["until"])
+    # The second store makes the report itself while the first one is silent.
+    here = [] if own == other else explain_hold(own)
+    return here + explain_hold(other, second["group"])
 
 
 def _is_queried_cluster(store: ClusterStore, log: EventLog, seen: ReadinessInput) -> bool:

@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.parsers.json_documents import DocumentProblem
+from .._base.reasons import Reason
 from .._cluster.event_log import EventLog
 from .._cluster.log_records import (
     FoldedLog,
@@ -56,6 +57,7 @@ class ReadinessInput:
     :param surroundings: what is set up around production, as :mod:`readiness_facts` describes it
     :param missing_directories: those on the store to which a restored cluster would deliver, if they do not exist
     :param store_path: the directory of the store; ``unwritable`` says why nothing can be written there, or is empty
+    :param history: how far back the backups reach, in words; ``holds``: large expiries that wait in either store
     """
 
     now: float = 0.0
@@ -84,6 +86,8 @@ class ReadinessInput:
     missing_directories: t.Sequence[str] = ()
     store_path: str = ""
     unwritable: str = ""
+    history: str = ""
+    holds: t.Sequence[Reason] = ()
 
     @property
     def event_log(self) -> EventLog:

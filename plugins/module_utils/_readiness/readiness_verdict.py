@@ -151,6 +151,7 @@ def _collect_facts(
         *no_recovery,
         *_build_suspect_facts(opening),
         *_build_backup_facts(known, best, lost),
+        *_build_history_facts(known),
     ]
     for dr_node in candidates:
         facts += dr_nodes.build_dr_node_facts(known, dr_node, worst)
@@ -256,6 +257,15 @@ def _build_backup_facts(
         remedy = best.how_to_prepare if best.unfit else ship
         loss = ReadinessFact("DATA_LOSS", name, state, OBSERVED, message, remedy, taken.text, None, then)
     return [loss, *found]
+
+
+def _build_history_facts(known: ReadinessInput) -> list[ReadinessFact]:
+    """Return how far back the history reaches, and a risk for each store that is about to delete most of it."""
+    cluster = known.cluster_id
+    found = [ReadinessFact(hold.code, cluster, AT_RISK, OBSERVED, hold.message, hold.remedy) for hold in known.holds]
+    if known.history:
+        found.append(ReadinessFact("HISTORY_REACH", cluster, GOOD, OBSERVED, known.history))
+    return found
 
 
 def _build_suspect_facts(dr_node: dr_nodes.DrNodeCandidate | None) -> list[ReadinessFact]:

@@ -39,6 +39,7 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
         printed.append(f"Data loss: {format_seconds(loss['seconds'])}{target}")
     if found["node"] and time["low"] is not None:
         printed.append(f"Recovery time: {format_duration_range(time['low'], time['high'])}{_format_target(time)}")
+    printed += [fact["message"] for fact in first["facts"] if fact["code"] == "HISTORY_REACH"]
     wrong = [fact for fact in first["facts"] if fact["state"] != "good"]
     for remedy in dict.fromkeys(fact["remedy"] for fact in wrong):
         printed += dict.fromkeys(f"- {fact['message']}" for fact in wrong if fact["remedy"] == remedy)

@@ -12,6 +12,7 @@ import typing as t
 from .._base.output import tables
 from .._base.output.playbook_commands import format_command
 from .._cluster.event_log import EventLog
+from .._cluster.parsers import versions
 from .._plan.facts.backup_choice import rate_decryption_certainty
 from .._plan.observe.node_identities import NodeIdentities
 from .._plan.observe.observed_store import build_site_for_recovery
@@ -78,6 +79,8 @@ class ClusterBackups(t.NamedTuple):
     truncated: t.Collection[str]
     #: whether the plan follows from the variables of retention, which it does not if they are wrong
     has_policy: bool
+    history: str  # how far back it reaches
+    warnings: t.Sequence[str]
 
 
 def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str], rotated_at: str) -> BackupListing:
@@ -105,7 +108,7 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
             size=format_size(item.size.bytes),
             cluster=_describe_source_cluster(entry, backup, contents.state),
             verified=_describe_verification(item, entry) if is_whole else "DATA MISSING",
-            opens_on=_describe_decrypting_nodes(backup, nodes),
+            opens_on=_describe_decrypting_nodes(backup, nodes, contents.state.version),
             kept_because=_describe_retention(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
         rows.append(row)
@@ -169,7 +172,9 @@ def _format_headlines(contents: ClusterBackups) -> list[str]:
             f"Data has gone missing from {format_count(len(contents.truncated), 'backup')} since the last "
             f"verification. What to do: {format_command('verify_backups')}"
         )
-    return found
+    if contents.history:
+        found.append(contents.history)
+    return [*found, *contents.warnings]
 
 
 def _describe_source_cluster(entry: BackupEntry, backup: Backup | None, state: EventLogState) -> str:
@@ -193,11 +198,15 @@ def _describe_verification(item: RetentionItem, entry: BackupEntry) -> str:
     return ", ".join(words)
 
 
-def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node]) -> str:
+def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node], last_seen_release: str) -> str:
     """Return the DR nodes that should open a backup, each with how sure that is."""
     if backup is None:
         return "none"
-    answers = {node.name: rate_decryption_certainty(backup, node) for node in nodes}
+    answers = {}
+    for node in nodes:
+        certainty = rate_decryption_certainty(backup, node)
+        may_be_upgraded = not backup.release and versions.releases_differ(node.release, last_seen_release)
+        answers[node.name] = "release unknown" if certainty == "presumed" and may_be_upgraded else certainty
     return ", ".join(f"{name} ({answer})" for name, answer in answers.items() if answer != "impossible") or "none"
 
 

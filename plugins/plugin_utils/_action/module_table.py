@@ -60,7 +60,7 @@ MODULES = {
     "backup_replicate": ModuleHandling(ModuleKind.CHANGES_STORE),
     "backup_run": ModuleHandling(ModuleKind.UNRELATED),
     "backup_ship": ModuleHandling(ModuleKind.SHIPS),
-    "backup_table": ModuleHandling(ModuleKind.CHANGES_STORE, reports_unclear_durations=True),
+    "backup_table": ModuleHandling(ModuleKind.REPORTS, reports_unclear_durations=True),
     "backup_verify": ModuleHandling(ModuleKind.CHANGES_STORE),
     "canary": ModuleHandling(ModuleKind.USES_CANARY),
     "cluster_copies": ModuleHandling(ModuleKind.COUNTS_COPIES),

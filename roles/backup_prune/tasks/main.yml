@@ -18,6 +18,7 @@
     require: "{{ backup_prune_require }}"
     metrics: "{{ backup_prune_metrics | default(omit, true) }}"
     rotated_at: "{{ backup_prune_rotated_at }}"
+    hold_large_expiry: true
     accept: "{{ backup_prune_accept }}"
     run_id: "{{ backup_prune_run_id }}"
   delegate_to: "{{ backup_prune_store }}"
@@ -26,6 +27,11 @@
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
     details: "{{ __backup_prune_result.table }}"
+
+- name: Warn of settings that delete much
+  kmsops.fortanix_dsm.show:
+    warning: "{{ __backup_prune_result.cautions }}"
+  when: __backup_prune_result.cautions | length > 0
 
 - name: Show the result
   kmsops.fortanix_dsm.show:

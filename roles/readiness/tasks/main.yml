@@ -73,6 +73,20 @@
 - name: Read the quorum watchers
   ansible.builtin.import_tasks: watchers.yml
 
+# Its timers prune while nobody is watching.
+- name: Ask the second store whether a large expiry waits there
+  kmsops.fortanix_dsm.backup_table:
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(readiness_second_store) }}"
+    keep: 1
+  delegate_to: "{{ readiness_second_store | default(readiness_store, true) }}"
+  failed_when: false
+  ignore_unreachable: true
+  any_errors_fatal: false
+  vars:
+    __dsm_skip_if_silent: true
+  when: readiness_second_store | length > 0
+  register: __readiness_second_table
+
 - name: Compare backups, event log and drills with the state of the nodes
   kmsops.fortanix_dsm.report_readiness: &report
     store: "{{ readiness_store_path }}"

@@ -18,7 +18,11 @@ __readiness_takeovers: >-
 __readiness_around: "{{ __readiness_planned.around | default({}) }}"
 __readiness_surroundings: >-
   {{ __readiness_around.facts | default({})
-     | combine({'watchers': __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._watched}) }}
+     | combine({'watchers': __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._watched,
+                'second_store': __readiness_second_holds}) }}
+__readiness_second_holds:
+  group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
+  holds: "{{ __readiness_second_table.holds | default({}) }}"
 __readiness_answer: "{{ __readiness_second if __readiness_second.report is defined else __readiness_first }}"
 # The result if no store returns a report.
 __readiness_unknown:

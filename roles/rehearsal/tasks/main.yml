@@ -85,6 +85,11 @@
     outcome: "{{ carry_out_blocked }}"
   when: carry_out_blocked is defined
 
+- name: Warn of a large expiry that waits
+  kmsops.fortanix_dsm.show:
+    warning: "{{ carry_out_reported.cautions }}"
+  when: carry_out_reported.cautions | default([]) | length > 0
+
 - name: Fail if the rehearsal failed
   ansible.builtin.fail:
     msg: "{{ [__rehearsal_problem, carry_out_unrecorded.msg | default('')] | select | join('\n') }}"

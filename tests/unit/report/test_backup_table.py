@@ -93,7 +93,7 @@ def test_the_summary_of_a_run_keeps_the_columns(tmp_path: Path) -> None:
     filler = Filler(tmp_path, 20)
     fill(filler, *["ok"] * 20, sealed=(golden(),))
     table = listed(filler, dr_nodes={"a-long-host-name": "dr1"}).summary
-    assert min(map(len, table[1:])) > line_wrapping.COLUMNS and any("more)" in line for line in table)
+    assert min(map(len, table[2:])) > line_wrapping.COLUMNS and any("more)" in line for line in table)
     shown = {MessageKey(MessagePart.ANSWER, "list.yml"): {"store": table}}
     assert summary.format_run_summary(RunNotes("list_backups", shown=shown), []) == table
 
@@ -104,7 +104,7 @@ def test_each_cluster_of_a_store_has_its_headline_and_its_rows(tmp_path: Path) -
     fill(ours, "ok", "ok")
     fill(other, "")
     table = listed(ours).table
-    assert table[1] == f"Cluster {other.cluster_id}: 1 backup (10 B), 0 verified."
+    assert table[2] == f"Cluster {other.cluster_id}: 1 backup (10 B), 0 verified."
     assert [row.cluster for row in rows(table)] == [CLUSTER, CLUSTER, other.cluster_id]
     assert [row.cluster for row in rows(listed(ours, cluster_id=other.cluster_id).table)] == [other.cluster_id]
 

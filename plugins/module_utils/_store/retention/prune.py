@@ -22,7 +22,7 @@ from ..._base.filesystem.disk import UNSUPPORTED, build_file_system_error, remov
 from ..._base.output import tables
 from ..._base.output.playbook_commands import format_command
 from ..._base.parsers.json_documents import DocumentProblem, format_utc_time
-from ..._base.reasons import Reason, Reasons
+from ..._base.reasons import Reason, Reasons, parse_accepted_codes
 from .. import bundles
 from ..backups.backup_status import FOREIGN, BackupEntry, compute_entry_positions, group_equal_backups
 from ..backups.backup_time import BackupPosition, is_undated
@@ -30,8 +30,9 @@ from ..backups.manifest import BACKUP_ID
 from ..backups.verify import check_files_against_manifest
 from ..ledger.ledger_state import Event, EventLogState, read_needed_space
 from ..store import BAD, MANIFEST, REMOVED, ClusterStore
-from . import backup_fragments, leftovers, retention_policy
+from . import backup_fragments, expiry_hold, leftovers, retention_policy
 from .free_space import DiskSpace, sum_disk_space
+from .large_expiry import ExpiryRecord
 from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
 
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
@@ -305,6 +306,9 @@ class PruneRun:
         self.failures = Reasons()
         #: what this run changes
         self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
+        #: which backups wait, and how many more would if the store had the room
+        self.expiry = ExpiryRecord()
+        self.unheld_for_room = 0
         self._cleared: list[str] = []
         self._freed: list[DiskSpace] = []
         self._entries: dict[str, BackupEntry] = {}
@@ -312,7 +316,7 @@ class PruneRun:
         self._damage: dict[str, list[DocumentProblem]] = {}
         self._events = 0  # that the current plan knows
 
-    def run(self, accept: t.Sequence[str]) -> dict[str, t.Any]:
+    def run(self, accept: t.Sequence[str], *, hold_large_expiry: bool = False) -> dict[str, t.Any]:
         """Return the module's results. Raises LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK before any change."""
         with self.store.locked(self.write):
             self._read()
@@ -321,11 +325,17 @@ class PruneRun:
             self._tidy_up()
             if self.policy.need is None:
                 self._estimate_need()
-            self._current = plan = self._plan()
+            self._current = self.plan = self._plan()
+            if hold_large_expiry:
+                accepted += self._hold_large_expiry(accept)
+            plan = self.plan
             if any(plan.missing):
                 message = f"{plan.missing} are missing for the next backup, and all remaining backups must be kept."
                 self.failures.add("STORE_FULL", message, _FULL)
             removed = self._carry_out(plan)
+            if hold_large_expiry and self.write:
+                with self.guarded("the record of this run"):
+                    expiry_hold.write_expiry_record(self.store, self.expiry)
         self.before["backups"] = sorted(self.before["backups"] + removed)
         undone = self.before["unpublished"]
         notes = [f"{name} was half removed by an interrupted run: it is put back." for name in undone]
@@ -342,6 +352,25 @@ class PruneRun:
             "notes": notes,
             "accepted": [reason.as_dict() for reason in accepted],
         }
+
+    def _hold_large_expiry(self, accept: t.Sequence[str]) -> list[Reason]:
+        """Take the backups that wait out of the plan. Returns the reason for that if a person has accepted it."""
+        record = expiry_hold.judge_expiry(
+            self.plan, self.policy, expiry_hold.read_expiry_record(self.store), time.time()
+        )
+        is_confirmed = expiry_hold.LARGE_EXPIRY in parse_accepted_codes(accept)
+        if is_confirmed and record.held:
+            # While expiry by age is suspended, some are not due. They go as soon as they are.
+            not_due = tuple(name for name in record.held if name not in self.plan.going)
+            self.expiry = record._replace(held=not_due, until=int(time.time()))
+            return [Reason(expiry_hold.LARGE_EXPIRY, "most of the history has expired at once", hard=False)]
+        self.plan, self.expiry = expiry_hold.apply_hold(self.plan, self.policy, record, self._measure_free_space())
+        self.unheld_for_room = len(record.held) - len(self.expiry.held)
+        return []
+
+    def _measure_free_space(self) -> DiskSpace:
+        # In check mode, the file system does not show what this run would have freed so far.
+        return sum_disk_space([DiskSpace(*self.store.free()), *(() if self.write else self._freed)])
 
     def _carry_out(self, plan: RetentionPlan) -> list[str]:
         """Delete the backups that go, and return their ids. Stops if one that was to stay turns out to be damaged."""
@@ -447,8 +476,7 @@ class PruneRun:
         """
         entries = dict(self._entries)
         checked: set[str] = set()
-        # In check mode, the file system does not show what this run would have freed so far.
-        free = sum_disk_space([DiskSpace(*self.store.free()), *(() if self.write else self._freed)])
+        free = self._measure_free_space()
         while True:
             plan = plan_pruning(self.store, entries.values(), self.policy, self.needed, free)
             relied_on = _list_backups_relied_on(plan) if plan.going else set()

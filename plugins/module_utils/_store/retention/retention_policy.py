@@ -38,8 +38,13 @@ class RetentionItem(NamedTuple):
     cluster: str = ""  # that made it
 
     @property
+    def is_sound(self) -> bool:
+        """Whether it is a backup of its own against which nothing is known."""
+        return self.verdict != "failed" and not (self.copy_of or self.part_of or self.suspect)
+
+    @property
     def counts(self) -> bool:
-        return self.verdict == "ok" and self.complete and not (self.copy_of or self.part_of or self.suspect)
+        return self.verdict == "ok" and self.complete and self.is_sound
 
 
 class RetentionPolicy(NamedTuple):
@@ -86,6 +91,7 @@ class RetentionPlan(NamedTuple):
     next_expiry: float | None  # when the next backup expires by age if new ones keep arriving
     standing_in: Collection[str] = ()  # those that stand for a period of which another backup goes
     lost_history: Collection[str] = ()  # those that stand for a period, but go to make room
+    always_kept: Collection[str] = ()  # those that stay whatever their age
 
 
 def plan_retention(
@@ -120,10 +126,10 @@ def plan_retention(
             newer_verified += 1
 
     lacking_now = DiskSpace((policy.need or 0) - free.bytes, policy.need_files - free.files)
-    lacking_after_expiry = _compute_missing_space(lacking_now, going.values())
+    lacking_after_expiry = compute_missing_space(lacking_now, going.values())
     suspects_arrive = bool(items) and max(items, key=lambda item: item.id).suspect
     expendable = _select_expendable(spare, suspects_arrive)
-    missing = _compute_missing_space(lacking_after_expiry, expendable)
+    missing = compute_missing_space(lacking_after_expiry, expendable)
     # If deleting all of them would not be enough, none is deleted in vain.
     if not any(missing):
         for item in _choose_to_free_space(expendable[::-1], lacking_after_expiry):
@@ -136,7 +142,7 @@ def plan_retention(
     rescued = [going.pop(name) for name in history if name in going]
     reasons.update({item.id: history[item.id] for item in rescued})
     # The next backup matters more than an old one. Taking the room from other backups would keep fewer of those.
-    lacking_with_history = _compute_missing_space(lacking_now, going.values())
+    lacking_with_history = compute_missing_space(lacking_now, going.values())
     if suspects_arrive and not any(missing):
         missing = lacking_with_history
     if not any(missing):
@@ -153,7 +159,16 @@ def plan_retention(
     standing_in = {first for first, *others in periods.values() if not going.keys().isdisjoint(others)} - going.keys()
     in_order = _sort_for_deletion(items, going)
     return RetentionPlan(
-        items, in_order, reasons, ages, frozen, missing, next_expiry, standing_in, going.keys() & history
+        items=items,
+        going=in_order,
+        reasons=reasons,
+        ages=ages,
+        frozen=frozen,
+        missing=missing,
+        next_expiry=next_expiry,
+        standing_in=standing_in,
+        lost_history=going.keys() & history,
+        always_kept={item.id for item in items if item.holds or item.needed or item.id in floor},
     )
 
 
@@ -162,7 +177,7 @@ def _list_history_candidates(items: Iterable[RetentionItem]) -> Iterator[retenti
 
     One that lacks a part or a verification is better than none.
     """
-    sound = [item for item in items if item.verdict != "failed" and not (item.suspect or item.copy_of or item.part_of)]
+    sound = [item for item in items if item.is_sound]
     for item in sorted(sound, key=lambda item: (not item.counts, item.verdict != "ok", item.id)):
         yield retention_history.HistoryCandidate(item.id, item.times[0], item.cluster)
 
@@ -320,7 +335,7 @@ def _choose_to_free_space(spare: Sequence[RetentionItem], wanted: DiskSpace) -> 
     return chosen
 
 
-def _compute_missing_space(wanted: DiskSpace, items: Iterable[RetentionItem]) -> DiskSpace:
+def compute_missing_space(wanted: DiskSpace, items: Iterable[RetentionItem]) -> DiskSpace:
     """Return the space that is still needed after ``items`` are deleted."""
     freed = sum_disk_space(item.size for item in items)
     return DiskSpace(max(0, wanted.bytes - freed.bytes), max(0, wanted.files - freed.files))

@@ -16,7 +16,9 @@ from many_backups import Filler
 from store_runs import module, prune
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.expiry_hold import judge_expiry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.large_expiry import ExpiryRecord
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
     RetentionItem,
     RetentionPlan,
@@ -171,6 +173,30 @@ def test_daily_runs_keep_what_one_late_run_would_and_what_check_setup_expects(sc
 def test_wrong_counts_are_refused(counts: dict[str, Any]) -> None:
     assert [problem.code for problem in RetentionPolicy(keep=1, keep_history=counts).problems()] == ["BAD_POLICY"]
     assert [reason.hard for reason in value_checks.check_variable_value("dsm_keep_history", counts)] == [True]
+
+
+@pytest.mark.parametrize("hours", [pytest.param(1, marks=pytest.mark.slow(reason="8,760 backups")), 24, 168, 720])
+@pytest.mark.parametrize(
+    "limits",
+    [
+        {"max_age": 28 * DAY},
+        {"max_copies": 4},
+        {"max_age": DAY, "keep_history": {"weekly": 2, "monthly": 1}},
+        {"max_age": 2 * DAY, "keep_history": {"daily": 14, "weekly": 8, "monthly": 6}},
+    ],
+)
+def test_a_year_of_daily_pruning_never_waits(hours: int, limits: dict[str, Any]) -> None:
+    policy, record = RetentionPolicy(keep=3, **limits), ExpiryRecord()
+    stored: list[RetentionItem] = []
+    for hour in range(366 * 24):
+        now = T0 + hour * HOUR
+        if hour % hours == 0:
+            stored.append(RetentionItem(f"{hour:08}", "ok", DiskSpace(), (now - hour**2 % 601,) * 2))
+        if hour % 24 == 5:
+            plan = plan_retention(stored, policy, now, DiskSpace())
+            record = judge_expiry(plan, policy, record, now)
+            assert not record.held, hour
+            stored = [item for item in stored if item.id not in plan.going]
 
 
 @pytest.fixture

@@ -1,0 +1,72 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Tells people how far back the history reaches, and what is about to shorten it. Pure."""
+
+from __future__ import annotations
+
+from .._base.output.playbook_commands import format_command
+from .._base.parsers.json_documents import format_utc_time
+from .._base.reasons import Reason
+from .._store.retention.expiry_hold import LARGE_EXPIRY
+from .._store.retention.large_expiry import ExpiryRecord
+from .._store.retention.retention_policy import RetentionPlan, RetentionPolicy
+from .formatting import format_count, format_seconds, format_time
+
+#: By this factor, two backups may be further apart than their schedule says.
+_DRIFT = 1.1
+
+
+def describe_history(plan: RetentionPlan, now: float) -> str:
+    """Return how far back the backups reach; "" without any. An old one that is always kept is no history."""
+    sound = sorted((item for item in plan.items if item.is_sound), key=lambda item: item.times[0])
+    if not sound:
+        return ""
+    first = next((item for item in sound if not item.holds and not item.needed), sound[-1])
+    begins = first.times[0]
+    line = f"The history reaches back {format_seconds(max(0, now - begins))}, to {_format_day(begins)}"
+    if older := sound.index(first):
+        line += f" (and {format_count(older, 'older backup')}, back to {_format_day(sound[0].times[0])})"
+    return f"{line}."
+
+
+def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Reason]:
+    """Return why expired backups wait, and the two ways to end that; nothing if none waits."""
+    if not record.held:
+        return []
+    store = "the second store" if second_store_group else "the store"
+    where = {"dsm_store_group": second_store_group} if second_store_group else {}
+    delete = format_command("prune_backups", **where, dsm_accept=LARGE_EXPIRY)
+    message = (
+        f"{store} holds {format_count(len(record.held), 'expired backup')} until {_format_day(record.until)}: "
+        "pruning would have deleted most of the history at once"
+    )
+    remedy = (
+        "Check dsm_max_age, dsm_max_copies and dsm_keep_history before that day. If one is wrong, correct it and prune "
+        "again. Timers get the change from the next ship_backups or replicate_backups. "
+        f"If they are right, this deletes those backups now: {delete}"
+    )
+    return [Reason(LARGE_EXPIRY, message, remedy, hard=False)]
+
+
+def check_age_against_interval(plan: RetentionPlan, policy: RetentionPolicy) -> list[Reason]:
+    """Return a warning if the maximum age is shorter than the time between the newest backups."""
+    newest = sorted(item.times[0] for item in plan.items if item.is_sound)[-3:]
+    interval = min((later - earlier for earlier, later in zip(newest, newest[1:])), default=0)
+    if not policy.max_age or policy.max_age * _DRIFT >= interval:
+        return []
+    message = (
+        f"dsm_max_age is {format_seconds(policy.max_age)}, "
+        f"which is shorter than the time between two backups ({format_seconds(interval)})"
+    )
+    remedy = "Check its unit: 30 means seconds, 30m minutes, and 30d days."
+    return [Reason("RETENTION_UNCLEAR", message, remedy, hard=False)]
+
+
+def format_warnings(reasons: list[Reason]) -> list[str]:
+    return [f"{reason.code}: {reason.message}. What to do: {reason.remedy}" for reason in reasons]
+
+
+def _format_day(moment: float) -> str:
+    return format_time(format_utc_time(moment), clock=False)
