@@ -9,8 +9,7 @@ from __future__ import annotations
 from .._base.output.playbook_commands import format_command
 from .._base.parsers.json_documents import format_utc_time
 from .._base.reasons import Reason
-from .._store.retention.expiry_hold import LARGE_EXPIRY
-from .._store.retention.large_expiry import ExpiryRecord
+from .._store.retention.large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .._store.retention.retention_policy import RetentionPlan, RetentionPolicy
 from .formatting import format_count, format_seconds, format_time
 

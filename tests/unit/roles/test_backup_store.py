@@ -172,7 +172,7 @@ def rendered(decide_all, **changes):
     inputs = {**STORE, "backup_store_timers": timers, "__backup_store_packed": {"stdout": "f" * 64}, **changes}
     units = decide_all("backup_store", [inputs], "__backup_store_timer_files")[0]["__backup_store_timer_files"]
     tasks = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text(encoding="utf-8"))
-    (text,) = (task["ansible.builtin.set_fact"] for task in tasks if "ansible.builtin.set_fact" in task)
+    (text,) = (task["ansible.builtin.set_fact"] for task in tasks if task.get("register") == "__backup_store_rendered")
     answers = decide_all("backup_store", [{**inputs, **text, "__backup_store_unit": unit} for unit in units], *text)
     return {pathlib.Path(unit["path"]).name: answer[name] for unit, answer in zip(units, answers) for name in answer}
 

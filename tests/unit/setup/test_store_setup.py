@@ -52,6 +52,7 @@ WISH = {
     "drop_texts": [CONFINED, KEY + "\n"],
     "timers": [],
     "leave_timers": False,
+    "stop_pruning": False,
 }
 SEEN = {
     "directories": [DIRECTORY, DIRECTORY],

@@ -16,13 +16,13 @@ from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentErro
 from ..document_formats import DocumentFormat
 from ..store import ClusterStore
 from .free_space import DiskSpace, sum_disk_space
-from .large_expiry import ExpiryRecord, StoredBackup, decide_hold
+from .large_expiry import LARGE_EXPIRY, ExpiryRecord, StoredBackup, decide_hold
 from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy, compute_missing_space
 
-LARGE_EXPIRY = "LARGE_EXPIRY"
 #: Not in the event log, because timers may run a release that takes an unknown event for damage
 _FILE = "expiry.json"
 _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/expiry", {"settings": str, "held": [str], "until": int})
+#: The reasons of a backup that only goes because of the settings
 _BY_SETTINGS = frozenset(("AGE", "COUNT"))
 
 
@@ -47,7 +47,7 @@ def judge_expiry(plan: RetentionPlan, policy: RetentionPolicy, last: ExpiryRecor
             id=item.id,
             taken=item.times[0],
             is_history=item.is_sound and item.id not in plan.always_kept,
-            has_expired=item.id in plan.going and _BY_SETTINGS.issuperset(dict(plan.reasons[item.id])),
+            has_expired=_BY_SETTINGS.issuperset(dict(plan.reasons[item.id])),
         )
         for item in plan.items
     ]

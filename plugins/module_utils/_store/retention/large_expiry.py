@@ -14,6 +14,7 @@ import typing as t
 
 from ..._base.parsers.durations import DAY, HOUR, WEEK
 
+LARGE_EXPIRY = "LARGE_EXPIRY"
 HOLD_TIME = 30 * DAY
 #: Schedules drift and follow summer time, so this still counts as one week.
 _ONE_WEEK = WEEK + 2 * HOUR

@@ -32,7 +32,7 @@ from ..ledger.ledger_state import Event, EventLogState, read_needed_space
 from ..store import BAD, MANIFEST, REMOVED, ClusterStore
 from . import backup_fragments, expiry_hold, leftovers, retention_policy
 from .free_space import DiskSpace, sum_disk_space
-from .large_expiry import ExpiryRecord
+from .large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
 
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
@@ -358,12 +358,12 @@ class PruneRun:
         record = expiry_hold.judge_expiry(
             self.plan, self.policy, expiry_hold.read_expiry_record(self.store), time.time()
         )
-        is_confirmed = expiry_hold.LARGE_EXPIRY in parse_accepted_codes(accept)
+        is_confirmed = LARGE_EXPIRY in parse_accepted_codes(accept)
         if is_confirmed and record.held:
             # While expiry by age is suspended, some are not due. They go as soon as they are.
             not_due = tuple(name for name in record.held if name not in self.plan.going)
             self.expiry = record._replace(held=not_due, until=int(time.time()))
-            return [Reason(expiry_hold.LARGE_EXPIRY, "most of the history has expired at once", hard=False)]
+            return [Reason(LARGE_EXPIRY, "most of the history has expired at once", hard=False)]
         self.plan, self.expiry = expiry_hold.apply_hold(self.plan, self.policy, record, self._measure_free_space())
         self.unheld_for_room = len(record.held) - len(self.expiry.held)
         return []

@@ -94,7 +94,9 @@ def test_a_backup_that_cannot_be_read_to_its_end_is_not_checked_and_still_counts
     assert [(item.verified, bool(item.not_checked)) for item in catalogue.backups] == [(True, False), (True, True)]
     for table in (result.table, catalogue.table):
         assert ["not checked" in row for row in table[1:]] == [False, True]
-    count, warning, _heading, newest, oldest = module("backup_table", filler, keep=2, dr_nodes={"dr1": ""}).table
+    count, warning, _history, _heading, newest, oldest = module(
+        "backup_table", filler, keep=2, dr_nodes={"dr1": ""}
+    ).table
     assert count.endswith("1 verified.")
     assert warning.startswith(sentence)
     assert (" not checked " in newest, " yes " in oldest) == (True, True)

@@ -104,11 +104,12 @@ def test_each_limit_is_a_setting_however_it_is_written() -> None:
     changes = [{}, {"keep": 2}, {"max_copies": 1}, {"max_age": 1}, {"keep_within": 1}, {"keep_history": {"daily": 1}}]
     assert len({judge(items, **change).settings for change in changes}) == len(changes)
     assert judge(items, keep_history={"daily": "1", "weekly": None}) == judge(items, keep_history={"daily": 1})
+    assert judge(items, max_age=1).settings
     # Without a new backup, a run does not show what an age deletes.
     assert judge(build_items(-99), max_copies=1).settings and not judge(build_items(-99), max_age=1).settings
 
 
-def test_failed_and_pinned_backups_are_no_history() -> None:
+def test_failed_suspect_and_newest_backups_are_no_history() -> None:
     old, *recent = build_items(-900, -2, -1, 0)
     assert judge([old, *recent], max_copies=1).held == ("0", "1", "2")
     assert not judge([old._replace(suspect=True), *recent], max_copies=1).held
@@ -135,6 +136,12 @@ def test_room_is_taken_from_days_with_another_backup_first(free: tuple[int, int]
     assert all(list(dict(plan.reasons[name])) == ["COUNT", "SPACE"] for name in going[1:])
     assert all(reason.message for reasons in plan.reasons.values() for reason in reasons)
     assert all(list(dict(plan.reasons[name])) == ["LARGE_EXPIRY"] for name in record.held)
+
+
+def test_a_store_that_expects_no_backup_needs_no_room() -> None:
+    items = [item._replace(size=DiskSpace()) for item in build_items(-1, 0)]
+    policy, hold = RetentionPolicy(keep=1, max_copies=1, need=None), ExpiryRecord("", ("0",))
+    assert apply_hold(plan_retention(items, policy, T0, DiskSpace()), policy, hold, DiskSpace())[1] == hold
 
 
 @pytest.fixture
