@@ -67,6 +67,7 @@ VARYING = (
     (r"\b[0-9a-f]{16,64}\b", "0123456789abcdef"),
     (r"\b(less than a minute|\d+ minutes?)\b", "1 s"),
     (r"\d+ [A-Z][a-z]{2} \d{4}, \d\d:\d\d UTC", "1 Jan 2030, 00:00 UTC"),
+    (r"(?<=to )\d+ [A-Z][a-z]{2} \d{4}", "1 Jan 2030"),
     (r"\b((\d+ h )?\d+ min( \d+ s)?|(less than )?[\d.]+ s)\b", "1 s"),
     (r"line \d+|\.yml:\d+:\d+", "line 1"),
 )
