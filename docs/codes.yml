@@ -21,7 +21,7 @@ Plans:
   MEMBERSHIP_CHANGING: A node is joining or leaving, because another run works on it or was interrupted.
   MEMBER_SILENT: A member does not respond, and would keep the restored data.
   NAME_TAKEN: Another machine has the name of a member of the cluster.
-  NEWER_BACKUP: A newer backup is known than the one that was restored.
+  NEWER_BACKUP: A newer backup is known than the one that was restored, or that one is older than `dsm_target_data_loss`.
   NEWER_RECOVERY: Another recovery has newer data, or may have.
   NODE_HOLDS_RECOVERY: The node holds a recovery, which this run does not wipe.
   NODE_IN_PRODUCTION: The node is a member of production.

@@ -13,7 +13,7 @@ Reasons that you can accept:
   BACKUP_KEY_UNKNOWN: Remove these keys. Accept this if they deliver nothing to the destinations of production.
   BACKUP_WAS_CHOSEN: Add the printed `dsm_backup_id`. If you accept this, the newest backup is restored.
   BAD_SOURCE: Write an absolute path that ends with `/*`.
-  BELOW_MINIMUM: Add nodes first, with `expand_cluster`.
+  BELOW_MINIMUM: Add nodes first, with `expand_cluster`. In a replacement, name a new node that is no member yet.
   CANARY_NOT_IN_BACKUP: Take a new backup, with `ship_backups -e dsm_backup_now=true`.
   CANARY_NOT_PROVED: Use the API key that was valid when the backup was taken. Or log in at the DR node, check a few keys, and accept this.
   CLIENTS_ELSEWHERE: Find out which cluster clients use. If it is another one, [declare it](safety.md#which-cluster-is-production).
@@ -50,8 +50,8 @@ Reasons that you can accept:
   MEMBERSHIP_CHANGING: Let the other run finish, or repeat it if it was interrupted.
   MEMBER_SILENT: Start that node. If you accept this, run `abort_recovery` again when it is back.
   NEWER_BACKUP: >-
-    Try the newer backup with the first printed command. If its data is corrupt, repeat your `dsm_backup_id` instead. If you accept this,
-    what only [the newer backups](failover.md#the-gate-before-clients) have is lost. A rehearsal cannot accept it.
+    Try a newer backup, if one is left. If its data is corrupt, repeat your `dsm_backup_id` instead. After a long outage, give `dsm_disaster_at`.
+    If you accept this, [all later writes](failover.md#the-gate-before-clients) are lost. A rehearsal cannot accept it.
   NEWER_RECOVERY: Redirect clients to the other recovery.
   NODE_NAME_UNKNOWN: Correct the name.
   NODE_UNKNOWN: Find out whose cluster that is, and whether clients use it.

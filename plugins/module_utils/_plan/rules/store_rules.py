@@ -53,6 +53,8 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     is_first_day = name in site.clusters and not site.clusters[name].generation
     if not is_first_day:
         why = "the store does not know production: it is an old copy, or its disk is not mounted"
+        if site.store.log_is_damaged:
+            why = "the store does not know production, because its event log is damaged"
         yield Refusal("OTHER_STORE", name, why, advise_on_unusable_store(site), OLDER_DATA)
 
 
@@ -68,10 +70,13 @@ def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[R
 
 
 def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A cluster that responds has a quorum. Only then can it list the members that the store is to record."""
+    """The cluster responds, and has a quorum. Only then can it list the members that the store is to record."""
     cluster = site.clusters.get(step.cluster)
     if cluster and not cluster.has_quorum:
         yield from cluster_has_quorum(goal, step, site)
+    elif step.cluster and not cluster:
+        why = "no member of production responds, and the event log does not have its members"
+        yield Refusal("NO_HEALTHY_MEMBER", step.cluster, why, advise_on_unusable_store(site))
 
 
 def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

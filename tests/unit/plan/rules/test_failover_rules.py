@@ -460,3 +460,9 @@ def test_a_declaration_ends_no_isolation_past_the_gate() -> None:
 )
 def test_the_advice_names_the_better_backup_and_what_speaks_against_it(newer: list[Backup], advice: str) -> None:
     assert advice in told(OPEN, lost(backup(1), *newer, on_dr=RECOVERED))
+
+
+def test_shipping_without_production_and_without_any_event_leads_to_the_repair_of_the_log() -> None:
+    site = lost(store=Store((backup(1),), log_is_damaged=True))
+    assert "its event log is damaged" in told(Goal("ship"), site) and "verify_backups" in told(Goal("ship"), site)
+    assert refused(accepting(Goal("ship"), "OTHER_STORE"), site) == {"NO_HEALTHY_MEMBER": False}
