@@ -144,7 +144,7 @@ def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: 
 
     restored = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=good)
     assert f"""'YOUR-NAME'" -e dsm_backup_id={good}""" in restored.summary, restored.output
-    planned = own(prepared, opening, check=True)
+    planned = own(prepared, opening, check=True, dsm_backup_id=good)
     assert planned.code == 0 and "redirect clients" in planned.output and "wipe dr1" not in planned.output, (
         planned.output
     )

@@ -25,10 +25,12 @@ def production(site: Site) -> tuple[str, set[str]]:
 def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.store_read_only = True
-    for playbook, variables in (("fail_over", {"dsm_confirm": "dr1"}), ("expand_cluster", {}), ("fail_over", OPENING)):
+    for playbook, variables in (("fail_over", {"dsm_confirm": "dr1"}), ("expand_cluster", {})):
         played = prepared.play(playbook, **variables)
         assert played.code == 0, played.output
-    assert prepared.served_by() == prepared.cluster_on("dr1") and "NO BACKUPS ARE MADE" in played.summary
+    played = prepared.play("fail_over", **OPENING)
+    assert played.code != 0 and "STORE_NOT_WRITABLE" in played.codes, played.output
+    assert prepared.served_by() == prepared.cluster_on("dr1") and prepared.back_up("dr1", "scheduled")
 
     prepared.world.store_read_only = False
     played = prepared.play("fail_over", **OPENING)
@@ -66,7 +68,7 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     assert played.code == 0 and replaced.cluster_on("dr1") not in ("", first), played.output
     status = replaced.play("cluster_status").summary
     assert "Production does not run" in status and "abort_recovery" not in status, status
-    played = replaced.play("fail_over", **OPENING)
+    played = replaced.play("fail_over", **OPENING, dsm_backup_id=golden)
     assert "IS ALIVE" not in played.output
     assert played.code == 0 and replaced.served_by() == replaced.cluster_on("dr1"), played.output
     assert production(replaced) == (replaced.cluster_on("dr1"), {"dr1"})
@@ -98,7 +100,7 @@ def test_clients_are_redirected_in_one_run_while_the_store_is_silent(recovered: 
     recovered.world.balancer, recovered.world.hosts["store1"].alive = True, False
     played = recovered.play("fail_over", **OPENING, dsm_accept="STORE_UNREADABLE")
     assert played.code == 0 and recovered.served_by() == recovered.cluster_on("dr1"), played.output
-    assert "Clients reach dr1" in played.summary and "NO BACKUPS ARE MADE" in played.summary
+    assert "Clients reach dr1" in played.summary and "NO BACKUP IS STORED" in played.summary
 
 
 def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) -> None:
@@ -106,9 +108,9 @@ def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) ->
     prepared.world.lost_at["cluster_create"] = "store1"
     stopped = prepared.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
     served = prepared.paste(stopped.command_with("dsm_accept=STORE_UNREADABLE"))
-    assert served.code == 0, served.summary
+    assert served.code != 0 and served.command_with("expand_cluster"), served.summary
     assert prepared.served_by() == prepared.cluster_on("dr1")
-    assert "NO BACKUPS ARE MADE" in served.summary
+    assert "the backups of dr1 are switched on, but none is seen to arrive" in served.summary
 
     prepared.world.hosts["store1"].alive = True
     grown = prepared.play("expand_cluster")

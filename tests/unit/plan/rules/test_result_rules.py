@@ -99,3 +99,8 @@ def test_after_a_failed_redirection_only_a_recovery_that_serves_grows():
     assert build_plan(goal, site(accepted_recovery(), service="d1", empty="d2")).steps
     planned = build_plan(goal, site(recovery(), isolated="d1", empty="d2"))
     assert not planned.steps and not planned.refusals
+
+
+def test_a_cluster_that_is_missing_is_left_to_the_goal():
+    for goal in (OPENED, Goal("replace", "d1", broken_node="p3")):
+        assert check_result(goal, site(empty="d1")) == []
