@@ -101,6 +101,7 @@ def test_a_damaged_event_log_hides_no_delivery(prepared: GuideSite) -> None:
 
 def test_only_a_cancelled_recovery_that_clients_could_reach_is_asked_about(prepared: GuideSite) -> None:
     """The isolation lets the store through, so that the recovery gets a last backup in both cases."""
+    prepared.isolate_by_commands()
     prepared.world.controllers.append("store1")
     assert prepared.play("fail_over", dsm_confirm="dr1").code == 0
     cancel = prepared.play("abort_recovery", dsm_confirm="dr1", dsm_attested_by="Ada").command_with("WAS_OPENED")

@@ -202,7 +202,7 @@ class EventLog:
     @property
     def idle_backups(self) -> dict[str, str]:
         """The last backups of recoveries that never had clients, each with the backup that was restored there."""
-        restored = [record for record in _read_table(self.folded.get("clusters")).values() if "restored" in record]
+        restored = [record for record in _read_table(self.folded.get("clusters")).values() if record.get("restored")]
         return {record["idle_backup"]: record["restored"] for record in restored if "idle_backup" in record}
 
     @property

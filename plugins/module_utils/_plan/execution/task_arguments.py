@@ -367,14 +367,15 @@ def _build_last_backup_arguments(run: ObservedRun, step: Step) -> Data:
     """Return why it is pinned, and whether it is of a recovery, which may lack a destination."""
     cluster = run.site.clusters[step.cluster]
     is_on_this_host = bool(step.source) and step.source == run.goal.host
-    may_be_isolated = cluster.stage is Stage.RESTORED
+    can_probe_isolation = cluster.stage is Stage.RESTORED and run.site.production_with_quorum() is not None
+    production = _list_production_endpoints(run) if can_probe_isolation else []
     return {
         "why": LAST_BACKUP,
         "of_recovery": bool(step.source),
         # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
         "needs_destination": is_on_this_host and not cluster.makes_backups,
         # What its nodes cannot reach while their isolation holds
-        "production": _list_production_endpoints(run) if may_be_isolated and run.site.production_with_quorum() else [],
+        "production": [{**endpoint, "name": endpoint["address"]} for endpoint in production],
     }
 
 
