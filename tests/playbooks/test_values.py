@@ -39,9 +39,9 @@ def test_what_was_typed_is_checked_before_any_host_is_asked(site: Site) -> None:
 
 
 @pytest.mark.parametrize("name", ["dsm_broken_node", "dsm_new_node"])
-def test_a_node_that_is_no_host_gets_the_nearest_name(site: Site, name: str) -> None:
+def test_no_similar_host_is_proposed_for_a_replacement(site: Site, name: str) -> None:
     played = site.play("replace_node", **{"dsm_broken_node": "dc3-n1", "dsm_new_node": "spare1", name: "sparel"})
-    assert played.code != 0 and played.calls == [] and "write spare" in played.output, played.output
+    assert played.code != 0 and played.calls == [] and "or add the host" in played.output, played.output
 
 
 def test_a_name_that_yaml_changed_is_refused_before_the_first_change(site: Site) -> None:
