@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from playbook_site import Host
+from site_world import Host
 
 
 def called(module: str, args: Mapping[str, Any]) -> str:

@@ -28,7 +28,7 @@ WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT
 
 
 def is_bucket(address: tuple[Any, ...]) -> bool:
-    """Whether the module that runs now was given a bucket there. :mod:`site_modules` sets the variable."""
+    """Whether the module that runs now was given a bucket there. :mod:`site_network` sets the variable."""
     return address[0] == "127.0.0.1" and str(address[1]) in os.environ.get("SITE_BUCKET_PORTS", "").split()
 
 

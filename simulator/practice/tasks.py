@@ -21,14 +21,17 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+import site_files
 import site_modules
 from ansible.errors import AnsibleError
 from ansible.module_utils.basic import AnsibleModule
 from ansible.modules import ping
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader
-from playbook_site import ROOT, opened
-from site_modules import TOP
+from site_constants import ROOT
+from site_files import TOP
+from site_network import connect
+from site_world import opened
 
 from .confinement import LeavesSite
 
@@ -145,7 +148,7 @@ def execute(
 def _log_in(host: str) -> None:
     """Fail as SSH does if a host cannot be reached."""
     with opened(TOP) as world:
-        site_modules.connect(world, host)
+        connect(world, host)
 
 
 def _gather_facts(host: str) -> dict[str, Any]:
@@ -204,7 +207,7 @@ def _connect_to_nothing() -> None:
 
     def fetch_file(connection: Any, source: str, target: str) -> None:
         host = _read_addresses().keys() & {connection._play_context.remote_addr}
-        is_of_host = OWN.match(source) and not source.startswith(site_modules.SHARED)
+        is_of_host = OWN.match(source) and not source.startswith(site_files.SHARED)
         shutil.copyfile(f"{TOP}/hosts/{host.pop()}{source}" if host and is_of_host else source, target)
 
     connection_loader.get_with_context = lambda _name, *given, **options: load("local", *given, **options)
@@ -223,7 +226,7 @@ def _hide_optional_programs() -> None:
 
 def confine() -> None:
     """Check all tasks of this process. Call it after :func:`site_modules.take_over`."""
-    site_modules.OWN = OWN
+    site_files.OWN = OWN
     site_modules.MODULES["ping"] = ping
     site_modules.built = _build_kit
     ActionBase._execute_module = execute

@@ -13,9 +13,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from . import RELEASE
+from ansible.release import __version__
 
-DIRECTORY = Path(__file__).resolve().parents[2] / "build" / "site-cache" / f"{RELEASE}-{sys.hexversion:x}"
+DIRECTORY = Path(__file__).resolve().parents[2] / "build" / "site-cache" / f"{__version__}-{sys.hexversion:x}"
 
 
 class Cache:

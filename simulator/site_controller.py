@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The controller of a simulated site: its name server, its waits, the record of its plans, and its death."""
+
+from __future__ import annotations
+
+import multiprocessing
+import os
+import pickle
+import re
+import time
+from collections.abc import Callable
+from functools import partialmethod
+from signal import SIGKILL
+from typing import Any
+from unittest import mock
+
+from site_files import TOP
+from site_network import Network
+from site_world import opened
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
+
+
+def resolve(name: str, *_unused: Any, **_more: Any) -> list[Any]:
+    """Replaces ``socket.getaddrinfo`` on the controller."""
+    with opened(TOP) as world:
+        return Network(world, world.hosts["localhost"]).resolve(name)
+
+
+def between_retries(seconds: float) -> None:
+    """Replaces the pause between two attempts of a task."""
+    with opened(TOP) as world:
+        world.let_pass(seconds)
+
+
+def slow_down_listings(seconds: int) -> None:
+    """Let each listing of deliveries advance the clock by which the controller measures the age of observations."""
+
+    def clock() -> float:
+        listings = re.findall(r'(?m)^\["backup_ship", .*, true, \w+\]$', (TOP / "calls").read_text("utf-8"))
+        return time.monotonic() + seconds * len(listings)
+
+    mock.patch.object(ObservationCache, "__init__", partialmethod(ObservationCache.__init__, clock=clock)).start()
+
+
+def kill_controller() -> None:
+    """Kill the main process of Ansible. The task runs in a worker, or in that process itself."""
+    controller = multiprocessing.parent_process() or multiprocessing.current_process()
+    os.kill(controller.pid, SIGKILL)
+
+
+def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
+    """Let module ``plan`` also write what it planned, and on which observation, to a file for :meth:`Site.plan`."""
+
+    def planned(goal: Any, site: Any) -> Any:
+        if goal.done:
+            _die_after_a_new_step(goal, site)
+        found = plan(goal, site)
+        with open(TOP / "plans", "ab") as file:
+            steps = [step.kind.name for step in found.steps]
+            pickle.dump((goal.kind, site, (steps, [refusal.code for refusal in found.refusals])), file)
+        return found
+
+    return planned
+
+
+def _die_after_a_new_step(goal: Any, site: Any) -> None:
+    """Kill the controller if the test wants that after the last step. A move repeats steps with other members."""
+    members = f" with {len(site.production().members)} members" if goal.kind == "move" else ""
+    step = f"{goal.done[-1].summary(site)}{members}"
+    with opened(TOP) as world:
+        if world.killed_after is None or step in world.killed_after:
+            return
+        world.killed_after.append(step)
+    kill_controller()

@@ -1,1 +1,0 @@
-../../simulator/fake_node.py

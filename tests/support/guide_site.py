@@ -1,1 +1,0 @@
-../../simulator/guide_site.py

@@ -1,1 +1,0 @@
-../../simulator/module_run.py

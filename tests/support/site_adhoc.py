@@ -1,1 +1,0 @@
-../../simulator/site_adhoc.py

@@ -1,1 +1,0 @@
-../../simulator/site_firewall.py
