@@ -16,6 +16,8 @@ ROOT = Path(__file__).resolve().parents[2]
 TABLE = ROOT / "docs" / "codes.yml"
 REMEDIES = ROOT / "docs" / "remedies.yml"
 PAGE = ROOT / "docs" / "codes.md"
+#: The heading of codes that were released, and that the source does not have
+RETIRED = "Codes that nothing raises any more"
 
 _CODE = "[A-Z]{3,}[A-Z0-9]*(?:_[A-Z0-9]+)*|[A-Z]{2}(?:_[A-Z0-9]+)+"
 _WHOLE = re.compile(_CODE)
@@ -96,7 +98,7 @@ def acceptable(root: Path = ROOT) -> set[str]:
     for path in (root / "plugins").rglob("*.py"):
         for call in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
             if isinstance(call, ast.Call) and call.args and _makes_a_soft_reason(call):
-                found.update(_in_python(call.args[0]))
+                found.update(find_in_python(call.args[0]))
     return found
 
 
@@ -120,12 +122,13 @@ def used(root: Path = ROOT) -> dict[str, str]:
 
 def _in_file(path: Path) -> Iterator[str]:
     if path.suffix == ".py":
-        yield from _in_python(ast.parse(path.read_text(encoding="utf-8")))
+        yield from find_in_python(ast.parse(path.read_text(encoding="utf-8")))
     elif path.suffix == ".yml":
         yield from _in_yaml(yaml.compose(path.read_text(encoding="utf-8"), Loader=yaml.SafeLoader))
 
 
-def _in_python(node: ast.AST) -> Iterator[str]:
+def find_in_python(node: ast.AST) -> Iterator[str]:
+    """Yield the codes in a part of a Python file."""
     if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__":
         return
     if isinstance(node, ast.JoinedStr):
@@ -134,7 +137,7 @@ def _in_python(node: ast.AST) -> Iterator[str]:
         yield from _in_text(node.value)
     else:
         for child in ast.iter_child_nodes(node):
-            yield from _in_python(child)
+            yield from find_in_python(child)
 
 
 def _in_formatted(node: ast.JoinedStr) -> Iterator[str]:

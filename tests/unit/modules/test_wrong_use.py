@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Wrong use of modules on DSM hosts is refused with all reasons and remedies at once, and changes nothing.
 
-test_wrong_use_list.py lists the tests for each kind of wrong use. Those for shipping are in tests/integration.
+The tests for shipping are in tests/integration.
 """
 
 from __future__ import annotations

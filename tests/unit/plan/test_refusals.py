@@ -1,0 +1,527 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each refusal of the planner fires: one table has a site for each code, and for each line that refuses.
+
+The tests in rules/ call single rules. These plan a whole goal, so they also notice a rule that no plan gets to.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+import refusal_places
+from plan_sites import (
+    HARD,
+    RECORDED,
+    accepted_recovery,
+    backup,
+    empty_recovery,
+    former,
+    names,
+    production,
+    recovery,
+    rehearsal,
+    site,
+    unknown,
+    with_host,
+)
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
+    OPEN_THE_VAULT,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import host_states, node_regions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_configs import NodeConfigs
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
+    Keyspace,
+    ReplicaLayout,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    DATA_LOSS,
+    DELAY,
+    OLDER_DATA,
+    BackupChoice,
+    Goal,
+    Refusal,
+    Risk,
+    Step,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.recovery_rules import (
+    backup_should_decrypt,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    NEVER,
+    STARTING,
+    Cluster,
+    ProductionGeneration,
+    SilentCommandHost,
+    Site,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+
+# -- goals -------------------------------------------------------------------------------------------------------------
+
+ABORT = Goal("abort", "d1")
+DECLARE = Goal("declare", "d1")
+EXPAND = Goal("expand", "n1", peer="p1")
+FAIL_OVER = Goal("fail_over", "d1")
+MOVE = Goal("move", hosts=("n1", "n2", "n3"))
+OPEN = Goal("open", "d1")
+PREPARE = Goal("prepare", "d1", prepared_after=1)
+REHEARSE = Goal("rehearse", "d1")
+REPLACE = Goal("replace", "n1", broken_node="p3")
+SAVE_FORMER = Goal("save_former")
+SHIP = Goal("ship")
+START_OVER = Goal("fail_over", "d1", start_over=True)
+STATUS = Goal("status")
+TEST_NODE = Goal("test_node", "d1")
+
+
+def after(goal: Goal, step: str, **fields: t.Any) -> Goal:
+    """Return a goal for which the run has just carried out a step."""
+    return advance_goal(goal, Step(STEP_KINDS[step], goal.host, **fields))
+
+
+# -- sites -------------------------------------------------------------------------------------------------------------
+
+
+def lost(*clusters: Cluster, **fields: t.Any) -> Site:
+    """Return a site with only these clusters, and a backup for d1. That host, n1, n2 and n3 are empty if in none."""
+    free = names("d1 n1 n2 n3").difference(*(cluster.members for cluster in clusters))
+    return site(*clusters, **{"backups": [backup()], "empty": " ".join(sorted(free)), **fields})
+
+
+def running(*others: Cluster, **fields: t.Any) -> Site:
+    """Return that site with a healthy production that has the clients."""
+    return lost(production(), *others, service="p1", **fields)
+
+
+def with_production(members: str = "p1 p2 p3", service: str = "p1", **fields: t.Any) -> Site:
+    return lost(production(members, **fields), service=service)
+
+
+def with_store(seen: Site, **fields: t.Any) -> Site:
+    return seen._replace(store=seen.store._replace(**fields))
+
+
+def with_closed_vault(variable: str) -> Site:
+    return lost(unset=names(variable), unreadable=((variable, CLOSED_VAULT),))
+
+
+def with_configs(recovery_address: str, **of_members: str) -> Site:
+    """Return a site where runs derive the config.yaml of d1. Production has the virtual address 192.0.2.60."""
+    seen = with_host(running(), "d1", configs=NodeConfigs(address=recovery_address, virtual=names("192.0.2.60")))
+    for host, mode in of_members.items():
+        outline = build_outline(f"global:\n  vip: 192.0.2.60\n  mode: {mode}\n")
+        seen = with_host(seen, host, configs=NodeConfigs(outline))
+    return seen
+
+
+def copies(members: str, holders: str, named: int) -> ReplicaLayout:
+    return ReplicaLayout(dict.fromkeys(members.split(), "dc"), (Keyspace("keys", {"dc": named}, names(holders)),))
+
+
+def reported(code: str, hard: bool = True) -> tuple[Reason]:
+    """Return what a module has found. The planner passes its code on."""
+    return (Reason(code, "reported", "repair it", hard=hard),)
+
+
+def silent_runner(variable: str, runs: str) -> tuple[SilentCommandHost]:
+    return (SilentCommandHost("jump", variable, (runs,)),)
+
+
+CLOSED_VAULT = Reason("VARIABLE_UNREADABLE", "it is in a closed vault", OPEN_THE_VAULT)
+(OTHER_HOST,) = reported("COMMAND_NAMES_OTHER_HOST")
+(LEADS_AWAY,) = node_regions.check_redirection_home("n1", {"n1": ["lead-to-d1"], "d1": ["lead-to-d1"]})
+TWO_BACKUPS = [backup(1), backup(2)]
+FIRST_PRODUCTION = ProductionGeneration(1, "old", names("o1 o2 o3"))
+UNTRUSTED = with_production(quorum=False, certificate_problem="it has expired")
+MISFIT = with_production(misfits=reported("DATABASE_PODS_UNKNOWN"))
+LABELLED = with_production(datacenters=names("paris"))
+#: A failover has ended: d1 is production, and has the clients.
+SERVED = lost(accepted_recovery(), service="d1")
+OPENED = after(OPEN, "enable_backups")
+
+# -- the table ---------------------------------------------------------------------------------------------------------
+
+
+class Row(t.NamedTuple):
+    """A refusal, and a goal and a site whose plan has it."""
+
+    code: str
+    risk: Risk | None
+    words: str  # a part of its reason, which tells it from others with that code
+    goal: Goal
+    site: Site
+
+
+TABLE = [
+    # goal_rules.py
+    Row("NODE_UNREADABLE", HARD, "d1 does not respond", FAIL_OVER, site()),
+    Row("NODE_IN_USE", HARD, "somebody else has wiped", after(FAIL_OVER, "restore"), lost()),
+    Row("RECOVERY_ELSEWHERE", HARD, "It is on n1", ABORT, running(recovery("n1"))),
+    Row("NOT_A_RECOVERY", HARD, "serves clients", ABORT, SERVED),
+    Row(
+        "PRODUCTION_RESTORED",
+        HARD,
+        "already done",
+        FAIL_OVER,
+        lost(recovery(), accepted_recovery("n1", "first"), api_responds=names("n1")),
+    ),
+    Row("NEWER_BACKUP", OLDER_DATA, "backup-2", FAIL_OVER, lost(recovery(keys_proved=True), backups=TWO_BACKUPS)),
+    Row("CLIENTS_ELSEWHERE", HARD, "clients do not use", PREPARE, lost(production(), former(), service="o1")),
+    Row("NAME_TAKEN", HARD, "the inventory calls", PREPARE, with_host(running(), "d1", confused_with="p1")),
+    Row("NAME_TAKEN", HARD, "has the name p1", PREPARE, with_host(running(), "d1", name="p1")),
+    Row("BELOW_MINIMUM", DELAY, "would only have n1,n2", Goal("move", hosts=("n1", "n2")), running()),
+    Row("CONFIRM_OTHER_HOST", HARD, "names n1", MOVE._replace(may_leave=names("n1")), running()),
+    Row("CONFIRM_MISSING", HARD, "p3 would leave", MOVE._replace(may_leave=names("p1 p2")), running()),
+    Row("BELOW_MINIMUM", DELAY, "a member already", REPLACE._replace(host="p2"), with_production(down="p3")),
+    # host_rules.py
+    Row("WRONG_HOST", HARD, "reported", PREPARE, with_host(running(), "d1", identity_problems=reported("WRONG_HOST"))),
+    Row(
+        "COMMAND_NAMES_OTHER_HOST",
+        HARD,
+        "reported",
+        FAIL_OVER,
+        with_host(lost(), "d1", command_problems=(("dsm_isolate_argv", OTHER_HOST),)),
+    ),
+    Row("CONFIG_MISSING", DELAY, "copy that of n1", FAIL_OVER, lost(unset=frozenset({"config.yaml on d1"}))),
+    Row("API_CERTIFICATE", HARD, "expired", REHEARSE, UNTRUSTED),
+    Row("PRODUCTION_SILENT", HARD, "does not work", REHEARSE, lost()),
+    Row("PRODUCTION_SILENT", HARD, "nothing shows", TEST_NODE, lost()),
+    # join_rules.py
+    Row("NO_HEALTHY_MEMBER", HARD, "nothing to join", Goal("expand", "n1"), lost()),
+    Row("CLUSTER_UNKNOWN", HARD, "which cluster this is", PREPARE, lost(store=None)),
+    Row("QUORUM_LOST", HARD, "no majority that responds", REPLACE, with_production(quorum=False)),
+    Row("API_CERTIFICATE", HARD, "expired", EXPAND, UNTRUSTED),
+    Row("NO_HEALTHY_MEMBER", HARD, "production (p1,p2,p3)", PREPARE, lost()),
+    Row("NO_HEALTHY_MEMBER", HARD, "the cluster (o1,o2,o3)", EXPAND._replace(peer="o1"), running(former(quorum=False))),
+    Row("OTHER_NODE_DOWN", HARD, "down in that cluster", PREPARE, with_production(down="p3")),
+    Row(
+        "OTHER_NODE_DOWN",
+        HARD,
+        "would depend on d1",
+        PREPARE._replace(dead_nodes=names("p3")),
+        with_production(down="p3"),
+    ),
+    Row("MEMBERSHIP_CHANGING", DELAY, "p3 is joining", PREPARE, with_production(changing=names("p3"))),
+    Row("BELOW_MINIMUM", DELAY, "3 of at least 4", PREPARE._replace(minimum_size=4), running()),
+    Row(
+        "ARGUMENT_MISSING",
+        DELAY,
+        "reported",
+        EXPAND,
+        with_host(running(), "n1", join_problems=reported("ARGUMENT_MISSING", hard=False)),
+    ),
+    Row("VERSION", HARD, "has DSM 5.2", EXPAND, with_host(with_production(release="5.4"), "n1", release="5.2")),
+    Row("VERSION_UNKNOWN", DELAY, "is unknown", EXPAND, with_production(release="5.4")),
+    Row("NAME_SPELLING", HARD, "Paris", EXPAND, with_host(LABELLED, "n1", datacenter="Paris")),
+    Row("DATACENTER_MISSING", HARD, "not set for n1", EXPAND, LABELLED),
+    Row("NOT_RESTORED", HARD, "of a rehearsal", EXPAND._replace(peer="d1"), running(rehearsal())),
+    Row("NODE_IN_PRODUCTION", HARD, "until its preparation ends", EXPAND, with_production(guests="p1")),
+    Row("BACKUP_TOO_OLD", HARD, "no verified backup", MOVE, running(backups=[backup(is_old=True)])),
+    # leave_rules.py
+    Row("SERVICE_LEADS_HERE", HARD, "p3 only", REPLACE, with_production(down="p3", service="p3")),
+    Row("QUORUM_LOST", HARD, "without p3", REPLACE, with_production(down="p2 p3")),
+    Row("BELOW_MINIMUM", DELAY, "2 members are left", REPLACE, with_production("p1 p3")),
+    Row("COPIES_UNKNOWN", DATA_LOSS, "does not tell", REPLACE, running()),
+    Row(
+        "TOO_FEW_COPIES",
+        DATA_LOSS,
+        "without p3",
+        REPLACE._replace(host="p1"),
+        with_production(copies=copies("p1 p2 p3", "p1 p3", 3)),
+    ),
+    # recovery_rules.py
+    Row("STILL_LISTED", HARD, "still lists d1", FAIL_OVER, with_production(listed=names("d1"))),
+    Row("API_CERTIFICATE", HARD, "expired", FAIL_OVER, lost(recovery(quorum=False, certificate_problem="expired"))),
+    Row("NO_HEALTHY_MEMBER", HARD, "the recovery on d1", FAIL_OVER, lost(recovery(quorum=False))),
+    Row("NOT_RESTORED", HARD, "has no recovery", OPEN._replace(may_restore=False), lost()),
+    Row("WAS_OPENED", DATA_LOSS, "would overwrite", FAIL_OVER, lost(empty_recovery(), service="d1")),
+    Row("ISOLATION_UNPROVED", OLDER_DATA, "not in its firewall", FAIL_OVER, with_host(lost(), "d1", firewall="broken")),
+    Row("ISOLATION_UNPROVED", HARD, "not in its firewall", REHEARSE, with_host(running(), "d1", firewall="broken")),
+    Row(
+        "PRODUCTION_RESTORED",
+        OLDER_DATA,
+        "restored already",
+        FAIL_OVER._replace(inventory_is_outdated=True),
+        lost(api_responds=names("p1")),
+    ),
+    Row("STORE_UNREADABLE", HARD, "does not respond", FAIL_OVER, lost(store=None)),
+    Row("STORE_UNREADABLE", HARD, "does not respond", REHEARSE, running(store=None, staged=(backup(staged_on="d1"),))),
+    Row("NO_BACKUP", HARD, "has no backup", FAIL_OVER, lost(backups=[])),
+    Row("NO_BACKUP", DELAY, "should decrypt", FAIL_OVER, lost(backups=[backup(opens_on="n1")])),
+    Row("BACKUP_WAS_CHOSEN", OLDER_DATA, "the newest", FAIL_OVER, with_host(lost(), "d1", requested_backup="backup-1")),
+    Row(
+        "TOO_MANY_TRIES",
+        HARD,
+        "allows no more",
+        FAIL_OVER._replace(max_tries=2, choice=BackupChoice(tried=frozenset({2, 3}))),
+        lost(),
+    ),
+    Row(
+        "SECRETS_MISSING",
+        HARD,
+        "reported",
+        FAIL_OVER,
+        with_host(lost(), "d1", restore_problems=reported("SECRETS_MISSING")),
+    ),
+    Row("NO_SPACE", HARD, "8 bytes free", FAIL_OVER, with_host(lost(backups=[backup(size=9)]), "d1", free_bytes=8)),
+    Row("RESTORED_ELSEWHERE", HARD, "recovery on n1", FAIL_OVER, lost(recovery("d1 n1", restored_on="n1"))),
+    # result_rules.py
+    Row("STORE_UNREADABLE", DELAY, "none is seen to arrive", OPENED, SERVED._replace(store=None)),
+    Row("LEDGER_BROKEN", DELAY, "none is seen to arrive", OPENED, with_store(SERVED, log_is_damaged=True)),
+    Row("STORE_NOT_WRITABLE", DELAY, "none is seen to arrive", OPENED, with_store(SERVED, problem="it is full")),
+    Row("OTHER_STORE", DELAY, "none is seen to arrive", OPENED, with_store(SERVED, accepted=(), backups=())),
+    Row("STORE_UNREADABLE", DELAY, "the event log is not seen", DECLARE, SERVED._replace(store=None)),
+    Row(
+        "NOT_SERVING", HARD, "is down there", REPLACE, lost(production("p1 p2 n1", down="n1"), service="p1", store=None)
+    ),
+    # service_rules.py
+    Row(
+        "NOT_FENCED",
+        HARD,
+        "another production responds",
+        OPEN,
+        lost(recorded=[FIRST_PRODUCTION, *RECORDED], api_responds=names("o1")),
+    ),
+    Row("PRODUCTION_RESTORED", HARD, "another production responds", OPEN, lost(api_responds=names("p1"))),
+    Row(
+        "PRODUCTION_ELSEWHERE",
+        HARD,
+        "another production responds",
+        OPEN,
+        lost(unknown("n1"), service="n1", api_responds=names("n1")),
+    ),
+    Row("NOT_FENCED", HARD, "through the service name", OPEN, lost(served_elsewhere=True)),
+    Row("IS_IT_OFF", OLDER_DATA, "may serve clients elsewhere", OPEN, lost()),
+    Row("SERVICE_ANSWERS", OLDER_DATA, "something serves", OPEN, lost(recovery(), service_answers=True)),
+    Row(
+        "SERVICE_ANSWERS",
+        OLDER_DATA,
+        "something serves",
+        OPEN._replace(accepted_by_person=False),
+        lost(service_answers=True),
+    ),
+    Row("CLIENTS_ELSEWHERE", HARD, "nothing shows", DECLARE, lost(recovery())),
+    Row(
+        "CANARY_NOT_PROVED",
+        DATA_LOSS,
+        "production's data",
+        OPEN._replace(accept=names("HALF_DONE:rec")),
+        lost(empty_recovery()),
+    ),
+    Row("REPLACED_DATA", OLDER_DATA, "was replaced", OPEN, lost(recovery(), backups=[backup(of="old")])),
+    Row("NEWER_BACKUP", OLDER_DATA, "backup-2", OPEN, lost(recovery(keys_proved=True), backups=TWO_BACKUPS)),
+    Row("STORE_UNREADABLE", OLDER_DATA, "may have a newer backup", OPEN, lost(recovery(), store=None)),
+    Row("NEWER_RECOVERY", OLDER_DATA, "newer data", OPEN, lost(recovery(), recovery("n1", "second", restored="b2"))),
+    Row("NEWER_RECOVERY", OLDER_DATA, "the same backup", OPEN, lost(recovery(), recovery("n1", "second"))),
+    Row(
+        "COMMAND_NAMES_OTHER_HOST",
+        HARD,
+        "reported",
+        OPEN,
+        with_host(lost(), "d1", command_problems=(("dsm_open_service_steps", OTHER_HOST),)),
+    ),
+    Row("TOO_FEW_COPIES", HARD, "without a copy", OPEN, lost(recovery("d1 n1", copies=copies("d1 n1", "d1", 2)))),
+    Row("CLIENTS_ELSEWHERE", HARD, "no node of production", STATUS, with_production(service="")),
+    Row(
+        "REDIRECTS_AWAY",
+        DELAY,
+        "to the DR site",
+        MOVE._replace(hosts=("n1",)),
+        with_host(running(), "n1", command_problems=(("dsm_open_service_steps", LEADS_AWAY),)),
+    ),
+    # setup_rules.py
+    Row(
+        "HOST_UNREACHABLE",
+        HARD,
+        "run the commands",
+        FAIL_OVER,
+        lost(silent_runners=silent_runner("dsm_control_host", "dsm_isolate_argv")),
+    ),
+    Row("VARIABLE_UNREADABLE", HARD, "closed vault", FAIL_OVER, with_closed_vault("dsm_restore_steps")),
+    Row("ISOLATION_STAYS", DELAY, "stays isolated", OPEN, lost(unset=names("dsm_unisolate_argv"))),
+    Row("TEMPLATE_MISSING", HARD, "that can be read", REHEARSE, running(unset=frozenset({"config.yaml on d1"}))),
+    Row(
+        "TEMPLATE_MISSING",
+        HARD,
+        "must have 3 copies",
+        REPLACE,
+        lost(production("p1 p2 n1", copies=copies("p1 p2 n1", "p1 p2", 2)), unset=names("dsm_replication_steps")),
+    ),
+    Row("TEMPLATE_MISSING", HARD, "dsm_restore_steps", FAIL_OVER, lost(unset=names("dsm_restore_steps"))),
+    Row(
+        "CONFIG_MISSING",
+        HARD,
+        "reported",
+        FAIL_OVER,
+        with_host(lost(), "d1", config_problems=reported("CONFIG_MISSING")),
+    ),
+    Row("CONFIG_HAS_SERVICE_ADDRESS", HARD, "production uses", PREPARE, with_configs("192.0.2.60", p1="a")),
+    Row("CONFIG_DIFFERS", DELAY, "p1 and p2 differ", PREPARE, with_configs("203.0.113.60", p1="a", p2="b")),
+    Row(
+        "AUDIT_LOG_LOST", DELAY, "reported", OPEN, lost(recovery_backup_problems=reported("AUDIT_LOG_LOST", hard=False))
+    ),
+    Row("VARIABLE_UNREADABLE", HARD, "closed vault", OPEN, with_closed_vault("dsm_recovery_sources")),
+    Row("TEMPLATE_MISSING", DELAY, "no backups", OPEN, lost(unset=names("dsm_recovery_sources"))),
+    Row("VARIABLE_UNREADABLE", HARD, "closed vault", OPEN, lost(recovery_backup_problems=(CLOSED_VAULT,))),
+    Row("BAD_SOURCE", DELAY, "no backups", OPEN, lost(recovery_backup_problems=reported("BAD_SOURCE"))),
+    Row("VARIABLE_UNREADABLE", HARD, "closed vault", PREPARE, running(unreadable=(("dsm_api_key", CLOSED_VAULT),))),
+    Row("CANARY_NOT_WRITTEN", HARD, "reported", PREPARE, running(canary_problems=reported("CANARY_NOT_WRITTEN"))),
+    Row(
+        "CANARY_NOT_IN_BACKUP",
+        DELAY,
+        "never written",
+        REHEARSE,
+        running(backups=[backup(taken=BackupTime.at(0))], canary_since=NEVER),
+    ),
+    Row(
+        "HOST_UNREACHABLE",
+        HARD,
+        "send the requests",
+        FAIL_OVER,
+        lost(silent_runners=silent_runner("dsm_api_host", "dsm_api_key")),
+    ),
+    Row(
+        "VARIABLE_UNREADABLE", HARD, "closed vault", OPEN, lost(recovery(), unreadable=(("dsm_api_key", CLOSED_VAULT),))
+    ),
+    Row("CANARY_NOT_PROVED", OLDER_DATA, "without dsm_api_key", FAIL_OVER, lost(unset=names("dsm_api_key"))),
+    Row("CANARY_NOT_PROVED", HARD, "without dsm_api_key", REHEARSE, running(unset=names("dsm_api_key"))),
+    Row("CANARY_NOT_PROVED", OLDER_DATA, "reported", FAIL_OVER, lost(canary_problems=reported("API_STATUS"))),
+    Row("DATABASE_PODS_UNKNOWN", DELAY, "reported", EXPAND, MISFIT),
+    Row("DATABASE_PODS_UNKNOWN", HARD, "reported", PREPARE, MISFIT),
+    Row("DATABASE_PODS_UNKNOWN", DELAY, "reported", TEST_NODE, MISFIT),
+    # store_rules.py
+    Row("STORE_UNREADABLE", HARD, "does not respond", SHIP, running(store=None)),
+    Row("CATALOGUE_UNREADABLE", HARD, "cannot be listed", PREPARE, with_store(running(), cannot_list_backups=True)),
+    Row("STORE_NOT_WRITABLE", HARD, "it is full", PREPARE, with_store(running(), problem="it is full")),
+    Row("CLUSTER_UNKNOWN", HARD, "which cluster is production", SHIP, site(recorded=())),
+    Row("OTHER_STORE", OLDER_DATA, "an old copy", FAIL_OVER, lost(recorded=())),
+    Row("OTHER_STORE", HARD, "has missed", SHIP, SERVED),
+    Row("NO_HEALTHY_MEMBER", HARD, "has no majority", SHIP, lost(production(quorum=False), recorded=())),
+    Row("NO_HEALTHY_MEMBER", HARD, "does not have its members", SHIP, lost(recorded=())),
+    Row("HOST_KEY_CHANGED", HARD, "reported", PREPARE, running(delivery_problems=reported("HOST_KEY_CHANGED"))),
+    Row("STORE_NOT_READY", HARD, "reported", PREPARE, running(delivery_problems=reported("STORE_NOT_READY"))),
+    Row("SOURCE_UNREACHABLE", HARD, "does not respond", SHIP, running(unshipped=None)),
+    Row(
+        "BACKUP_NOT_APPLIED",
+        HARD,
+        "never applied",
+        PREPARE,
+        with_production(backup_config_problem="BACKUP_NOT_APPLIED"),
+    ),
+    Row(
+        "BACKUP_NOT_CONFIGURED",
+        HARD,
+        "no backup destination",
+        PREPARE,
+        with_production(backup_config_problem="BACKUP_NOT_CONFIGURED"),
+    ),
+    Row("NO_FORMER_PRODUCTION", HARD, "no host", SAVE_FORMER, running()),
+    Row("NO_HEALTHY_MEMBER", HARD, "for a last backup", SAVE_FORMER, running(former(quorum=False))),
+    Row("WRITES_MISSING", HARD, "has failed", after(SAVE_FORMER, "take_last_backup", cluster="old"), running(former())),
+    # wipe_rules.py
+    Row("NODE_SERVES", HARD, "clients use", REHEARSE, with_production("d1 p1 p2")),
+    Row(
+        "SERVICE_LEADS_HERE",
+        HARD,
+        "cannot be checked",
+        START_OVER,
+        lost(recovery("d1 n1 n2", down="d1"), service="n1", service_is_assumed=True, service_answers=True),
+    ),
+    Row("SERVICE_LEADS_HERE", HARD, "the service name points", START_OVER, lost(recovery(), service="d1")),
+    Row("RETIRED_MEMBER", DATA_LOSS, "a former production", PREPARE, running(former("d1 o2 o3"))),
+    Row("NODE_UNKNOWN", DATA_LOSS, "neither the store", PREPARE, running(unknown())),
+    Row("STRANDED_MEMBER", DATA_LOSS, "the last copy", FAIL_OVER, with_production("d1 p1 p2", quorum=False)),
+    Row("NODE_IN_PRODUCTION", HARD, "a member of production", REHEARSE, with_production("d1 p1 p2")),
+    Row("NODE_HOLDS_RECOVERY", HARD, "has a recovery", REHEARSE, running(recovery())),
+    Row("NOT_ATTESTED", DATA_LOSS, "may have written", ABORT, running(recovery())),
+    Row("PRODUCTION_SILENT", HARD, "has its data", ABORT, lost(recovery())),
+    Row("ONLY_COPY", DATA_LOSS, "nowhere else", ABORT, running(recovery(), isolated="d1", backups=[])),
+    Row(
+        "OTHER_BACKUP_RESTORED",
+        DATA_LOSS,
+        "another one was requested",
+        FAIL_OVER._replace(choice=BackupChoice(content="b2")),
+        lost(recovery(), backups=TWO_BACKUPS),
+    ),
+    Row("WAS_OPENED", DATA_LOSS, "would wipe", ABORT, running(recovery(was_opened=True))),
+    Row("NODE_IN_USE", HARD, "another run", REHEARSE, running(rehearsal(is_of_another_run=True))),
+    Row("WRITES_MISSING", DATA_LOSS, "would be lost", PREPARE, running(former("d1 o2 o3", quorum=False))),
+    Row("MEMBER_SILENT", DELAY, "n1 does not respond", ABORT, running(recovery("d1 n1"), silent="n1")),
+    # Steps that have had no effect
+    Row("NO_PROGRESS", HARD, "should have a note", after(FAIL_OVER, "isolate"), lost()),
+    Row(
+        "NO_PROGRESS",
+        HARD,
+        "should have our rules",
+        after(FAIL_OVER, "isolate"),
+        with_host(lost(), "d1", uses_firewall=True, firewall="broken"),
+    ),
+    Row(
+        "NO_PROGRESS",
+        HARD,
+        "should point to d1",
+        after(OPEN._replace(accept=names("IS_IT_OFF")), "redirect", nodes=names("d1")),
+        lost(accepted_recovery(), recorded=[ProductionGeneration(3, "rec", names("d1"))]),
+    ),
+    Row(
+        "NOT_SERVING",
+        HARD,
+        "should have started",
+        after(FAIL_OVER, "await_start", cluster="rec"),
+        lost(recovery(state=STARTING)),
+    ),
+]
+
+
+def find_refusal(row: Row) -> Refusal:
+    refusals = build_plan(row.goal, row.site).refusals
+    meant = [refusal for refusal in refusals if refusal.code == row.code and row.words in refusal.why]
+    assert meant, f"the plan lacks {row.code}, and has {[(refusal.code, refusal.why) for refusal in refusals]}"
+    return meant[0]
+
+
+@pytest.mark.parametrize("row", TABLE, ids=lambda row: f"{row.code}-{row.goal.kind}-{row.words}")
+def test_the_plan_is_refused(row: Row) -> None:
+    refusal = find_refusal(row)
+    assert refusal.risk == row.risk
+    assert refusal.remedy.text
+
+
+@pytest.mark.parametrize(
+    "goal", [ABORT, EXPAND, FAIL_OVER, PREPARE, REHEARSE, SHIP, STATUS, TEST_NODE], ids=lambda goal: goal.kind
+)
+def test_the_site_that_rows_begin_with_is_not_refused(goal: Goal) -> None:
+    assert build_plan(goal, running()).refusals == ()
+
+
+def test_a_silent_store_is_not_taken_for_one_without_backups() -> None:
+    """No plan shows this refusal alone, because backup_is_at_hand has the same."""
+    refusals = backup_should_decrypt(FAIL_OVER, Step(STEP_KINDS["restore"], "d1"), lost(store=None))
+    assert [refusal.code for refusal in refusals] == ["STORE_UNREADABLE"]
+
+
+def test_each_code_has_a_row() -> None:
+    codes = refusal_places.list_codes()
+    assert len(codes) > 50
+    assert sorted(codes - {row.code for row in TABLE}) == []
+
+
+def test_each_line_that_refuses_has_a_row() -> None:
+    places = refusal_places.list_places()
+    assert len(places) > 100
+    for row in TABLE:
+        with refusal_places.trace_refusals() as traced:
+            refusal = find_refusal(row)
+        places -= traced[refusal.code, refusal.why]
+    # No goal has this one: role node_state asks whether a host could take over if production were lost.
+    with refusal_places.trace_refusals() as traced:
+        takeover = host_states._plan_takeover(Goal("status", "p1"), running(), "p1")
+    assert [reason["code"] for reason in takeover["reasons"]] == ["NODE_IN_USE"]
+    assert sorted(places.difference(*traced.values())) == []
