@@ -611,3 +611,7 @@ Any module:
   TIMED_OUT: A condition was not met in time.
   TOOL_MISSING: A program was not found on the host.
   UNREADABLE: A file or the output of a command cannot be read or understood.
+
+Codes that nothing raises any more:
+  NODE_HOLDS_DRILL: The node had the cluster of a rehearsal. A run wipes that first.
+  WORKERS_DIED: All worker processes of a transfer were killed. Transfers have no such processes.

@@ -12,14 +12,15 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+import code_table
 import pytest
 
 HERE = Path(__file__).resolve().parent
 RELEASES = sorted(HERE.glob("interface-*.json"))
 
 
-#: Not needed any more: such a node is wiped first, and transfers do not fork.
-DONE_INSTEAD = {"NODE_HOLDS_DRILL", "WORKERS_DIED"}
+#: Not needed any more, as docs/codes.md tells users.
+DONE_INSTEAD = set(code_table.sections()[code_table.RETIRED])
 #: No codes of a module: one of the former command for a copy by hand, and a name of sysconf.
 DONE_INSTEAD |= {"ANOTHER_BACKUP", "SC_PAGE_SIZE"}
 #: Nor are these variables of the environment.

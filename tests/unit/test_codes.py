@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/codes.yml has every code that the collection uses, once, and no other."""
+"""docs/codes.yml has every code that the collection uses, once, and others only as retired."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ def test_every_code_has_a_row(used: dict[str, str], table: dict[str, str]) -> No
     assert lacking == {}, "add it to docs/codes.yml and run make pages, or to code_table.OTHER_WORDS if it is no code"
 
 
-def test_every_row_is_used(used: dict[str, str], table: dict[str, str]) -> None:
-    assert sorted(set(table) - set(used)) == []
+def test_every_row_is_used_or_said_to_be_retired(used: dict[str, str], table: dict[str, str]) -> None:
+    assert sorted(set(table) - set(used)) == sorted(code_table.sections()[code_table.RETIRED])
 
 
 def test_no_code_has_two_rows() -> None:
