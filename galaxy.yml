@@ -27,6 +27,7 @@ build_ignore:
   - .cache
   - .ci
   - .config
+  - .git-blame-ignore-revs
   - .github
   - .gitignore
   - .hypothesis
