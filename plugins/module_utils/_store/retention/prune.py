@@ -363,7 +363,8 @@ class PruneRun:
             # While expiry by age is suspended, some are not due. They go as soon as they are.
             not_due = tuple(name for name in record.held if name not in self.plan.going)
             self.expiry = record._replace(held=not_due, until=int(time.time()))
-            return [Reason(LARGE_EXPIRY, "most of the history has expired at once", hard=False)]
+            remedy = "check the retention settings"
+            return [Reason(LARGE_EXPIRY, "most of the history has expired at once", remedy, hard=False)]
         self.plan, self.expiry = expiry_hold.apply_hold(self.plan, self.policy, record, self._measure_free_space())
         self.unheld_for_room = len(record.held) - len(self.expiry.held)
         return []
