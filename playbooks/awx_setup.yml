@@ -31,7 +31,7 @@
       notification: "{{ 'dsm_awx_notification' | kmsops.fortanix_dsm._setting }}"
       approval_timeout: "{{ 'dsm_awx_approval_timeout' | kmsops.fortanix_dsm._setting }}"
     __dsm_awx_site: >-
-      {{ __dsm_awx_in_inventory | combine(hostvars | kmsops.fortanix_dsm._host_keys_of_inventory(groups['all'], __dsm_awx_in_inventory.inventory)) }}
+      {{ __dsm_awx_in_inventory | combine(hostvars | kmsops.fortanix_dsm._read_inventory_host_keys(groups['all'], __dsm_awx_in_inventory.inventory)) }}
     __dsm_awx_in_inventory:
       dr_nodes: "{{ [__dsm_named_dr_host] if __dsm_named_dr_host else __dsm_dr_nodes }}"
       store: "{{ __dsm_store }}"

@@ -18,7 +18,7 @@
     __dsm_groups_of_kit: >-
       {{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) }}
     __dsm_hosts_of_task_files: >-
-      {{ hostvars | default({}) | kmsops.fortanix_dsm._hosts_of_task_files(groups, __dsm_groups_of_kit, ansible_inventory_sources | default([], true)) }}
+      {{ hostvars | default({}) | kmsops.fortanix_dsm._list_delegate_hosts(groups, __dsm_groups_of_kit, ansible_inventory_sources | default([], true)) }}
   tasks:
     - name: Read the SSH host keys
       ansible.builtin.include_role:

@@ -23,4 +23,4 @@
         name: kmsops.fortanix_dsm.source_clean
       vars:
         # Shipping may have read a directory of the store without its address.
-        source_clean_sources: "{{ (__dsm_deliveries + __dsm_known_sources | kmsops.fortanix_dsm._sources_in_use) | unique }}"
+        source_clean_sources: "{{ (__dsm_deliveries + __dsm_known_sources | kmsops.fortanix_dsm._select_sources_in_use) | unique }}"

@@ -23,7 +23,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:
-    __dsm_opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting | bool }}"
+    __dsm_opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
     __dsm_recovery_began: "{{ hostvars.localhost.__dsm_began | kmsops.fortanix_dsm._from_host }}"
   tasks:
     - name: Recover, and sign what was recorded
@@ -34,7 +34,7 @@
           vars:
             dr_restore_hosts: "{{ __dsm_dr_nodes }}"
             dr_restore_store: "{{ __dsm_store }}"
-          when: not (__dsm_opens | bool)
+          when: not __dsm_opens
 
         - name: Redirect clients, record the acceptance and enable backups
           ansible.builtin.include_role:
@@ -42,7 +42,7 @@
           vars:
             open_service_store: "{{ __dsm_store }}"
             __open_service_may_restore: true
-          when: __dsm_opens | bool
+          when: __dsm_opens
       always:
         - name: Sign the events and the report of this run, also if it failed
           ansible.builtin.import_tasks: private/tasks/sign_recovery.yml

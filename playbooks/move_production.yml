@@ -43,7 +43,7 @@
           move:
             target: "{{ __dsm_moves_to_all_home_nodes | bool | ternary('', __dsm_destination.hosts | join(':')) }}"
             home: "{{ inventory_hostname in __dsm_home }}"
-            opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting | bool }}"
+            opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
             leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
 
     - name: Show the result and what is left to do, and sign the events

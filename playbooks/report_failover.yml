@@ -44,7 +44,7 @@
     - name: Fail unless clients were redirected
       ansible.builtin.fail:
         msg: "{{ (['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_steps) | join('\n') }}"
-      when: not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting | bool)
+      when: not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting)
       vars: *unknown
 
     - name: Fail if the recovered cluster was not accepted

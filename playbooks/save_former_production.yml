@@ -21,7 +21,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:
-    __dsm_former: "{{ __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._former_cluster }}"
+    __dsm_former: "{{ __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._find_former_production }}"
   tasks:
     - name: Ship what the former production has delivered
       ansible.builtin.import_tasks: private/tasks/ship_former_backups.yml

@@ -22,7 +22,7 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
       vars:
-        backup_store_sources: "{{ __dsm_known_sources | kmsops.fortanix_dsm._sources_in_use(__dsm_event_log.folded | default({})) }}"
+        backup_store_sources: "{{ __dsm_known_sources | kmsops.fortanix_dsm._select_sources_in_use(__dsm_event_log.folded | default({})) }}"
         __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
     - name: Plan the shipment, and find the next step of the site

@@ -20,15 +20,11 @@
         config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
         secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
         version_argv: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
-        api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-        api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-        ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
       ignore_unreachable: true
       failed_when: false
       when: inventory_hostname in __dsm_observed
       vars:
+        __dsm_node_options: true
         __dsm_skip_if_silent: true
         __dsm_begins_observation: true
         ansible_ssh_timeout: 5

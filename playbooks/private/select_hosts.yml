@@ -17,7 +17,7 @@
   tasks:
     - name: Read the variables that name groups and hosts  # noqa: var-naming[read-only]
       ansible.builtin.set_fact:
-        __dsm_selection: "{{ hostvars | kmsops.fortanix_dsm._selection(groups['all'], ansible_play_hosts_all) }}"
+        __dsm_selection: "{{ hostvars | kmsops.fortanix_dsm._read_host_selection(groups['all'], ansible_play_hosts_all) }}"
         __dsm_began: "{{ now().timestamp() }}"
         # Variables such as dsm_api_ca are written with it, and a controller that is not in the inventory lacks it.
         inventory_dir: >-

@@ -138,8 +138,7 @@ options:
     description: The host of the store, by default the first one of the group C(dsm_store).
     type: str
   seen:
-    description:
-      - What the hosts reported in this run. Set by the action plugin of this module. Tasks must not set it.
+    description: Tasks must not set it. The action plugin of this module collects what the hosts reported in this run.
     type: dict
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
@@ -318,7 +317,6 @@ reached:
   type: bool
 """
 
-import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, refuse_unless_accepted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
@@ -328,10 +326,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import (
-    check_names_and_times,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import check_names_and_times
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
 
@@ -344,7 +340,7 @@ _ENDPOINT = {
 ARGUMENT_SPEC = dict(
     build_accept_spec(),
     # What the retention policy deletes is not observed.
-    goal={"type": "str", "choices": [name for name in GOALS if name != "prune"], "required": True},
+    goal={"type": "str", "choices": [name for name in GOAL_TRAITS if name != "prune"], "required": True},
     host={"type": "str"},
     peer={"type": "str"},
     broken={"type": "str"},
@@ -365,33 +361,26 @@ ARGUMENT_SPEC = dict(
     store={"type": "str"},
     seen={"type": "dict"},
 )
-_ABOUT_NO_HOST = ("move", "declare", "abort", "save_former", "ship", "prune", "status")
-REQUIRED_IF = [
-    *(("goal", goal, ["host"]) for goal in GOALS if goal not in _ABOUT_NO_HOST),
-    *(("goal", goal, ["hosts"]) for goal in ("move", "declare")),
-]
+REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.items() if traits.needs]
 
 
-def run_planner(context: ModuleContext) -> ModuleOutcome:
-    """Return the plan for what the hosts have reported."""
-    seen: PlannerInput | None = context.params["seen"]
-    _require_valid_request(context.params, [host["name"] for host in seen["hosts"]] if seen else [])
-    return ModuleOutcome(False, **build_plan_result(context.params, context.check_mode))
-
-
-def _require_valid_request(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:
-    if not known:
+def run_planner(context: ModuleContext, seen: PlannerInput | None = None) -> ModuleOutcome:
+    """Return the plan for what the hosts have reported. Only the action of this module has that."""
+    if not seen or not seen.hosts:
         raise Refused(
             "No host was asked for its state since the last change.",
             "NOT_OBSERVED",
             "Import the playbook kmsops.fortanix_dsm.observe before this play.",
         )
+    params = context.params
+    known = [host.name for host in seen.hosts]
     named = [name for name in (params["host"], params["peer"], *params["hosts"]) if name]
     remedy = f"choose one of {', '.join(known)}"
     unknown = [
         Reason("HOST_UNKNOWN", f"{name} is no host of the inventory", remedy) for name in named if name not in known
     ]
-    refuse_unless_accepted(unknown + check_names_and_times(params["goal"], params["seen"]), (), "Nothing was planned.")
+    refuse_unless_accepted(unknown + check_names_and_times(params["goal"], seen), (), "Nothing was planned.")
+    return ModuleOutcome(False, **build_plan_result(params, seen))
 
 
 def main() -> None:

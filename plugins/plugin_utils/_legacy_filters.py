@@ -26,11 +26,11 @@ from ..module_utils._plan.facts.backup_requests import check_rotation_time, pars
 from ..module_utils._plan.messages import plan_wording
 from ..module_utils._plan.messages.legacy_steps import name_legacy_step
 from ..module_utils._plan.observe.host_reports import NodeReport, Result
-from ..module_utils._plan.observe.node_identities import InventoryHost, read_reported_release
+from ..module_utils._plan.observe.node_identities import read_reported_release
 from ..module_utils._plan.observe.observed_backups import NO_TIMES, TimeSettings, read_delivery_problems
 from ..module_utils._plan.observe.observed_site import build_observed_site
 from ..module_utils._plan.plan_types import Goal, Plan
-from ..module_utils._plan.site import Node, Site
+from ..module_utils._plan.site import InventoryHost, Node, Site
 from ..module_utils._plan.steps.recovery_steps import RESTORE
 
 Answer = t.Dict[str, t.Any]

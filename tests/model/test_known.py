@@ -35,6 +35,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, replica_count
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
     member_goals,
     move_goal,
@@ -102,6 +103,11 @@ def without(*gone: Rule) -> Old:
     return with_rules(
         **{name: tuple(rule for rule in kind.rules if rule not in gone) for name, kind in STEP_KINDS.items()}
     )
+
+
+def with_traits(**traits: bool) -> Old:
+    """All goals had these traits."""
+    return [mock.patch.dict(GOAL_TRAITS, {kind: row._replace(**traits) for kind, row in GOAL_TRAITS.items()})]
 
 
 def goal(**functions: Callable[[Goal, Site], Step | None]) -> Old:
@@ -496,7 +502,7 @@ KNOWN = (
     Known(
         "an old host is wiped while clients use it",
         f"prepare d1; {LOST}; power back at A; clients led to a1; prepare a1 accepting RETIRED_MEMBER:a1",
-        [*with_rules(reset=(), remove=()), *instead("RELY_ON_PRODUCTION", frozenset())],
+        [*with_rules(reset=(), remove=()), *with_traits(relies_on_production=False)],
     ),
     Known(
         "an accepted reason stays in the job template",

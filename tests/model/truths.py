@@ -12,7 +12,6 @@ from model.harm import Finding
 from model.world import BALANCER, Backup, Host, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.goal_rules import RELY_ON_PRODUCTION
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import RECOVERY
 
 Accept = frozenset[str]
@@ -20,7 +19,7 @@ Accept = frozenset[str]
 
 def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) -> Iterator[Finding]:
     """Say what is not true although a run ended well."""
-    if goal.kind in RELY_ON_PRODUCTION and is_led_unseen(before, store):
+    if goal.traits.relies_on_production and is_led_unseen(before, store):
         return
     sentence = TRUTHS[goal.kind](goal, before, after, store, accept)
     if sentence:

@@ -101,6 +101,8 @@ def test_durations_have_units_or_are_refused_before_the_first_change(prepared: S
     refused = prepared.play("fail_over", dsm_confirm="dr1", **unclear)
     assert refused.code != 0 and not refused.ran("isolate"), refused.output
     assert all(f"{name} is {text}" in refused.summary for name, text in unclear.items()), refused.output
+    refused = prepared.play("fail_over", dsm_confirm="dr1", dsm_keep_wiped_days="30d")
+    assert "dsm_keep_wiped_days must be a number" in refused.summary and not refused.ran("isolate"), refused.output
     # A failover does not need retention.
     given = {**dict.fromkeys(variables.DURATIONS, "90m"), "dsm_backup_quiet": "0s", "dsm_max_age": "1M"}
     played = prepared.play("fail_over", dsm_confirm="dr1", dr_restore_prove_timeout="7m", **given)

@@ -8,6 +8,7 @@ In each world, its module has something to do. :meth:`World.observe` returns eve
 from __future__ import annotations
 
 import base64
+import functools
 import hashlib
 import io
 import json
@@ -18,6 +19,7 @@ import tarfile
 import time
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 from dsm_api import HOST, VERSION, Site, make_certificates
@@ -37,10 +39,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.fir
     isolation_check,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import disk_survey, leftover_secrets
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import RunSettings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import InventoryFacts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import NO_TIMES
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import NO_RUN
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import InventoryHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import store_bundle_file
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 
 PRODUCTION = hashlib.sha256(b"production").hexdigest()
 MEMBERS = {"dc1-n1": "192.0.2.11", "dc2-n1": "198.51.100.11", "dc3-n1": "203.0.113.31"}
@@ -835,34 +842,24 @@ class Plan(World):
     refused = {"host": "dr9"}
 
     def make(self) -> None:
+        self.params = {"goal": "prepare", "host": "dr1"}
+
+    def call(self, check: bool = False, **options: Any) -> Answer:
         infos = {name: witness(name, PRODUCTION, list(MEMBERS)) for name in MEMBERS}
         told = {kind: {} for kind in ("health_info", "ledger", "backup_info", "backup_ship", "silent", "cluster_join")}
-        self.params = {
-            "goal": "prepare",
-            "host": "dr1",
-            "seen": {
-                "hosts": [InventoryHost(name)._asdict() for name in (*MEMBERS, *DR)],
-                "reports": {**told, "cluster_info": infos},
-                "store": "store",
-                "second_store": "dsm_second_store",
-                "unset": [],
-                "unread": [],
-                "times": ["", "", 0, 0, False, ""],
-                "today": "2026-01-01",
-                "people": {"attested": "", "accepted": "", "fenced": {}, "at_home": False, "home_commands": False},
-                "inventory": InventoryFacts()._asdict(),
-                "runners": {},
-                "redirection_has_parts": False,
-                "redirects_by_tasks": False,
-                "unreadable": [],
-                "recovery_backup_problems": [],
-                "recovery_backup_notes": [],
-                "has_key": False,
-                "has_secrets": False,
-                "this_run": ["", []],
-                "api_port": 443,
-            },
-        }
+        seen = PlannerInput(**dict.fromkeys(PlannerInput._fields, ()))._replace(
+            hosts=[InventoryHost(name) for name in (*MEMBERS, *DR)],
+            reports={**told, "cluster_info": infos},
+            given=RunSettings(store="store", api_port=443, check_mode=check),
+            inventory=InventoryFacts(),
+            times=NO_TIMES,
+            this_run=NO_RUN,
+            today="2026-01-01",
+            second_store="dsm_second_store",
+        )
+        # As the action of the module does
+        with mock.patch.object(plan, "run_planner", functools.partial(plan.run_planner, seen=seen)):
+            return super().call(check, **options)
 
 
 class Show(World):

@@ -127,8 +127,10 @@ def site(
 
 
 def with_host(seen: Site, host: str, **fields: t.Any) -> Site:
-    """Return a site in which a host has other fields, or with one more host."""
+    """Return a site in which a host or its inventory has other fields, or with one more host."""
     node = seen.nodes.get(host, Node(host, host))
+    of_inventory = {name: fields.pop(name) for name in list(fields) if name not in Node._fields}
+    node = node._replace(inventory=node.inventory._replace(**of_inventory))
     return seen._replace(nodes={**seen.nodes, host: node._replace(**fields)})
 
 

@@ -74,7 +74,7 @@
         name: "{{ __dsm_awx_item.name }}"
         organization: "{{ __dsm_awx_wish.organization }}"
         credential_type: "{{ __dsm_awx_item.credential_type }}"
-        inputs: "{{ __dsm_awx_wish.credentials[__dsm_awx_item.key] | kmsops.fortanix_dsm._trimmed }}"
+        inputs: "{{ __dsm_awx_wish.credentials[__dsm_awx_item.key] | kmsops.fortanix_dsm._trim_line_break }}"
       loop: "{{ __dsm_awx.credentials | rejectattr('exists') }}"
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.credentials or not ansible_check_mode

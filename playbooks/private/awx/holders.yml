@@ -14,4 +14,4 @@
 
 - name: Save the roles that anybody holds
   ansible.builtin.set_fact:
-    __dsm_awx_held: "{{ __dsm_awx_answered.results | default([]) | kmsops.fortanix_dsm._awx_roles }}"
+    __dsm_awx_held: "{{ __dsm_awx_answered.results | default([]) | kmsops.fortanix_dsm._list_role_holders }}"

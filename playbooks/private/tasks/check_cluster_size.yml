@@ -9,4 +9,4 @@
   vars:
     __dsm_shortfall: >-
       {{ ansible_play_hosts_all | kmsops.fortanix_dsm.dsm_expansion_shortfall(
-           hostvars, expand_cluster_target | default(3) | int) }}
+           hostvars, 'expand_cluster_target' | kmsops.fortanix_dsm._option) }}

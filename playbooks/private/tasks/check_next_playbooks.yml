@@ -51,4 +51,4 @@
       vars:
         __dsm_checked_playbook: test_dr_node
         carry_out_goal: {goal: test_node}
-      when: not carry_out_plan.reached and inventory_hostname | kmsops.fortanix_dsm._reported_cluster | length == 0
+      when: not carry_out_plan.reached and inventory_hostname | kmsops.fortanix_dsm._read_reported_fingerprint | length == 0

@@ -14,7 +14,7 @@
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: run_probes.yml
     rolespec_validate: false
-  when: carry_out_plan.tries | length > 0 and inventory_hostname | kmsops.fortanix_dsm._reported_cluster | length == 0
+  when: carry_out_plan.tries | length > 0 and inventory_hostname | kmsops.fortanix_dsm._read_reported_fingerprint | length == 0
 
 - name: Run the preflight checks
   ansible.builtin.include_role:

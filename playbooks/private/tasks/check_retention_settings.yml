@@ -3,7 +3,7 @@
 ---
 - name: Check the retention settings
   vars:
-    __dsm_slips: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._retention_slips }}"
+    __dsm_slips: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._check_retention_variables }}"
   block:
     - name: Stop if a slip in the settings would delete too much
       kmsops.fortanix_dsm.refuse:

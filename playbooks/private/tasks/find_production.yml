@@ -29,7 +29,6 @@
       {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
          | default(omit, true) }}
     timeout: 3
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_api_host) }}"
   delegate_to: "{{ __dsm_api_host }}"
   become: "{{ __dsm_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   when:
@@ -39,6 +38,7 @@
   failed_when: false
   ignore_unreachable: true
   vars:
+    __dsm_node_options: true
     ansible_become: null
     __dsm_skip_if_silent: true
   ignore_errors: true
@@ -47,11 +47,6 @@
 - name: Read which cluster the hosts outside of production hold
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__dsm_outsider) }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_outsider) }}"
   delegate_to: "{{ __dsm_outsider }}"
   loop: "{{ __dsm_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
   loop_control:
@@ -62,6 +57,7 @@
   ignore_unreachable: true
   ignore_errors: true
   vars:
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
     ansible_ssh_timeout: 5
     __dsm_outsider: "{{ (__dsm_endpoint.name in groups.all) | ternary(__dsm_endpoint.name, __dsm_endpoint.address) }}"

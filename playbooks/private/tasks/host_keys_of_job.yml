@@ -5,7 +5,7 @@
 - name: Find out which SSH host keys this job trusts
   ansible.builtin.set_fact:
     __dsm_host_keys: >-
-      {{ hostvars | kmsops.fortanix_dsm._host_keys_of_job(
+      {{ hostvars | kmsops.fortanix_dsm._plan_job_host_keys(
            groups['all'], __dsm_known_hosts | default(''), __dsm_checking, 'dsm_accept' | kmsops.fortanix_dsm._setting) }}
   vars:
     __dsm_checking: "{{ ansible_host_key_checking | default(lookup('ansible.builtin.config', 'HOST_KEY_CHECKING')) }}"

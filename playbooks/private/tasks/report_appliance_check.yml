@@ -7,7 +7,7 @@
   block:
     - name: Compare the answers with the guesses
       ansible.builtin.set_fact:
-        __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._appliance_read(ansible_play_hosts_all) }}"
+        __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all) }}"
 
     - name: Fail if no appliance has answered
       ansible.builtin.fail:

@@ -14,7 +14,7 @@
     - name: Compare the answers with the guesses
       ansible.builtin.set_fact:
         __dsm_appliance_report: >-
-          {{ carry_out_inspected | kmsops.fortanix_dsm._appliance_tested(
+          {{ carry_out_inspected | kmsops.fortanix_dsm._build_test_report(
                inventory_hostname, hostvars[inventory_hostname], carry_out_created.seconds) }}
 
     - name: Write the answers to a file

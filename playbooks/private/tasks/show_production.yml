@@ -13,7 +13,7 @@
 - name: Compare that with the event log and the inventory
   ansible.builtin.set_fact:
     __dsm_advice: >-
-      {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._advice(
+      {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._build_status_advice(
            __dsm_planned.state | default({}), __dsm_dr_nodes, __dsm_spare_nodes) }}
   # An inventory may have the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"

@@ -11,7 +11,7 @@
   ignore_unreachable: true
   failed_when: false
   when:
-    - __dsm_opens | bool
+    - __dsm_opens
     - not ansible_check_mode
   vars:
     __dsm_skip_if_silent: true
@@ -21,7 +21,7 @@
 - name: Show how the inventory has to change
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_now.regrouping }}"
-  when: __dsm_opens | bool and not ansible_check_mode
+  when: __dsm_opens and not ansible_check_mode
   vars:
     __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"
 
@@ -36,4 +36,4 @@
     __readiness_planned: "{{ carry_out_plan }}"
     # The summary has the first of these commands, and that leads to the others.
     __dsm_details_are_extra: true
-  when: __dsm_opens | bool and not ansible_check_mode
+  when: __dsm_opens and not ansible_check_mode

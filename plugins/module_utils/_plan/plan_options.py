@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.playbook_commands import YOUR_NAME, format_extra_var, is_name_placeholder
+from .._base.reasons import Reason
 from . import planner
-from .facts.backup_requests import parse_backup_choice
+from .facts.backup_requests import check_rotation_time, parse_backup_choice
+from .goal_traits import GOAL_TRAITS, GoalKind
 from .observe.host_reports import Result
 from .plan_types import Goal, Plan, Step
 from .planner_input import PlannerInput
@@ -18,10 +21,29 @@ from .steps.registry import STEP_KINDS
 from .steps.store_steps import BACK_UP
 
 
-def build_goal(params: Result, site: Site, check_mode: bool) -> Goal:
+def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
+    """Return what is wrong with the names and times that a goal relies on."""
+    if not GOAL_TRAITS[goal].is_carried_out:
+        return []
+    people = seen.given
+    # A preparation would take a node for prepared that lacks the new master key.
+    found = check_rotation_time(seen.times.rotated_at) if goal == "prepare" else []
+    for variable, name in (("dsm_accepted_by", people.accepted_by), ("dsm_attested_by", people.attested_by)):
+        if is_name_placeholder(name):
+            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
+            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
+    if not isinstance(people.fence_attested, t.Mapping):
+        found.append(Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "give it by and reason"))
+    elif is_name_placeholder(fenced_by := str(people.fence_attested.get("by") or "")):
+        why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
+        found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
+    return found
+
+
+def build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
     """Return the goal that the options ask for, with the steps that the run has carried out."""
-    seen: PlannerInput = params["seen"]
-    catalogue = seen["reports"]["backup_info"].get(seen["store"], {}).get("backups") or ()
+    check_mode = seen.given.check_mode
+    catalogue = seen.reports["backup_info"].get(seen.given.store, {}).get("backups") or ()
     goal = Goal(
         kind=params["goal"],
         host=params["host"] or "",
@@ -37,7 +59,7 @@ def build_goal(params: Result, site: Site, check_mode: bool) -> Goal:
         broken_node=params["broken"] or "",
         prepared_after=_read_prepared_after(params, site),
         start_over=params["again"],
-        accepted_by_person=bool(seen["people"]["accepted"].strip()),
+        accepted_by_person=bool(seen.given.accepted_by.strip()),
         wanted_size=params["size"],
         grows_only_if_served=params["if_served"],
         minimum_size=params["minimum_size"],
@@ -81,7 +103,7 @@ def _choose_host_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
 
 
 def choose_preparation_threshold(goal: Goal, planned: Plan, site: Site) -> int:
-    """Return that field of the next goal. A run that takes a backup wants that one, however late it arrives."""
+    """Return ``prepared_after`` of the next goal. A run that takes a backup wants that one, however late it is."""
     takes_a_backup = any(step.kind is BACK_UP for step in planned.steps)
     return goal.prepared_after or (site.last_number if takes_a_backup else 0)
 

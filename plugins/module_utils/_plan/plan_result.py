@@ -8,18 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.reasons import Reason
 from .._base.settings.variables import find_variable_default
 from . import plan_options
 from .execution import next_observation, node_lists
 from .execution.next_round import AfterOptions, PendingChores, StepPosition, plan_next_round, recovery_serves_clients
-from .execution.run_facts import ObservedRun, RunSettings
+from .execution.run_facts import ObservedRun
 from .execution.task_arguments import build_task_arguments
 from .facts import last_copies
 from .facts.backup_requests import describe_requested_time
-from .facts.command_hosts import list_silent_command_hosts
 from .facts.host_states import build_host_state
-from .facts.readiness_facts import InventoryFacts, ProductionSurroundings
+from .facts.readiness_facts import ProductionSurroundings
 from .facts.site_facts import find_current_recovery, list_running_clusters
 from .facts.site_overview import build_site_overview
 from .messages import kept_copies_report, move_wording, plan_wording
@@ -27,50 +25,43 @@ from .messages.legacy_steps import build_legacy_step, name_legacy_step
 from .messages.plan_notes import warn_of_accepted_wipes
 from .messages.plan_summary import build_plan_summary
 from .observe.host_reports import Result
-from .observe.node_identities import InventoryHost
-from .observe.observed_backups import TimeSettings
-from .observe.observed_cluster import RunIdentity
 from .observe.observed_site import build_observed_site
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import build_plan, predict_site
-from .planner_input import HostInput, PlannerInput
-from .site import Site
+from .planner_input import PlannerInput
+from .site import InventoryHost, Site
 from .steps.recovery_steps import RESTORE
 
 Data = t.Dict[str, t.Any]
 
 
-def build_plan_result(params: Result, check_mode: bool) -> Data:
+def build_plan_result(params: Result, seen: PlannerInput) -> Data:
     """Observe and plan. Returns the values that the ``RETURN`` of the module describes."""
-    seen: PlannerInput = params["seen"]
-    hosts = [_read_inventory_host(fields) for fields in seen["hosts"]]
-    times = TimeSettings(*seen["times"])
-    this_run = RunIdentity(*seen["this_run"])
     site = build_observed_site(
-        hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run
+        seen.hosts, seen.reports, seen.given.store, seen.unset, seen.times, seen.given.production, seen.this_run
     )
     site = site._replace(
-        second_store=seen["second_store"],
+        second_store=seen.second_store,
         other_store_group=_name_other_store_group(seen),
-        unread=tuple(seen["unread"]),
-        redirection_has_parts=seen["redirection_has_parts"],
-        redirects_by_tasks=seen["redirects_by_tasks"],
-        silent_runners=list_silent_command_hosts(seen["runners"], seen["reports"], seen["inventory"]["stores"]),
-        unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen["unreadable"]),
-        recovery_backup_problems=tuple(Reason.from_dict(reason) for reason in seen["recovery_backup_problems"]),
+        unread=seen.unread,
+        redirection_has_parts=seen.redirection_has_parts,
+        redirects_by_tasks=seen.redirects_by_tasks,
+        silent_runners=seen.silent_runners,
+        unreadable=seen.unreadable,
+        recovery_backup_problems=seen.recovery_backup_problems,
     )
-    goal = plan_options.build_goal(params, site, check_mode)
+    goal = plan_options.build_goal(params, seen, site)
     planned = build_plan(goal, site)
 
-    failures = [f"{host}: {result['msg']}" for host, result in seen["reports"]["silent"].items() if result.get("msg")]
+    failures = [f"{host}: {result['msg']}" for host, result in seen.reports["silent"].items() if result.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *failures, *describe_requested_time(params["backup"])))
-    if goal.is_failover and planned.steps:
-        planned = planned._replace(notes=(*planned.notes, *seen["recovery_backup_notes"]))
-    run = ObservedRun(goal, site, hosts, seen["reports"], _read_run_settings(params, check_mode))
+    if goal.traits.is_failover and planned.steps:
+        planned = planned._replace(notes=(*planned.notes, *seen.recovery_backup_notes))
+    run = ObservedRun(goal, site, seen.hosts, seen.reports, seen.given)
     planned = next_observation.refuse_impossible_probes(run, planned)
     shown = params["after"].get("shown") or []
-    surroundings = ProductionSurroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
-    around = surroundings.as_result(InventoryFacts(**seen["inventory"]), params["after"].get("watched"))
+    surroundings = ProductionSurroundings(site, seen.hosts, seen.reports["cluster_info"], run.log)
+    around = surroundings.as_result(seen.inventory, params["after"].get("watched"))
     news = [note for note in planned.notes if note not in shown]
     was_served = bool(params["after"].get("served"))
     is_served = was_served or recovery_serves_clients(run, planned)
@@ -87,15 +78,15 @@ def build_plan_result(params: Result, check_mode: bool) -> Data:
     position = StepPosition(*params["after"].get("position") or ())
     return {
         "steps": [build_legacy_step(step) for step in planned.steps],
-        "refusals": [_serialize_refusal(refusal, seen["today"]) for refusal in planned.refusals],
+        "refusals": [_serialize_refusal(refusal, seen.today) for refusal in planned.refusals],
         "reached": not planned.steps and not planned.refusals,
         "done": [name_legacy_step(step) for step in goal.done],
         "members": sorted(_predict_members(planned, goal, site)),
-        "state": _build_status(run, hosts) if goal.kind == "status" else {},
+        "state": _build_status(run, seen.hosts) if goal.kind == "status" else {},
         "around": {
             **around,
             **_build_observed_values(run, planned),
-            **_list_files_to_remove(run, planned, seen["today"]),
+            **_list_files_to_remove(run, planned, seen.today),
         },
         "previous": params["after"],
         "progress": after.step,
@@ -108,8 +99,8 @@ def build_plan_result(params: Result, check_mode: bool) -> Data:
 
 def _name_other_store_group(seen: PlannerInput) -> str:
     """Return the group of the store that this run does not use."""
-    uses_the_first = len(seen["inventory"]["stores"]) > 1
-    return seen["second_store"] if uses_the_first else str(find_variable_default("dsm_store_group"))
+    uses_the_first = len(seen.inventory.stores) > 1
+    return seen.second_store if uses_the_first else str(find_variable_default("dsm_store_group"))
 
 
 def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
@@ -141,7 +132,7 @@ def _build_messages(run: ObservedRun, planned: Plan) -> Data:
     answer = move_wording.format_run_result(run.goal, run.site, planned)
     summary = build_plan_summary(run, planned, answer)
     # A plan that waits for tries is not the one that the run follows.
-    is_followed = run.goal.kind not in ("status", "ship") and not next_observation.list_due_probes(run, planned)
+    is_followed = run.goal.traits.is_carried_out and not next_observation.list_due_probes(run, planned)
     warnings = [planned.warning]
     if run.given.restore_needs_secrets:
         warnings.append(last_copies.warn_of_secrets(run.goal, planned, run.site))
@@ -223,37 +214,3 @@ def _serialize_refusal(refusal: Refusal, today: str) -> Data:
         # What stays in a job template does not count tomorrow.
         "token": f"{refusal.token}:{today}",
     }
-
-
-def _read_inventory_host(fields: HostInput) -> InventoryHost:
-    return InventoryHost(
-        name=fields["name"],
-        node=fields["node"],
-        address=fields["address"],
-        datacenter=fields["datacenter"],
-        identity_problems=tuple(Reason.from_dict(reason) for reason in fields["identity_problems"]),
-        command_problems=tuple((name, Reason.from_dict(reason)) for name, reason in fields["command_problems"]),
-        config_path=fields["config_path"],
-        service_address=fields["service_address"],
-        uses_firewall=fields["uses_firewall"],
-        recovery_address_owner=fields["recovery_address_owner"],
-    )
-
-
-def _read_run_settings(params: Result, check_mode: bool) -> RunSettings:
-    seen: PlannerInput = params["seen"]
-    people = seen["people"]
-    return RunSettings(
-        store=seen["store"],
-        attested_by=people["attested"],
-        accepted_by=people["accepted"],
-        fence_attested=people["fenced"],
-        production=params["production"],
-        api_port=seen["api_port"],
-        at_home=people["at_home"],
-        home_commands=people["home_commands"],
-        has_api_key=seen["has_key"],
-        restore_needs_secrets=seen["has_secrets"],
-        check_mode=check_mode,
-        tried=frozenset(params["after"].get("tried") or ()),
-    )

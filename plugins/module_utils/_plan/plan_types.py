@@ -11,25 +11,9 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base.reasons import TYPED_LENGTH
+from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .messages.remedies import Remedy
 from .site import NONE, UNKNOWN_CLUSTER, Backup, Purpose, Site
-
-GoalKind = t.Literal[
-    "prepare",
-    "fail_over",
-    "open",
-    "rehearse",
-    "test_node",
-    "expand",
-    "move",
-    "replace",
-    "abort",
-    "save_former",
-    "ship",
-    "prune",
-    "declare",
-    "status",
-]
 
 #: What people risk who accept a reason
 Risk = t.Literal["lost", "older", "time"]
@@ -105,9 +89,8 @@ class Goal(t.NamedTuple):
     wiped: frozenset[str] = NONE  # the clusters of which they have wiped a host
 
     @property
-    def is_failover(self) -> bool:
-        """Whether the goal restores a backup for clients, with or without redirecting them."""
-        return self.kind in ("fail_over", "open")
+    def traits(self) -> GoalTraits:
+        return GOAL_TRAITS[self.kind]
 
     @property
     def first_host(self) -> str:

@@ -14,7 +14,7 @@ import enum
 import typing as t
 
 from .._base.reasons import Reason
-from .._base.settings.variables import find_variable_default
+from .._base.settings.variables import THREE_DAYS, find_variable_default
 from .._cluster.parsers import versions
 from .._store.backups.backup_time import BackupTime
 from .._store.retention import pins
@@ -59,8 +59,6 @@ CONFIG = "config.yaml"
 CONFIG_PATH: str = find_variable_default("dsm_config_path")
 #: The variable with the API key that reads and writes the canary
 CANARY = "dsm_api_key"
-#: In seconds: the default of dsm_target_data_loss and of dsm_backup_max_age
-THREE_DAYS = 259200.0
 #: Later than any time
 NEVER = "never"
 #: How the name of a cluster begins whose state is on a host without a fingerprint. The name of that host follows.
@@ -90,6 +88,21 @@ class SealTarget(t.NamedTuple):
 NO_TARGETS: frozenset[SealTarget] = frozenset()
 
 
+class InventoryHost(t.NamedTuple):
+    """What the inventory says about a host, and what is wrong with that."""
+
+    name: str
+    node: str = ""  # its name in Kubernetes, if that is another one
+    address: str = ""
+    datacenter: str = ""
+    identity_problems: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
+    command_problems: tuple[tuple[str, Reason], ...] = ()  # variables whose command names another host, with the reason
+    config_path: str = CONFIG_PATH
+    service_address: str = ""
+    uses_firewall: bool = False  # its own firewall isolates it
+    recovery_address_owner: str = ""  # a store or a delivery host that has the address for a recovery on this host
+
+
 class Node(t.NamedTuple):
     """A host that responds. Several names of the inventory can lead to the same host."""
 
@@ -98,14 +111,11 @@ class Node(t.NamedTuple):
     release: str = ""  # of DSM
     cluster: str = ""  # whose state is on its disk
     isolated: bool = False  # a playbook has cut it off from clients and other clusters
-    datacenter: str = ""
+    inventory: InventoryHost = InventoryHost("")
     free_bytes: int | None = None  # for a backup
     kept_copies: tuple[str, ...] = ()  # paths of wiped databases, which take some of that space
-    identity_problems: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
     join_problems: tuple[Reason, ...] = ()  # what it found against a join, such as a closed port
     restore_problems: tuple[Reason, ...] = ()  # what it found against a restore, such as missing secrets
-    command_problems: tuple[tuple[str, Reason], ...] = ()  # variables whose command names another host, with the reason
-    config_path: str = CONFIG_PATH
     requested_backup: str = ""  # what an unfinished failover was asked for, as people write it
     requested_by: str = ""  # who has last chosen a backup there
     requested_at: str = ""
@@ -114,15 +124,14 @@ class Node(t.NamedTuple):
     state_files: tuple[str, ...] = ()  # some files that prove its cluster
     reports_release: bool = True  # otherwise ``release`` is that of its last join, and it may have been upgraded since
     is_joining: bool = False  # a run has begun its join, and none has seen the end
-    uses_firewall: bool = False  # the inventory says that its own firewall isolates it
-    firewall: t.Literal["holds", "broken"] | None = None  # what it has seen of those rules, None if it has none
+    firewall: t.Literal["holds", "broken"] | None = None  # what it has seen of its own rules, None if it has none
     configs: NodeConfigs = NodeConfigs()
     is_redirecting: bool = False  # a run has begun the steps that lead clients there, and none has seen their end
 
     @property
     def is_cut_off(self) -> bool:
         """Whether it has the note of an isolation, and its own firewall does not contradict that."""
-        if self.firewall or self.uses_firewall:
+        if self.firewall or self.inventory.uses_firewall:
             return self.isolated and self.firewall == "holds"
         return self.isolated
 

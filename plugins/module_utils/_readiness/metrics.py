@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.parsers.json_documents import parse_utc_time
-from .._report.heading import DEFAULT_DATA_LOSS
+from .._base.settings.variables import THREE_DAYS
 from .._store import metrics_text
 
 Report = t.Mapping[str, t.Any]
@@ -49,7 +49,7 @@ def _build_metric_values(report: Report) -> dict[str, float]:
         "written_timestamp_seconds": report["made_at"],
     }
     numbers = {
-        "data_loss_target_seconds": report["data_loss"]["target"] or DEFAULT_DATA_LOSS,
+        "data_loss_target_seconds": report["data_loss"]["target"] or THREE_DAYS,
         "recovery_time_low_seconds": report["recovery_time"]["low"],
         "recovery_time_high_seconds": report["recovery_time"]["high"],
         "recovery_time_target_seconds": report["recovery_time"]["target"],

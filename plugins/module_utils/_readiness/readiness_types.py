@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 
 from .._base.parsers.json_documents import DocumentProblem
 from .._base.reasons import Reason
+from .._base.settings.variables import THREE_DAYS
 from .._cluster.event_log import EventLog
 from .._cluster.log_records import (
     FoldedLog,
 )
-from .._report.heading import DEFAULT_DATA_LOSS
 
 Result = t.Mapping[str, t.Any]
 
@@ -97,7 +97,7 @@ class ReadinessInput:
     @property
     def allowed_loss(self) -> int:
         """Time whose data may be lost (s)."""
-        return self.data_loss_target or DEFAULT_DATA_LOSS
+        return self.data_loss_target or THREE_DAYS
 
     def rate_data_loss(self, seconds: float) -> str:
         """Return the state for a data loss. Up to twice the allowed time is only a risk: the next backup ends it."""

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.settings.variables import THREE_DAYS
 from .._report.formatting import format_duration_range, format_seconds, format_time
-from .._report.heading import DEFAULT_DATA_LOSS, describe_completeness
+from .._report.heading import describe_completeness
 from .readiness_types import UNTRIED
 
 Report = t.Mapping[str, t.Any]
@@ -33,9 +34,7 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
     if completeness := describe_completeness(first):
         printed.append(completeness)
     if loss["seconds"] is not None:
-        target = (
-            f" (default target {format_seconds(DEFAULT_DATA_LOSS)})" if loss["target"] is None else _format_target(loss)
-        )
+        target = f" (default target {format_seconds(THREE_DAYS)})" if loss["target"] is None else _format_target(loss)
         printed.append(f"Data loss: {format_seconds(loss['seconds'])}{target}")
     if found["node"] and time["low"] is not None:
         printed.append(f"Recovery time: {format_duration_range(time['low'], time['high'])}{_format_target(time)}")

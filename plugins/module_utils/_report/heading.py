@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from .._base.settings.variables import THREE_DAYS
 from .charts import draw_icon, draw_target_bar
 from .formatting import (
     Record,
@@ -36,8 +37,6 @@ SCENARIOS = {
 #: What the two figures mean, here, in the terminal and in the documentation
 DATA_LOSS = "Age of the restored backup when the recovery begins."
 RECOVERY_TIME = "From the first step of the restore until the keys work on one node, without waiting for people."
-#: Allowed data loss in seconds if no target is set, the same as the maximum backup age of ``backup_verify``
-DEFAULT_DATA_LOSS = 259200
 #: What a page says if a release ends like this
 _NO_DSM = {
     "-standin": "This ran against the lab's stand-in, not against DSM.",
@@ -166,8 +165,8 @@ def _render_data_loss_card(loss: Record) -> Html:
     note = DATA_LOSS
     seconds = coerce_number(loss.get("seconds"))
     if coerce_number(loss.get("target")) is None:
-        met = None if seconds is None else seconds <= DEFAULT_DATA_LOSS
-        loss = {**loss, "target": DEFAULT_DATA_LOSS, "met": met}
+        met = None if seconds is None else seconds <= THREE_DAYS
+        loss = {**loss, "target": THREE_DAYS, "met": met}
         note += " The target is the default; dsm_target_data_loss sets yours."
     return _render_target_card("Data loss (RPO)", loss, note)
 

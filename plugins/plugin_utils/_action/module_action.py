@@ -50,6 +50,8 @@ CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
 PROBES_ISOLATION = "__dsm_probes_isolation"
 #: The task logs in anew, instead of using a connection that SSH has kept open.
 NEW_LOGIN = "__dsm_new_login"
+#: Options that the task leaves empty get the variables of its node, as the row of the module says.
+NODE_OPTIONS = "__dsm_node_options"
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
@@ -69,13 +71,13 @@ class ModuleAction(ActionBase):
         self._handling = MODULES[self._module]
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
         self._task.args, unclear = duration_settings.convert_duration_options(self._task.args, self._vars)
-        if unclear and not self._handling.reports_unclear_durations:
-            return {
-                **result,
-                **duration_settings.build_duration_error(unclear).as_result(),
-                "failed": True,
-                "changed": False,
-            }
+        try:
+            if unclear and not self._handling.reports_unclear_durations:
+                raise duration_settings.build_duration_error(unclear)
+            if self._variable(NODE_OPTIONS):
+                self._fill_in_node_options()
+        except Refused as error:
+            return {**result, **error.as_result(), "failed": True, "changed": False}
         if unclear:
             self._task.args["unclear"] = [reason.as_dict() for reason in unclear]
         handlers: dict[ModuleKind, t.Callable[[], Data]] = {
@@ -97,6 +99,12 @@ class ModuleAction(ActionBase):
         result.update(handlers[self._handling.kind]())
         self._note_vendor_time(result, whole_call=time.monotonic() - began)
         return result
+
+    def _fill_in_node_options(self) -> None:
+        settings = Settings(self._vars, self._templar.template)
+        for option, variable in self._handling.node_options.items():
+            if value := self._task.args.pop(option, None) or settings.read_for_module(self._host, variable):
+                self._task.args[option] = value
 
     def _share_no_connection(self) -> None:
         """Put ``-S none`` after all arguments of the user. The last ``-S`` beats each other way to name a socket."""

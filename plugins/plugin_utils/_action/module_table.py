@@ -11,6 +11,12 @@ from __future__ import annotations
 import enum
 import typing as t
 
+#: Options of modules, and the variables of the node that they get if their task has ``__dsm_node_options``
+APPLIANCE = {"appliance": "dsm_appliance"}
+KUBECONFIG = {"kubeconfig": "dsm_kubeconfig"}
+CLUSTER = {**APPLIANCE, **KUBECONFIG}
+OWN_API = {**CLUSTER, "api_address": "dsm_address", "api_host": "dsm_service_name", "ca_path": "dsm_node_api_ca"}
+
 
 class ModuleKind(enum.Enum):
     """What a run of a module means for the observations of this run."""
@@ -40,54 +46,56 @@ class ModuleHandling(t.NamedTuple):
     """The row of one module."""
 
     kind: ModuleKind
+    node_options: t.Mapping[str, str] = {}
     #: It can destroy data, so it gets the observations of this run in its option ``testimony``.
     gets_observations: bool = False
-    #: It queries the API of its own node, so it gets the contents of ``dsm_api_ca`` unless the task names a CA.
-    gets_api_ca: bool = False
     #: Its result that has the seconds in which it has waited for DSM during a recovery
     vendor_seconds: str = ""
     #: It runs without the durations that are not understood, and gets the reasons in its option ``unclear``.
     reports_unclear_durations: bool = False
 
+    @property
+    def gets_api_ca(self) -> bool:
+        """Whether it queries the API of its node, and so gets the contents of ``dsm_api_ca`` unless it has a CA."""
+        return "ca_path" in self.node_options
+
 
 MODULES = {
-    "appliance_info": ModuleHandling(ModuleKind.UNRELATED, gets_api_ca=True),
-    "backup_config": ModuleHandling(ModuleKind.UNRELATED),
+    "appliance_info": ModuleHandling(ModuleKind.UNRELATED, OWN_API),
+    "backup_config": ModuleHandling(ModuleKind.UNRELATED, APPLIANCE),
     "backup_info": ModuleHandling(ModuleKind.LISTS_BACKUPS),
     "backup_part": ModuleHandling(ModuleKind.CHANGES_STORE),
     "backup_pin": ModuleHandling(ModuleKind.CHANGES_STORE),
     "backup_prune": ModuleHandling(ModuleKind.CHANGES_STORE),
     "backup_replicate": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "backup_run": ModuleHandling(ModuleKind.UNRELATED),
+    "backup_run": ModuleHandling(ModuleKind.UNRELATED, CLUSTER),
     "backup_ship": ModuleHandling(ModuleKind.SHIPS),
     "backup_table": ModuleHandling(ModuleKind.REPORTS, reports_unclear_durations=True),
     "backup_verify": ModuleHandling(ModuleKind.CHANGES_STORE),
     "canary": ModuleHandling(ModuleKind.USES_CANARY),
-    "cluster_copies": ModuleHandling(ModuleKind.COUNTS_COPIES),
+    "cluster_copies": ModuleHandling(ModuleKind.COUNTS_COPIES, CLUSTER),
     "cluster_create": ModuleHandling(
-        ModuleKind.CHANGES_CLUSTER, gets_observations=True, vendor_seconds="command_seconds"
+        ModuleKind.CHANGES_CLUSTER, CLUSTER, gets_observations=True, vendor_seconds="command_seconds"
     ),
-    "cluster_info": ModuleHandling(ModuleKind.REPORTS, gets_api_ca=True),
-    "cluster_join": ModuleHandling(ModuleKind.CHANGES_CLUSTER),
-    "cluster_remove": ModuleHandling(ModuleKind.CHANGES_CLUSTER, gets_observations=True),
-    "cluster_reset": ModuleHandling(ModuleKind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True),
-    "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, gets_api_ca=True, vendor_seconds="elapsed"),
-    "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER),
+    "cluster_info": ModuleHandling(ModuleKind.REPORTS, OWN_API),
+    "cluster_join": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
+    "cluster_remove": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER, gets_observations=True),
+    "cluster_reset": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, gets_observations=True),
+    "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, vendor_seconds="elapsed"),
+    "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
     "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
     "drill": ModuleHandling(ModuleKind.CHANGES_STORE),
     "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "generation_label": ModuleHandling(ModuleKind.UNRELATED),
-    "health_info": ModuleHandling(ModuleKind.PROBES),
-    "join_token": ModuleHandling(ModuleKind.UNRELATED),
+    "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
+    "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),
+    "join_token": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "ledger": ModuleHandling(ModuleKind.REPORTS),
-    "node_firewall": ModuleHandling(ModuleKind.UNRELATED),
+    "node_firewall": ModuleHandling(ModuleKind.UNRELATED, APPLIANCE),
     "node_notes": ModuleHandling(ModuleKind.UNRELATED),
     "read_only_probe": ModuleHandling(ModuleKind.UNRELATED),
     "report_page": ModuleHandling(ModuleKind.UNRELATED),
     "report_readiness": ModuleHandling(ModuleKind.REPORTS),
-    "restore": ModuleHandling(
-        ModuleKind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True, vendor_seconds="seconds"
-    ),
+    "restore": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, gets_observations=True, vendor_seconds="seconds"),
     "source_clean": ModuleHandling(ModuleKind.CHANGES_STORE),
     "source_hash": ModuleHandling(ModuleKind.UNRELATED),
     "store_access": ModuleHandling(ModuleKind.UNRELATED),

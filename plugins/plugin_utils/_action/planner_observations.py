@@ -14,20 +14,24 @@ import typing as t
 
 from ...module_utils._api.canary_rules import parse_iso_time
 from ...module_utils._base import names
-from ...module_utils._base.module import check_reported_identity
+from ...module_utils._base.module import ModuleContext, check_reported_identity
 from ...module_utils._base.parsers.durations import parse_duration
+from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import appliance, site_task_files, unreadable_variables, variables
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._lifecycle.firewall import firewall_policy
-from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS
+from ...module_utils._plan.execution.run_facts import RunSettings
+from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS, list_silent_command_hosts
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, check_redirection_home, is_at_home
+from ...module_utils._plan.facts.readiness_facts import InventoryFacts
 from ...module_utils._plan.observe import observed_appliance
 from ...module_utils._plan.observe.host_reports import ModuleReports, NodeReport
 from ...module_utils._plan.observe.observed_backups import TimeSettings
+from ...module_utils._plan.observe.observed_cluster import RunIdentity
 from ...module_utils._plan.plan_types import ACCEPTED_BY_NAME, ACCEPTED_BY_TOKEN
-from ...module_utils._plan.planner_input import HostInput, InventoryGroups, PeopleInput, PlannerInput, VariableProblem
+from ...module_utils._plan.planner_input import PlannerInput, VariableProblem
 from ...module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
-from ...module_utils._plan.site import CANARY, THREE_DAYS
+from ...module_utils._plan.site import CANARY, InventoryHost
 from ...module_utils._plan.steps.registry import STEP_KINDS
 from ...module_utils._store.ledger.ledger_state import fold_events
 from ...module_utils._store.packed_catalogue import unpack_backups
@@ -35,6 +39,7 @@ from .._inventory import backup_destinations
 from .._inventory.checks.target_checks import check_hosts_in_commands
 from .._redirect import task_files
 from .._settings import derived_variables, duration_settings, host_variables
+from .._settings.host_variables import GatheredVariables
 from .._settings.setting_lookup import Settings
 from .observation_cache import WHOLE_RUN, ObservationCache, ObservationWindow
 from .unread_places import list_unread_places
@@ -50,6 +55,7 @@ _DISASTER = "dsm_disaster_at"
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
 _OF_STEPS = {name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME}
 _NEEDED = [CANARY, *sorted({*_OF_STEPS, *BACKUP_VARIABLES})]
+#: The variables of each host that count as not set if they cannot be read. ``Settings.value`` needs no entry here.
 _READ = (
     *host_variables.SOURCES,
     "dsm_node_name",
@@ -80,22 +86,18 @@ def choose_observation_window(params: Variables, task_vars: Variables) -> Observ
 
 
 def collect_planner_input(
-    task_vars: Variables, settings: Settings, params: Variables, window: ObservationWindow, backup_places: Variables
+    context: ModuleContext, task_vars: Variables, settings: Settings, *, window: ObservationWindow, places: Variables
 ) -> PlannerInput:
-    """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
-
-    :param params: its other options
-    :param backup_places: see :func:`list_unread_places`
-    """
+    """Return the input of the planner, without hosts if none was asked. ``places``: see :func:`list_unread_places`."""
+    params = context.params
     is_move = bool(params["move"])
     reports = _read_reports(window)
-    store = params["store"] or next(iter(_list_group_hosts("dsm_store_group", task_vars, settings)), "")
+    store = params["store"] or next(iter(settings.list_hosts("dsm_store_group")), "")
     hosts = sorted((reports["cluster_info"].keys() | reports["silent"].keys()) - {store})
     known = {host: settings.read_for_host(host, _READ) for host in hosts}
-    inventory = _read_inventory_groups(task_vars, settings)
 
     log = EventLog(reports["ledger"].get(store, {}).get("folded"))
-    at_home = _is_at_home(params, inventory["home_nodes"], log)
+    at_home = _is_at_home(params, settings.list_hosts("dsm_home_nodes_group"), log)
     # The option of a role is about this very run.
     leads_home = at_home and not settings.has_option(AWAY_STEPS)
     command_problems = {host: _check_host_commands(host, known, leads_home) for host in hosts}
@@ -107,11 +109,6 @@ def collect_planner_input(
 
     # A move takes the commands for all hosts from the one that it runs on.
     command_sources = [known.get(task_vars["inventory_hostname"], {})] if is_move else list(known.values())
-    described = []
-    for host in hosts:
-        report = reports["cluster_info"].get(host) or {}
-        address_owner = _find_recovery_address_owner(report, task_vars, settings)
-        described.append(_build_host_input(host, known[host], report, command_problems[host], address_owner))
     unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
     recovery = backup_destinations.check_recovery_backups(
         task_vars, settings, params["host"] or "", store, reports["cluster_info"]
@@ -119,47 +116,48 @@ def collect_planner_input(
     closed_secrets = _find_closed_secrets(params["host"] or "", settings)
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     redirections = [given.get(AWAY_STEPS) for given in command_sources]
-    return {
-        "hosts": described,
-        "reports": reports,
-        "store": store,
-        "second_store": _find_second_store_group(task_vars, settings),
-        "unread": list_unread_places(backup_places, reports, store),
-        "runners": _choose_command_hosts(settings, command_sources),
-        "redirection_has_parts": any(
-            site_task_files.may_redirect_partly(given.get(AWAY_STEPS)) for given in command_sources
+    inventory = _read_inventory_facts(settings, recovery, redirections)
+    of_play = settings.read_for_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested", "dsm_appliance"))
+    runners = _choose_command_hosts(settings, command_sources)
+    return PlannerInput(
+        hosts=[_read_inventory_host(host, settings, known[host], reports, command_problems[host]) for host in hosts],
+        reports=reports,
+        given=RunSettings(
+            store=store,
+            attested_by=str(of_play.get("dsm_attested_by") or ""),
+            accepted_by=str(of_play.get("dsm_accepted_by") or ""),
+            fence_attested=of_play.get("dsm_fence_attested") or {},
+            production=params["production"],
+            api_port=appliance.read_api_port(of_play.get("dsm_appliance")),
+            at_home=at_home,
+            home_commands=leads_home,
+            has_api_key=_is_set(CANARY, command_sources),
+            restore_needs_secrets=restore_needs_secrets and not closed_secrets,
+            check_mode=context.check_mode,
+            tried=frozenset(params["after"].get("tried") or ()),
         ),
-        "redirects_by_tasks": any(
-            site_task_files.select_automatic_steps(given.get(AWAY_STEPS)) for given in command_sources
-        ),
-        "unset": unset + [name for name, _reason in closed_secrets],
-        "unreadable": _check_unreadable_variables(unset, hosts, settings) + closed_secrets,
-        "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],
-        "recovery_backup_notes": list(recovery.notes),
-        "today": str(read_utc_date()),
-        "api_port": appliance.parse_appliance(settings.read_for_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
-        "people": _read_attestations(settings, at_home, leads_home),
-        "inventory": {
-            **inventory,
-            "destination_problems": [reason.as_dict() for reason in recovery.risks],
-            "recovery_directories": list(recovery.directories),
-            "recovery_destination": recovery.destination,
-            "recovery_pulls": list(recovery.pulls),
-            "redirections": sorted({site_task_files.digest_steps(steps) for steps in redirections if steps}),
-        },
-        "has_key": _is_set(CANARY, command_sources),
-        "has_secrets": restore_needs_secrets and not closed_secrets,
-        "times": _read_time_settings(known, is_move, task_vars, settings),
-        "this_run": _record_initial_clusters(reports["cluster_info"]),
-    }
+        inventory=inventory,
+        times=_read_time_settings(known, is_move, task_vars, settings),
+        this_run=_record_initial_clusters(reports["cluster_info"]),
+        today=str(read_utc_date()),
+        recovery_backup_notes=recovery.notes,
+        second_store=_find_second_store_group(task_vars, settings),
+        unread=tuple(list_unread_places(places, reports, store)),
+        silent_runners=list_silent_command_hosts(runners, reports, inventory.stores),
+        redirection_has_parts=any(map(site_task_files.may_redirect_partly, redirections)),
+        redirects_by_tasks=any(map(site_task_files.select_automatic_steps, redirections)),
+        unset=unset + [name for name, _reason in closed_secrets],
+        unreadable=(*_check_unreadable_variables(unset, hosts, settings), *closed_secrets),
+        recovery_backup_problems=tuple(recovery.refused),
+    )
 
 
 def expect_new_store(planner_input: PlannerInput, task_vars: Variables) -> None:
     """For check mode: let a missing store count as empty, if a real run would have created it by now."""
-    store = planner_input["store"]
+    store = planner_input.given.store
     is_missing = (task_vars.get("carry_out_ledger") or {}).get("error_code") == "STORE_MISSING"
     if is_missing and "directories" in task_vars["hostvars"][store].get("backup_store_plan", ()):
-        planner_input["reports"]["ledger"] = {store: {"known": False, "folded": fold_events(()).as_dict()}}
+        planner_input.reports["ledger"] = {store: {"known": False, "folded": fold_events(()).as_dict()}}
 
 
 def _choose_command_hosts(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, str]:
@@ -177,9 +175,7 @@ def _check_unreadable_variables(unset: list[str], hosts: t.Iterable[str], settin
     errors: dict[str, str] = {}
     for host in hosts:
         errors.update(settings.failures(host, [name for name in unset if name not in errors]))
-    return [
-        (name, unreadable_variables.build_unreadable_reason(name, error).as_dict()) for name, error in errors.items()
-    ]
+    return [(name, unreadable_variables.build_unreadable_reason(name, error)) for name, error in errors.items()]
 
 
 def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]:
@@ -187,10 +183,7 @@ def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]
     errors = settings.failures(host, [unreadable_variables.SECRETS]).values()
     closed = filter(unreadable_variables.is_closed_vault, errors)
     return [
-        (
-            "dsm_secrets_path",
-            unreadable_variables.build_unreadable_reason(unreadable_variables.SECRETS, error).as_dict(),
-        )
+        ("dsm_secrets_path", unreadable_variables.build_unreadable_reason(unreadable_variables.SECRETS, error))
         for error in closed
     ]
 
@@ -202,13 +195,13 @@ def _read_reports(window: ObservationWindow) -> ModuleReports:
     return reports
 
 
-def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> tuple[str, list[str]]:
+def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> RunIdentity:
     """Return what names this process, and the cluster that each host had when a plan first saw it."""
     cache = ObservationCache()
     for host, report in reports.items():
         if not cache.last("found", host):
             cache.put("found", host, {"cluster": report.get("fingerprint") or ""})
-    return cache.build_testimony()["process"], [cache.last("found", host)["cluster"] for host in reports]
+    return RunIdentity(cache.build_testimony()["process"], [cache.last("found", host)["cluster"] for host in reports])
 
 
 def _read_time_settings(
@@ -221,8 +214,8 @@ def _read_time_settings(
     return TimeSettings(
         rotated_at=str(_find_first_value(_ROTATED, known) or ""),
         now=datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
-        max_age=seconds[max_age] or THREE_DAYS,
-        target_data_loss=seconds[_LOSS] or THREE_DAYS,
+        max_age=seconds[max_age] or variables.THREE_DAYS,
+        target_data_loss=seconds[_LOSS] or variables.THREE_DAYS,
         allows_no_loss=0 in map(parse_duration, settings.list_site_values(_LOSS)),
         disaster_at=_format_disaster_time(str(disaster_at or "")),
     )
@@ -236,34 +229,31 @@ def _format_disaster_time(text: str) -> str:
         return ""
 
 
-def _build_host_input(
-    name: str, given: Variables, report: NodeReport, command_problems: list[VariableProblem], address_owner: str
-) -> HostInput:
-    """Return what the inventory says about a host, and what is wrong with that."""
-    return {
-        "name": name,
-        "node": str(given.get("dsm_node_name") or ""),
-        "address": derived_variables.derive_host_address(name, given),
-        "datacenter": str(given.get("dsm_datacenter") or ""),
-        "config_path": str(given.get("dsm_config_path") or variables.find_variable_default("dsm_config_path")),
-        "service_address": str(given.get("dsm_service_address") or "").strip(),
-        "uses_firewall": site_task_files.uses_firewall(given),
-        "identity_problems": _check_host_identity(report, given),
-        "command_problems": command_problems,
-        "recovery_address_owner": address_owner,
-    }
+def _read_inventory_host(
+    name: str, settings: Settings, given: Variables, reports: ModuleReports, command_problems: list[VariableProblem]
+) -> InventoryHost:
+    report = reports["cluster_info"].get(name) or {}
+    return InventoryHost(
+        name=name,
+        node=str(given.get("dsm_node_name") or ""),
+        address=derived_variables.derive_host_address(name, given),
+        datacenter=str(given.get("dsm_datacenter") or ""),
+        config_path=str(given.get("dsm_config_path") or variables.find_variable_default("dsm_config_path")),
+        service_address=str(given.get("dsm_service_address") or "").strip(),
+        uses_firewall=site_task_files.uses_firewall(given),
+        identity_problems=tuple(_check_host_identity(report, given)),
+        command_problems=tuple(command_problems),
+        recovery_address_owner=_find_recovery_address_owner(report, settings),
+    )
 
 
-def _find_recovery_address_owner(report: NodeReport, task_vars: Variables, settings: Settings) -> str:
+def _find_recovery_address_owner(report: NodeReport, settings: Settings) -> str:
     """Return the store or delivery host that has the address for a recovery on a node. Plans only know the nodes."""
     if not observed_appliance.read_recovery_address(report):
         return ""
 
     def variables_in(group: str) -> dict[str, Variables]:
-        return {
-            host: settings.read_for_host(host, host_variables.SOURCES)
-            for host in _list_group_hosts(group, task_vars, settings)
-        }
+        return {host: settings.read_for_host(host, host_variables.SOURCES) for host in settings.list_hosts(group)}
 
     stores = {**variables_in("dsm_store_group"), **variables_in("dsm_second_store_group")}
     addresses = derived_variables.list_store_and_delivery_addresses(stores, variables_in("dsm_backup_sources_group"))
@@ -278,9 +268,9 @@ def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool
     return is_at_home(params["goal"], named, home_nodes, log)
 
 
-def _substitute_home_steps(given: Variables) -> dict[str, t.Any]:
+def _substitute_home_steps(given: Variables) -> GatheredVariables:
     """Return the variables of a host, in which the commands that lead clients home replace those that lead away."""
-    return {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)}
+    return GatheredVariables(_READ, {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)})
 
 
 def _check_host_commands(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[VariableProblem]:
@@ -292,7 +282,7 @@ def _check_host_commands(host: str, known: t.Mapping[str, Variables], leads_home
     problems: list[VariableProblem] = []
     if leads_home and not given.get(HOME_STEPS):
         away_steps = {other: found.get(AWAY_STEPS) for other, found in known.items()}
-        problems += [(AWAY_STEPS, reason.as_dict()) for reason in check_redirection_home(host, away_steps)]
+        problems += [(AWAY_STEPS, reason) for reason in check_redirection_home(host, away_steps)]
     if leads_home:
         given = _substitute_home_steps(given)
     in_inventory = sorted(other for other in known if known[other])
@@ -301,7 +291,7 @@ def _check_host_commands(host: str, known: t.Mapping[str, Variables], leads_home
             continue
         shown_as = HOME_STEPS if leads_home and name == AWAY_STEPS else name
         reasons = check_hosts_in_commands({shown_as: given[name]}, host, in_inventory, known)
-        problems += [(name, reason.as_dict()) for reason in reasons]
+        problems += [(name, reason) for reason in reasons]
     return problems
 
 
@@ -321,7 +311,7 @@ def _add_problems_of_task_files(
             site_task_files.UNISOLATE_ARGV: of_isolation,
             AWAY_STEPS: task_files.check_task_files(AWAY_STEPS, given.get(AWAY_STEPS), inventories),
         }
-        problems[host] += [(name, reason.as_dict()) for name, found in reasons.items() for reason in found]
+        problems[host] += [(name, reason) for name, found in reasons.items() for reason in found]
 
 
 def _find_first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
@@ -329,26 +319,23 @@ def _find_first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
     return next((given[name] for given in known.values() if given.get(name)), None)
 
 
-def _read_inventory_groups(task_vars: Variables, settings: Settings) -> InventoryGroups:
-    """Return the hosts of the groups that plans know."""
-
-    def hosts(variable: str) -> list[str]:
-        return _list_group_hosts(variable, task_vars, settings)
-
-    stores = [*hosts("dsm_store_group")[:1], *hosts("dsm_second_store_group")]
+def _read_inventory_facts(
+    settings: Settings, recovery: backup_destinations.RecoveryBackupFindings, redirections: t.Iterable[t.Any]
+) -> InventoryFacts:
+    stores = [*settings.list_hosts("dsm_store_group")[:1], *settings.list_hosts("dsm_second_store_group")]
     places = {host: settings.read_for_host(host, ["dsm_datacenter"]).get("dsm_datacenter") for host in stores}
-    return {
-        "nodes": hosts("dsm_nodes_group"),
-        "dr_nodes": hosts("dsm_dr_nodes_group"),
-        "home_nodes": hosts("dsm_home_nodes_group"),
-        "stores": {host: str(place or "") for host, place in places.items()},
-        "watchers": hosts("dsm_watch_group") or hosts("dsm_store_group"),
-    }
-
-
-def _list_group_hosts(variable: str, task_vars: Variables, settings: Settings) -> list[str]:
-    """Return the hosts of a group, whatever name it has in this inventory."""
-    return [str(host) for host in task_vars["groups"].get(str(settings.value(variable))) or ()]
+    return InventoryFacts(
+        nodes=settings.list_hosts("dsm_nodes_group"),
+        dr_nodes=settings.list_hosts("dsm_dr_nodes_group"),
+        home_nodes=settings.list_hosts("dsm_home_nodes_group"),
+        stores={host: str(place or "") for host, place in places.items()},
+        watchers=settings.list_hosts("dsm_watch_group") or settings.list_hosts("dsm_store_group"),
+        destination_problems=recovery.risks,
+        recovery_directories=recovery.directories,
+        recovery_destination=recovery.destination,
+        recovery_pulls=recovery.pulls,
+        redirections=sorted({site_task_files.digest_steps(steps) for steps in redirections if steps}),
+    )
 
 
 def _find_second_store_group(task_vars: Variables, settings: Settings) -> str:
@@ -358,35 +345,23 @@ def _find_second_store_group(task_vars: Variables, settings: Settings) -> str:
     return group if is_named or task_vars["groups"].get(group) else ""
 
 
-def _check_host_identity(report: NodeReport, given: Variables) -> list[dict[str, t.Any]]:
+def _check_host_identity(report: NodeReport, given: Variables) -> list[Reason]:
     """Return why the host that responds may be another one than the inventory describes."""
     if not report.get("host"):
         return []
     address = str(given.get("dsm_address") or "")
     serial = str(given.get("dsm_serial") or "")
-    return [reason.as_dict() for reason in check_reported_identity(report["host"], "", address, serial)]
+    return check_reported_identity(report["host"], "", address, serial)
 
 
 def list_codes_accepted_by_name(settings: Settings) -> list[str]:
     """Return the codes of reasons that people accept with their name, such as dsm_accepted_by."""
-    named = settings.read_for_play((*ACCEPTED_BY_NAME, "dsm_open_service"))
+    named = settings.read_for_play(ACCEPTED_BY_NAME)
     found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
-    silent = (
-        bool(named.get("dsm_open_service")) and len(ObservationCache().collect_reports(WHOLE_RUN)["health_info"]) > 1
-    )
+    opens = settings.value("dsm_open_service")
+    silent = opens and len(ObservationCache().collect_reports(WHOLE_RUN)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
-
-
-def _read_attestations(settings: Settings, at_home: bool, leads_home: bool) -> PeopleInput:
-    named = settings.read_for_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested"))
-    return {
-        "attested": str(named.get("dsm_attested_by") or ""),
-        "accepted": str(named.get("dsm_accepted_by") or ""),
-        "fenced": named.get("dsm_fence_attested") or {},
-        "at_home": at_home,
-        "home_commands": leads_home,
-    }
 
 
 def select_unexpired_acceptances(given: t.Iterable[str], today: datetime.date) -> list[str]:

@@ -40,12 +40,8 @@ def check_recovery_backups(
 
     :param reports: results of ``cluster_info`` by host
     """
-
-    def group(variable: str) -> list[str]:
-        return [str(name) for name in task_vars["groups"].get(str(settings.value(variable))) or ()]
-
     hostvars = task_vars["hostvars"]
-    candidates = (host, *group("dsm_dr_nodes_group"), task_vars["inventory_hostname"])
+    candidates = (host, *settings.list_hosts("dsm_dr_nodes_group"), task_vars["inventory_hostname"])
     host = next(name for name in candidates if name and name in hostvars)
     given = settings.read_for_host(host, recovery_destination.VARIABLES)
     errors = settings.failures(
@@ -57,7 +53,8 @@ def check_recovery_backups(
         return RecoveryBackupFindings(
             [unreadable_variables.build_unreadable_reason(name, error) for name, error in errors.items()]
         )
-    known = read_delivery_places(hostvars, store, group("dsm_backup_sources_group"), group("dsm_nodes_group"), reports)
+    delivery_hosts = settings.list_hosts("dsm_backup_sources_group")
+    known = read_delivery_places(hostvars, store, delivery_hosts, settings.list_hosts("dsm_nodes_group"), reports)
     # People may have swapped the groups of both stores for this run.
     second_groups = (
         variables.find_variable_default("dsm_second_store_group"),

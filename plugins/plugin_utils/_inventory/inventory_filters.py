@@ -15,10 +15,10 @@ from collections import Counter
 
 from ...module_utils._base import names as base_names
 from ...module_utils._base.reasons import Reason
-from ...module_utils._base.settings import unreadable_variables
+from ...module_utils._base.settings import appliance, unreadable_variables
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
-from .._settings import appliance_options, derived_variables, host_variables, value_checks
+from .._settings import derived_variables, host_variables, value_checks
 from .._status import status, status_report
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
@@ -311,7 +311,7 @@ def list_api_endpoints(
 def _read_node_api_port(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], host: str) -> int:
     """Return the port of the API on a node. One that the inventory lacks has that of the first host."""
     known = hostvars[host if host in hostvars else next(iter(hostvars))] if hostvars else {}
-    return appliance_options.read_api_port(host_variables.read_variables(known, ["dsm_appliance"]).get("dsm_appliance"))
+    return appliance.read_api_port(host_variables.read_variables(known, ["dsm_appliance"]).get("dsm_appliance"))
 
 
 def normalize_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") -> list[dict[str, t.Any]]:
@@ -405,7 +405,7 @@ def _check_unreadable_sources(
 
 def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
     """Find names that YAML has changed, and wrong variables that the user set for this run."""
-    named = {host: host_variables.read_variables(known, value_checks.NAMES) for host, known in hosts.items()}
+    named = {host: dict(host_variables.read_variables(known, value_checks.NAMES)) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     first = next(iter(hosts.values()), {})
     said = host_variables.read_variables(first, value_checks.TYPED)

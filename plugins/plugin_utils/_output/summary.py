@@ -58,8 +58,8 @@ _SSH = (
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
 #: What a message tells those who call the module themselves
 _MODULE_OPTION = re.compile(r" \([^()]+ of a module\)")
-#: How Ansible came to the filter that refuses a duration
-_BEFORE_A_DURATION = re.compile(r"(?s)^.*(?:\._seconds' failed|original message): (?=VARIABLE_TYPE: )")
+#: How Ansible came to the filter that refuses a value
+_BEFORE_A_WRONG_VALUE = re.compile(r"(?s)^.*(?:\._\w+' failed|original message): (?=VARIABLE_TYPE: )")
 
 
 def describe_ssh_failure(text: str) -> str:
@@ -81,7 +81,7 @@ def describe_access_remedy(why: str, hosts: t.Sequence[str]) -> str:
 
 def strip_ansible_prefixes(text: str) -> str:
     """Return a message without the prefixes that Ansible adds, and without the options of modules."""
-    own_words = _PREFIX.sub("", _BEFORE_A_DURATION.sub("", text.strip()))
+    own_words = _PREFIX.sub("", _BEFORE_A_WRONG_VALUE.sub("", text.strip()))
     return _MODULE_OPTION.sub("", own_words)
 
 

@@ -12,6 +12,7 @@ that people have set, not those that pass its value on.
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 import jinja2
@@ -106,13 +107,14 @@ def _build_refusal(name: str, value: t.Any, literals: Data) -> Reason:
 
 @setting_lookup.reads_undefined
 @jinja2.pass_context
-def read_variable_seconds(context: t.Any, name: str) -> int | float | jinja2.Undefined:
-    """Return a variable of a role in seconds, 0 if it has no value: ``'join_node_timeout' | ..._seconds``."""
+def read_variable_seconds(context: t.Any, name: str, whole: bool = False) -> int | float | jinja2.Undefined:
+    """Return an option in seconds, 0 if it is empty: ``'join_node_timeout' | ..._seconds``. ``whole`` rounds up."""
     value = context.resolve(name)
     if isinstance(value, jinja2.Undefined):
         return value
     if not durations.is_invalid_duration(value):
-        return durations.parse_duration(value) or 0
+        seconds = durations.parse_duration(value) or 0
+        return math.ceil(seconds) if whole else seconds
     # The default of the variable may be a variable of the inventory.
     origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
     reason = _build_refusal(name, value, origins)

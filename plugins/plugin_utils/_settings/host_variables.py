@@ -26,21 +26,35 @@ _OURS = re.compile("(?i)dsm[_-]")
 BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
-def read_variables(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict[str, t.Any]:
+class GatheredVariables(t.Dict[str, t.Any]):
+    """Those of some variables that are set. Asking for another name raises, so that it cannot pass for unset."""
+
+    def __init__(self, names: t.Iterable[str], values: t.Mapping[str, t.Any]) -> None:
+        super().__init__(values)
+        self._names = frozenset(names)
+
+    def __contains__(self, name: object) -> bool:
+        if name not in self._names:
+            raise LookupError(f"{name} was not gathered")
+        return super().__contains__(name)
+
+    def get(self, name: str, default: t.Any = None) -> t.Any:
+        return super().get(name) if name in self else default
+
+
+def read_variables(known: t.Mapping[str, t.Any], names: t.Collection[str] = SOURCES) -> dict[str, t.Any]:
     """Return the variables that are set and can be read."""
-    found: dict[str, t.Any] = {}
+    found = GatheredVariables(names, {})
     for name in names:
-        try:
+        with contextlib.suppress(*FAILURES):
             if name in known:
                 found[name] = known[name]
-        except FAILURES:
-            continue
     return found
 
 
-def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, t.Any]:
+def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Collection[str]) -> dict[str, t.Any]:
     """Return variables as plain values, without those whose templates cannot be evaluated."""
-    found: dict[str, t.Any] = {}
+    found = GatheredVariables(names, {})
     for name, value in read_variables(known, names).items():
         with contextlib.suppress(*FAILURES):
             found[name] = _evaluate_value(value)

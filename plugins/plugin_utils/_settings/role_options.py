@@ -4,17 +4,22 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""The options of the roles that call role ``carry_out``, and the variables that they stand for.
+"""The options of roles: their types, and the variables that they stand for in role ``carry_out``.
 
 An option wins over its variable while its role runs. It never sets the variable.
 """
 
 from __future__ import annotations
 
+import pathlib
 import typing as t
 
-from . import host_variables
+import jinja2
+from ansible.module_utils.common.yaml import yaml_load
 
+from . import host_variables, setting_lookup, typed_values
+
+_ROLES = pathlib.Path(__file__).parents[3] / "roles"
 #: option without the name of its role -> variable
 _SHARED = {
     "accepted_by": "dsm_accepted_by",
@@ -104,4 +109,17 @@ def key_values_by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mappin
     :param given: the options in the same order, as :func:`map_options_to_variables` returns them
     """
     found = {option["variable"]: value for option, value in zip(given, values)}
-    return host_variables.evaluate_variables(found, found)
+    return dict(host_variables.evaluate_variables(found, found))
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def read_typed_option(context: t.Any, name: str) -> int | float | bool:
+    """Return a number or a switch as its role declares it: ``'backup_ship_now' | ..._option``. Ansible only checks."""
+    role = next(path for path in _ROLES.iterdir() if name.startswith(f"{path.name}_"))
+    declared = yaml_load((role / "meta/argument_specs.yml").read_bytes())["argument_specs"]["main"]["options"][name]
+    value = context.get(name)
+    if value is None:
+        value = declared.get("default", 0)
+    with setting_lookup.refuse_in_template():
+        return typed_values.parse_typed_value(name, declared["type"], value)

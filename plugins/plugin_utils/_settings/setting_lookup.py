@@ -17,12 +17,15 @@ import typing as t
 
 import jinja2
 from ansible import template
-from ansible.errors import AnsibleUndefinedVariable
+from ansible.errors import AnsibleFilterError, AnsibleUndefinedVariable
 
+from ...module_utils._base.errors import Refused, refuse_unless_accepted
 from ...module_utils._base.parsers.durations import parse_duration
 from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
 from ...module_utils._base.settings.variables import SameAs, VariableScope
-from . import host_variables
+from ...module_utils._lifecycle.reason_wording import format_reason
+from . import host_variables, typed_values
 
 #: The fact with the options that the calling role got, by the names of the variables that they stand for
 OPTIONS = "__carry_out_options"
@@ -31,7 +34,7 @@ CALLING_ROLE = "carry_out_entry"
 #: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see host_selection.py)
 SELECTION = "__dsm_selection"
 #: Types for which 0 and false are values
-_COUNTED = ("int", "float", "bool", variables.DURATION)
+_COUNTED = (*typed_values.TYPES, variables.DURATION)
 _GROUPS = tuple(name for name in variables.BY_NAME if name.endswith("_group"))
 Evaluate = t.Callable[[t.Any], t.Any]
 
@@ -54,7 +57,7 @@ class Settings:
         self._hosts: dict[str, t.Mapping[str, t.Any]] = {}
 
     def value(self, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
-        """Return the value of a setting, or its default.
+        """Return the value of a setting, or its default. A number or a switch has its type, or is refused.
 
         :param host: the host that it is needed for, if that may be another one than the host of the task
         :param anywhere: whether a value counts that the inventory has for other hosts only, as it does for all groups
@@ -93,17 +96,29 @@ class Settings:
             return host_variables.evaluate_variables({name: self._of_inventory(host, name)}, [name]).get(name)
         return None
 
+    def list_hosts(self, group_variable: str) -> list[str]:
+        """Return the hosts of a group, whatever name it has in this inventory."""
+        return [str(host) for host in self._task_vars["groups"].get(str(self.value(group_variable))) or ()]
+
     def has_option(self, name: str) -> bool:
         """Return whether the role that runs got the option that stands for a variable."""
         return name in self._options
 
-    def read_for_play(self, names: t.Iterable[str]) -> dict[str, t.Any]:
+    def read_for_play(self, names: t.Collection[str]) -> dict[str, t.Any]:
         """Return those variables of the host of the task that are set and can be read, as plain values."""
         return self._readable(names, None)
 
-    def read_for_host(self, host: str, names: t.Iterable[str]) -> dict[str, t.Any]:
-        """Return the same for any host. A node of a replaced production may be no host of the inventory any more."""
+    def read_for_host(self, host: str, names: t.Collection[str]) -> dict[str, t.Any]:
+        """Return the readable variables of any host. The inventory may lack a node of a replaced production."""
         return self._readable(names, host) if host in self._task_vars["hostvars"] else {}
+
+    def read_for_module(self, host: str, name: str) -> t.Any:
+        """Return a plain value or its default. One that cannot be read is refused, unless it is an undefined text."""
+        given = self._readable([name], host).get(name)
+        error = "" if given else self.failures(host, [name]).get(name)
+        if error and not (variables.BY_NAME[name].type == "str" and "is undefined" in error):
+            refuse_unless_accepted([build_unreadable_reason(name, error)], (), "A setting cannot be read.")
+        return given or variables.find_variable_default(name)
 
     def failures(self, host: str, names: t.Iterable[str]) -> dict[str, str]:
         """Return the message of Ansible for each variable that a host has, and that cannot be read."""
@@ -117,7 +132,7 @@ class Settings:
 
         return host_variables.find_unreadable_variables(names, value_of) if host in self._task_vars["hostvars"] else {}
 
-    def _readable(self, names: t.Iterable[str], host: str | None) -> dict[str, t.Any]:
+    def _readable(self, names: t.Collection[str], host: str | None) -> dict[str, t.Any]:
         found = {}
         for name in names:
             with contextlib.suppress(*host_variables.FAILURES):
@@ -126,13 +141,14 @@ class Settings:
                 value = self._of_inventory(host, name) if host and is_of_ansible else self._given(name, host)
                 if value is not None:
                     found[name] = value
-        return host_variables.evaluate_variables(found, found)
+        return host_variables.evaluate_variables(found, names)
 
     def _given(self, name: str, host: str | None) -> t.Any:
         """Return the first value that is set, or None."""
+        kind = variables.BY_NAME[name].type
         for value in self._candidates(name, host):
             if _is_set(name, value):
-                return value
+                return typed_values.parse_typed_value(name, kind, value) if kind in typed_values.TYPES else value
         return None
 
     def _candidates(self, name: str, host: str | None) -> t.Iterator[t.Any]:
@@ -184,6 +200,15 @@ def _is_set(name: str, value: t.Any) -> bool:
 reads_undefined = getattr(template, "accept_lazy_markers", lambda function: function)
 
 
+@contextlib.contextmanager
+def refuse_in_template() -> t.Iterator[None]:
+    """Turn a refusal into the error of a filter, from which the summary takes the reason."""
+    try:
+        yield
+    except Refused as error:
+        raise AnsibleFilterError(format_reason(error.reasons[0])) from None
+
+
 @reads_undefined
 @jinja2.pass_context
 def look_up_setting(context: t.Any, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
@@ -195,7 +220,8 @@ def look_up_setting(context: t.Any, name: str, host: str | None = None, anywhere
             return None
         return value
 
-    return Settings(context, if_defined, if_defined).value(name, host, anywhere)
+    with refuse_in_template():
+        return Settings(context, if_defined, if_defined).value(name, host, anywhere)
 
 
 def look_up_setting_in(known: t.Mapping[str, t.Any], name: str) -> t.Any:

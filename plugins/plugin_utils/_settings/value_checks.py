@@ -24,7 +24,7 @@ from ...module_utils._plan.facts.backup_requests import (
     parse_zoned_time,
 )
 from ...module_utils._store.retention import retention_history
-from . import bandwidth, entry_checks, scenarios
+from . import bandwidth, entry_checks, scenarios, typed_values
 
 Known = t.Mapping[str, t.Any]
 
@@ -53,8 +53,6 @@ _CHOICES = {
     "dsm_replicate_state": ("replicated", "repaired"),
     "dsm_watch_state": ("present", "absent"),
 }
-_NUMBER = re.compile(r"\s*[+-]?\d+(\.\d+)?\s*\Z")
-_TRUTH = ("true", "false", "yes", "no", "on", "off", "y", "n", "t", "f", "1", "0")
 #: Entries of dictionaries that are text, even if they look like a number
 _TEXTS = (
     "address",
@@ -153,6 +151,8 @@ def check_variable_value(name: str, value: t.Any) -> list[Reason]:
     kind = variables.BY_NAME[name].type
     if kind == variables.DURATION:
         return [durations.build_duration_refusal(name, value)] if durations.is_invalid_duration(value) else []
+    if kind in typed_values.TYPES:
+        return typed_values.check_typed_value(name, kind, value)
     mistake = (
         _find_command_mistake(name, kind, value)
         or _find_misread_value(name, kind, value)
@@ -246,17 +246,9 @@ def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
     if kind == "list" and isinstance(value, str) and value.lstrip().startswith("["):
         remedy = f"""on the command line write -e '{{"{name}": ["..."]}}'"""
         return _Mistake("is a string that looks like a list", remedy)
-    if kind in ("int", "float") and not _is_number(value):
-        return _Mistake("must be a number", "write it without a unit or text")
-    if kind == "bool" and str(value).lower() not in _TRUTH:
-        return _Mistake("must be true or false", f"write {name}: true or {name}: false")
     if kind == "str" and not isinstance(value, (str, int, float)):
         return _Mistake("must be a single value", "write one name or number")
     return None
-
-
-def _is_number(value: t.Any) -> bool:
-    return not isinstance(value, bool) and bool(_NUMBER.match(str(value)))
 
 
 def _check_backup_section(name: str, value: Known) -> list[Reason]:

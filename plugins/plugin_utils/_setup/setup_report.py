@@ -23,9 +23,8 @@ from ...module_utils._cluster.parsers import versions
 from ...module_utils._lifecycle import reason_wording
 from ...module_utils._plan.observe import observed_appliance
 from ...module_utils._plan.observe.host_reports import ReportedEndpoint
-from ...module_utils._plan.observe.node_identities import InventoryHost
 from ...module_utils._plan.observe.observed_site import build_site_from_store
-from ...module_utils._plan.site import Node
+from ...module_utils._plan.site import InventoryHost, Node
 from ...module_utils._ship import recovery_places
 from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters
 from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks

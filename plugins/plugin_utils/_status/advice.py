@@ -82,7 +82,7 @@ def build_status_advice(
 ) -> dict[str, t.Any]:
     """Return the ``hosts`` to report on, and the fields of :class:`SiteAdvice`.
 
-    :param state: an :class:`SiteOverview` as module ``plan`` returns it; empty if no host was asked
+    :param state: a :class:`SiteOverview` as module ``plan`` returns it; empty if no host was asked
     """
     overview = SiteOverview.from_result(state) if state else None
     hosts, advice = _choose_hosts_and_advice(compared, overview, StandbyHosts(dr_nodes, spare_nodes))
@@ -92,7 +92,7 @@ def build_status_advice(
 def find_next_step(
     compared: ProductionComparison | None, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
 ) -> list[str]:
-    """Return the same advice as lines, for a run that prints no report on the nodes. It is empty if all is well.
+    """Return the advice as lines, for a run that prints no report on the nodes. It is empty if all is well.
 
     :param compared: empty if the run has not compared the inventory with the event log since it changed something
     """

@@ -8,7 +8,6 @@
     audit_backup: "{{ (backup_config_audit_backup | length > 0) | ternary(backup_config_audit_backup, omit) }}"
     apply: false
     accept: "{{ __backup_config_accept }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   check_mode: true
   changed_when: false
   failed_when: false
@@ -16,3 +15,4 @@
   any_errors_fatal: false
   diff: false
   register: backup_config_look
+  vars: {__dsm_node_options: true}

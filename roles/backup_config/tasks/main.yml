@@ -12,10 +12,10 @@
     apply: "{{ backup_config_apply }}"
     apply_argv: "{{ backup_config_apply_argv }}"
     accept: "{{ __backup_config_accept }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   register: __backup_config_set
+  vars: {__dsm_node_options: true}
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in force."
-  when: backup_config_apply | bool and not ansible_check_mode
+  when: "'backup_config_apply' | kmsops.fortanix_dsm._option and not ansible_check_mode"

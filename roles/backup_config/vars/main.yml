@@ -6,4 +6,4 @@ __backup_config_sources: "{{ groups[__backup_config_sources_group] | default([])
 # Backups of the audit log may share the directory if the store can tell them from those of the database.
 __backup_config_accept: >-
   {{ [backup_config_accept] | select | flatten(levels=1)
-     + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._audit_told_apart(__backup_config_sources) }}
+     + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._list_codes_to_accept(__backup_config_sources) }}

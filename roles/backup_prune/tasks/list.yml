@@ -8,7 +8,7 @@
     cluster_id: "{{ backup_prune_cluster_id | default(omit, true) }}"
     dr_nodes: "{{ __backup_prune_dr_nodes }}"
     keep: "{{ backup_prune_keep }}"
-    max_copies: "{{ (backup_prune_max_copies | int > 0) | ternary(backup_prune_max_copies, omit) }}"
+    max_copies: "{{ ('backup_prune_max_copies' | kmsops.fortanix_dsm._option > 0) | ternary(backup_prune_max_copies, omit) }}"
     max_age: "{{ backup_prune_max_age | default(omit, true) }}"
     keep_within: "{{ backup_prune_keep_within | default('dsm_keep_within' | kmsops.fortanix_dsm._setting, true) }}"
     keep_history: "{{ backup_prune_keep_history }}"

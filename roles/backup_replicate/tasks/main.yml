@@ -22,7 +22,8 @@
       known_hosts: "{{ backup_replicate_known_hosts }}"
     workers: "{{ backup_replicate_workers }}"
     rate_limit: >-
-      {{ backup_replicate_rate_limit | int | default(__backup_replicate_limit | kmsops.fortanix_dsm._bytes_per_second, true) | default(omit, true) }}
+      {{ 'backup_replicate_rate_limit' | kmsops.fortanix_dsm._option
+         | default(__backup_replicate_limit | kmsops.fortanix_dsm._parse_bandwidth_limit, true) | default(omit, true) }}
     accept: "{{ backup_replicate_accept }}"
     run_id: "{{ backup_replicate_run_id }}"
   delegate_to: "{{ backup_replicate_store }}"

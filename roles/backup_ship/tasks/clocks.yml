@@ -6,7 +6,7 @@
   ansible.builtin.command:
     argv: [date, +%s]
   delegate_to: "{{ __backup_ship_host.name }}"
-  loop: "{{ __backup_ship_from.managed | kmsops.fortanix_dsm._clock_hosts(backup_ship_store) }}"
+  loop: "{{ __backup_ship_from.managed | kmsops.fortanix_dsm._list_clock_hosts(backup_ship_store) }}"
   loop_control:
     loop_var: __backup_ship_host
     label: "{{ __backup_ship_host.name }}"
@@ -21,4 +21,4 @@
 
 - name: Save the differences
   ansible.builtin.set_fact:
-    __backup_ship_skews: "{{ __backup_ship_clocks.results | kmsops.fortanix_dsm._clock_skews }}"
+    __backup_ship_skews: "{{ __backup_ship_clocks.results | kmsops.fortanix_dsm._compute_clock_skews }}"

@@ -67,7 +67,7 @@
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
     plan: >-
-      {{ (backup_ship_now | bool) | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from
+      {{ 'backup_ship_now' | kmsops.fortanix_dsm._option | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from
       {{ __backup_ship_from.places | join(', ') }} and verifies them.
 
 # If the event log has no production yet, this cluster is recorded as the first one.
@@ -90,14 +90,14 @@
   ansible.builtin.include_tasks:
     file: now.yml
   when:
-    - backup_ship_now | bool
+    - "'backup_ship_now' | kmsops.fortanix_dsm._option"
     - not ansible_check_mode
 
 - name: Compute checksums of new backups on the delivery hosts
   ansible.builtin.include_tasks:
     file: hash.yml
   when:
-    - backup_ship_hash | bool
+    - "'backup_ship_hash' | kmsops.fortanix_dsm._option"
     - __backup_ship_from.managed | length > 0
     - not ansible_check_mode
 
@@ -119,7 +119,8 @@
         patience: "{{ __backup_ship_patience }}"
         workers: "{{ backup_ship_workers }}"
         rate_limit: >-
-          {{ backup_ship_rate_limit | int | default(__backup_ship_limit | kmsops.fortanix_dsm._bytes_per_second, true) | default(omit, true) }}
+          {{ 'backup_ship_rate_limit' | kmsops.fortanix_dsm._option
+             | default(__backup_ship_limit | kmsops.fortanix_dsm._parse_bandwidth_limit, true) | default(omit, true) }}
         extend_exclude: "{{ backup_ship_exclude }}"
         accept: "{{ backup_ship_accept }}"
         run_id: "{{ backup_ship_run_id }}"

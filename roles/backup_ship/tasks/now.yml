@@ -30,7 +30,7 @@
     endpoint:
       address: "{{ witnesses_address }}"
       host: "{{ (backup_ship_service_name | length > 0) | ternary(backup_ship_service_name, omit) }}"
-      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
+      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
     ca_path: "{{ backup_ship_api_ca }}"
     api_key: "{{ backup_ship_api_key }}"
     name: "{{ backup_ship_canary }}"
@@ -49,9 +49,9 @@
     argv: "{{ backup_ship_now_argv }}"
     scheduled: "{{ backup_ship_scheduled }}"
     accept: "{{ backup_ship_accept }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
   register: __backup_ship_started
+  vars: {__dsm_node_options: true}
 
 - name: Record the start of the snapshot and the cluster members
   kmsops.fortanix_dsm.ledger:

@@ -28,7 +28,7 @@ __backup_ship_hashing: >-
        backup_ship_sources, __backup_ship_from.managed, __backup_ship_hashed.results | default([])) }}
 # In check mode, the result cannot be predicted if the real run would first set up the store or start a backup.
 __backup_ship_ahead: >-
-  {{ ansible_check_mode and (backup_ship_now | bool
+  {{ ansible_check_mode and ('backup_ship_now' | kmsops.fortanix_dsm._option
      or (hostvars[backup_ship_store].backup_store_plan | default([]) | kmsops.fortanix_dsm._from_host
          | difference(['no_drop_box', 'timers', 'no_timers'])) | length > 0) }}
 __backup_ship_report: >-

@@ -40,4 +40,4 @@
   diff: false
   when:
     - backup_store_bucket_credentials | length > 0
-    - not backup_store_second | bool
+    - not 'backup_store_second' | kmsops.fortanix_dsm._option

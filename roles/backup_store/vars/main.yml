@@ -20,7 +20,7 @@ __backup_store_pip_args: >-
   | ternary('--no-index --find-links=' ~ backup_store_venv ~ '.wheels', '') }}
 # The sources of a recovery count, too: a disaster is no time to install anything.
 __backup_store_later_sources: >-
-  {{ [] if backup_store_second | bool
+  {{ [] if 'backup_store_second' | kmsops.fortanix_dsm._option
      else ['dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting] }}
 __backup_store_reads_buckets: >-
   {{ [backup_store_sources, __backup_store_later_sources] | flatten | select('mapping')
@@ -44,8 +44,9 @@ __backup_store_remote: "{{ backup_store_sources | selectattr('name', 'defined') 
 __backup_store_answering: >-
   {{ __backup_store_host_keys.results | selectattr('stdout', 'defined') | map(attribute='__backup_store_source') | list }}
 # Where the role adds the key of this store: on another store as root, confined, and on delivery hosts as DSM's account.
-__backup_store_others: "{{ __backup_store_answering if backup_store_second | bool and backup_store_authorize | bool else [] }}"
-__backup_store_delivering: "{{ __backup_store_answering if backup_store_authorize | bool and not backup_store_second | bool else [] }}"
+__backup_store_authorizing: "{{ __backup_store_answering if 'backup_store_authorize' | kmsops.fortanix_dsm._option else [] }}"
+__backup_store_others: "{{ __backup_store_authorizing if 'backup_store_second' | kmsops.fortanix_dsm._option else [] }}"
+__backup_store_delivering: "{{ [] if 'backup_store_second' | kmsops.fortanix_dsm._option else __backup_store_authorizing }}"
 
 # -- the plan -------------------------------------------------------------------------------------------------------
 __backup_store_decided: "{{ __backup_store_looked | kmsops.fortanix_dsm.dsm_store_plan(__backup_store_wish) }}"
@@ -53,12 +54,12 @@ __backup_store_wish:
   path: "{{ backup_store_path }}"
   sources: "{{ backup_store_sources }}"
   buckets: "{{ __backup_store_reads_buckets | bool }}"
-  authorize: "{{ backup_store_authorize | bool }}"
+  authorize: "{{ 'backup_store_authorize' | kmsops.fortanix_dsm._option }}"
   name: "{{ inventory_hostname }}"
   # The playbooks know those of all stores. They only matter if root lets a key in for SFTP.
   deliveries: "{{ __dsm_known_sources | default(backup_store_sources) if __backup_store_here.keys_of_root.content | default('') else [] }}"
   accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
-  second: "{{ backup_store_second | bool }}"
+  second: "{{ 'backup_store_second' | kmsops.fortanix_dsm._option }}"
   wheelhouse: "{{ backup_store_wheelhouse }}"
   lists: "{{ __backup_store_lists }}"
   drop_user: "{{ backup_store_drop_user }}"
@@ -68,7 +69,7 @@ __backup_store_wish:
   drop_texts: ["{{ __backup_store_drop_conf }}", "{{ __backup_store_drop_keys_text }}"]
   timers: "{{ __backup_store_timers }}"
   stop_pruning: "{{ __backup_store_checked.is_stopped | default(false) }}"
-  leave_timers: "{{ backup_store_leave_timers | bool }}"
+  leave_timers: "{{ 'backup_store_leave_timers' | kmsops.fortanix_dsm._option }}"
   timer_spread: "{{ backup_store_timer_spread }}"
   timer_variables: "{{ __backup_store_timer_given | combine(backup_store_timer_variables) }}"
 # Empty if the store has no suitable Python, which the preflight checks report.
@@ -82,7 +83,7 @@ __backup_store_looked:
   file_system: "{{ __backup_store_here.file_system | default({}) }}"
   key_line: "{{ __backup_store_line }}"
   host_keys: "{{ __backup_store_host_keys.results if __backup_store_remote else [] }}"
-  access: "{{ __backup_store_access.results | default([]) if backup_store_second | bool else [] }}"
+  access: "{{ __backup_store_access.results | default([]) if 'backup_store_second' | kmsops.fortanix_dsm._option else [] }}"
   keys_of_root: "{{ __backup_store_here.keys_of_root | default({}) }}"
   known_hosts: "{{ __backup_store_here.known_hosts | default({}) }}"
   drop_account: "{{ __backup_store_drop_account if backup_store_drop_user else {} }}"
@@ -142,7 +143,7 @@ __backup_store_timer_variables: >-
 __backup_store_schedule: "{{ ('dsm_backup' | kmsops.fortanix_dsm._setting).cron_schedule | default('', true) }}"
 # A job waits two hours for the others. Behind a limited transfer, which may take any time, it does not give up.
 __backup_store_lock_options: >-
-  {{ '' if __backup_store_timer_variables.dsm_bandwidth_limit | default('', true) | kmsops.fortanix_dsm._bytes_per_second
+  {{ '' if __backup_store_timer_variables.dsm_bandwidth_limit | default('', true) | kmsops.fortanix_dsm._parse_bandwidth_limit
      else '--timeout 7200 --conflict-exit-code 75 ' }}
 __backup_store_timer_paths:
   ansible_connection: local

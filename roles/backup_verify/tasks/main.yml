@@ -7,7 +7,7 @@
     cluster_id: "{{ backup_verify_cluster_id | default(omit, true) }}"
     # Unset options are omitted, so that the module can reject combinations that exclude each other.
     ids: "{{ [backup_verify_ids] | select | flatten(levels=1) | default(omit, true) }}"
-    newest: "{{ (backup_verify_newest | bool) | ternary(true, omit) }}"
+    newest: "{{ 'backup_verify_newest' | kmsops.fortanix_dsm._option | ternary(true, omit) }}"
     slice: "{{ backup_verify_slice | default(omit, true) }}"
     max_age: "{{ ('backup_verify_max_age' | kmsops.fortanix_dsm._seconds > 0) | ternary(backup_verify_max_age, omit) }}"
     cron_schedule: "{{ backup_verify_cron_schedule | default(omit, true) }}"

@@ -18,10 +18,10 @@
 - name: Read the role options
   ansible.builtin.set_fact:
     __carry_out_options: >-
-      {{ query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._by_variable(__carry_out_given) }}
+      {{ query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._key_values_by_variable(__carry_out_given) }}
   vars:
     __carry_out_given: >-
-      {{ query('ansible.builtin.varnames', '^(dr_restore|' ~ carry_out_entry ~ ')_') | kmsops.fortanix_dsm._standing_for(carry_out_entry) }}
+      {{ query('ansible.builtin.varnames', '^(dr_restore|' ~ carry_out_entry ~ ')_') | kmsops.fortanix_dsm._map_options_to_variables(carry_out_entry) }}
   no_log: true
 
 - name: Read the settings
@@ -36,7 +36,7 @@
   loop: "{{ __carry_out_other_stores }}"
   loop_control:
     loop_var: __carry_out_other_store
-  when: carry_out_goal.goal in ['fail_over', 'open']
+  when: __carry_out_traits.is_failover
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false

@@ -18,7 +18,7 @@
           become: "{{ lookup('kmsops.fortanix_dsm.delegate') | kmsops.fortanix_dsm._become(hostvars) }}"
           vars: {ansible_become: null}
           any_errors_fatal: false
-      loop: ["{{ __carry_out_site_step.tasks | kmsops.fortanix_dsm._task_file(__carry_out_inventories) }}"]
+      loop: ["{{ __carry_out_site_step.tasks | kmsops.fortanix_dsm._find_task_file(__carry_out_inventories) }}"]
       loop_control:
         loop_var: __carry_out_task_file
 

@@ -22,12 +22,12 @@
         msg: "{{ __carry_out_unusable | kmsops.fortanix_dsm.dsm_sentences | join(' ') }}"
       when: __carry_out_unusable | length > 0
       vars:
-        __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._task_file_problems(__carry_out_inventories) }}"
+        __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._check_redirect_steps(__carry_out_inventories) }}"
 
     - name: Say which steps no rehearsal can try
       ansible.builtin.include_tasks: redirect/redirect_findings.yml
       vars:
-        __carry_out_found_now: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._untried_steps(__carry_out_inventories) }}"
+        __carry_out_found_now: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._list_unrehearsed_steps(__carry_out_inventories) }}"
 
     - name: Include each task file in check mode
       ansible.builtin.include_tasks:
@@ -38,7 +38,7 @@
           vars: {ansible_become: null}
           any_errors_fatal: false
           check_mode: true
-      loop: "{{ __carry_out_automatic_steps | map(attribute='tasks') | map('kmsops.fortanix_dsm._task_file', __carry_out_inventories) | list }}"
+      loop: "{{ __carry_out_automatic_steps | map(attribute='tasks') | map('kmsops.fortanix_dsm._find_task_file', __carry_out_inventories) | list }}"
       loop_control:
         loop_var: __carry_out_task_file
         index_var: __carry_out_number

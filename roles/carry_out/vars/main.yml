@@ -13,23 +13,16 @@ __carry_out_client_host: >-
      | default(__carry_out_step.store_responds | ternary(__carry_out_store_host, __carry_out_api_host), true) }}
 __carry_out_steps_of_service: >-
   {{ __carry_out_step.home_commands | default(false) | ternary('dsm_home_service_steps', 'dsm_open_service_steps') | kmsops.fortanix_dsm._setting }}
-__carry_out_automatic_steps: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._automatic_steps }}"
+__carry_out_automatic_steps: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._select_automatic_steps }}"
 __carry_out_isolation_file: >-
-  {{ 'dsm_isolation' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | kmsops.fortanix_dsm._isolation_file(__carry_out_inventories) }}
+  {{ 'dsm_isolation' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | kmsops.fortanix_dsm._find_isolation_file(__carry_out_inventories) }}
 __carry_out_inventories: "{{ ansible_inventory_sources | default([], true) }}"
 __carry_out_isolate_host: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
-__carry_out_prefix: "{{ 'dsm_prefix' | kmsops.fortanix_dsm._setting | default(0, true) }}"
 __carry_out_recovery_backup: "{{ 'dsm_recovery_backup' | kmsops.fortanix_dsm._setting }}"
 __carry_out_recovery_sources: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
 __carry_out_report_directory: "{{ 'dsm_report_directory' | kmsops.fortanix_dsm._setting }}"
 __carry_out_secrets: "{{ 'dsm_secrets_content' | kmsops.fortanix_dsm._setting | string }}"
-__carry_out_secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
 __carry_out_start_timeout: "{{ 'dsm_start_timeout' | kmsops.fortanix_dsm._setting }}"
-
-# -- settings of the host of a step, or of __carry_out_node. Variables of the play count for its own host only.
-__carry_out_config_path_of_node: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
-__carry_out_secrets_path_of_node: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
-__carry_out_version_argv_of_node: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
 
 # -- of __carry_out_site_step, a step of the site that names a task file
 # What dsm_step has besides the nodes, which the plan names
@@ -39,8 +32,8 @@ __carry_out_for_tasks:
   trial: false
 # Ansible names no task if it could not include a file.
 __carry_out_failed_task: >-
-  {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._failed_tasks(ansible_failed_task | default({}), __carry_out_steps_of_service) }}
-__carry_out_request: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) | kmsops.fortanix_dsm._request_to_redirect }}"
+  {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._describe_task_failure(ansible_failed_task | default({}), __carry_out_steps_of_service) }}
+__carry_out_request: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) | kmsops.fortanix_dsm._describe_manual_redirect }}"
 
 # -- hosts
 __carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
@@ -58,7 +51,7 @@ __carry_out_other_groups:
   - "{{ __carry_out_sources_group }}"
   - "{{ __carry_out_store_group }}"
   - "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
-__carry_out_production: "{{ carry_out_production | kmsops.fortanix_dsm._named_endpoints(__carry_out_service_name) }}"
+__carry_out_production: "{{ carry_out_production | kmsops.fortanix_dsm._normalize_endpoints(__carry_out_service_name) }}"
 __carry_out_known: >-
   {{ groups | kmsops.fortanix_dsm.dsm_nodes(
        hostvars, __carry_out_node_groups, __carry_out_other_groups | select('in', groups) | map('extract', groups) | flatten) }}
@@ -68,21 +61,19 @@ __carry_out_operator: "{{ awx_user_name | default(tower_user_name | default(look
 __carry_out_step: "{{ carry_out_plan.next }}"
 # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
 __carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
+__carry_out_traits: "{{ carry_out_goal.goal | kmsops.fortanix_dsm._read_goal_traits }}"
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
-# A recovery and a clean-up do not wait for the store. The step catch_up records later what it has missed.
-__carry_out_goes_on_unrecorded: "{{ carry_out_goal.goal in ['fail_over', 'open', 'expand', 'abort', 'rehearse'] }}"
 __carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
 __carry_out_checks: >-
   {{ carry_out_preflight.checks | default([])
-     + ('dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario_problems
-        if carry_out_goal.goal in ['rehearse', 'fail_over', 'open'] else []) }}
+     + ('dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._check_scenario_option if __carry_out_traits.restores else []) }}
 __carry_out_new_run: "{{ __carry_out_rehearses | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
 # The ID of the report that this run has begun and not ended, if there is one
 __carry_out_report: "{{ carry_out_reported.drill.id if carry_out_reported.drill is defined and not carry_out_reported.drill.ended else '' }}"
 # The ID of the record of the recovery on the host. An earlier run may have begun it.
 __carry_out_recovery: "{{ carry_out_plan.host.run_id | default(__carry_out_run | default(''), true) }}"
 __carry_out_has_record: "{{ __carry_out_recovery | length > 0 and carry_out_plan.log.cluster_id is defined }}"
-__carry_out_run_time: "{{ __carry_out_began | kmsops.fortanix_dsm._run_time(__carry_out_command_seconds) }}"
+__carry_out_run_time: "{{ __carry_out_began | kmsops.fortanix_dsm._measure_run_time(__carry_out_command_seconds) }}"
 __carry_out_not_recorded: >-
   NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
   {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
@@ -93,8 +84,8 @@ __carry_out_begins_with_copy: "{{ ['record/begin_or_end_report', 'copy_backup'] 
 __carry_out_phase: ''
 # The cluster that a plan takes waiting deliveries for, if two share their directory. A damaged event log may name none.
 __carry_out_delivering: >-
-  {{ carry_out_ledger.folded | default({}) | kmsops.fortanix_dsm._rival_of(
-       inventory_hostname | kmsops.fortanix_dsm._reported_cluster if carry_out_goal.goal | default('') == 'open' else '')
+  {{ carry_out_ledger.folded | default({}) | kmsops.fortanix_dsm._find_rival_cluster(
+       inventory_hostname | kmsops.fortanix_dsm._read_reported_fingerprint if carry_out_goal.goal | default('') == 'open' else '')
      | default(__carry_out_last_stored_cluster, true) }}
 __carry_out_last_stored_cluster: >-
   {{ ([''] + carry_out_catalogue.clusters | default([]) | map(attribute='generations') | flatten | map(attribute='fingerprint') | list) | last }}
@@ -105,13 +96,13 @@ __carry_out_service:
   address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"
   host: "{{ __carry_out_service_name }}"
   port: >-
-    {{ carry_out_port | int if carry_out_port | int != 443
-       else 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}
+    {{ 'carry_out_port' | kmsops.fortanix_dsm._option if 'carry_out_port' | kmsops.fortanix_dsm._option != 443
+       else 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}
 # The service of the cluster on the host itself
 __carry_out_endpoint:
   address: "{{ __carry_out_step.address }}"
   host: "{{ __carry_out_service_name | default(__carry_out_step.address, true) }}"
-  port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
+  port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
 __carry_out_sources_of_checks: "{{ __carry_out_checkers.results | map(attribute='source', default='') | select | list }}"
 __carry_out_isolation:
   service_name: "{{ __carry_out_service_name }}"

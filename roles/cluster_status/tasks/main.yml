@@ -8,13 +8,13 @@
     ca_path: "{{ cluster_status_api_ca | default(omit, true) }}"
     api_key: "{{ cluster_status_api_key | default(omit, true) }}"
     timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(cluster_status_api_host) }}"
   delegate_to: "{{ cluster_status_api_host }}"
   become: "{{ cluster_status_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   run_once: true
   ignore_unreachable: true
   any_errors_fatal: false
   vars:
+    __dsm_node_options: true
     ansible_become: null
     __dsm_skip_if_silent: true
   failed_when: false
@@ -34,14 +34,14 @@
     kubeconfig: "{{ __cluster_status_member | ternary(cluster_status_kubeconfig, omit) }}"
     nodetool_argv: "{{ cluster_status_nodetool_argv }}"
     timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   any_errors_fatal: false
   failed_when: false
   when: inventory_hostname in __cluster_status_places
   vars:
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
-    ansible_ssh_timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds | int }}"
+    ansible_ssh_timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
   register: __cluster_status_again
 
 - name: Determine the state of the cluster

@@ -56,7 +56,7 @@
     - name: Compare the keys of the hosts with them
       ansible.builtin.set_fact:
         __discover_keys: >-
-          {{ hostvars | kmsops.fortanix_dsm._host_keys_discovered(
+          {{ hostvars | kmsops.fortanix_dsm._build_known_hosts_file(
                ansible_play_hosts_all, __discover_other_keys.results | default([]), __discover_known_keys, __discover_keys_path,
                'dsm_accept' | kmsops.fortanix_dsm._setting) }}
 

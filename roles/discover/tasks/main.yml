@@ -15,18 +15,15 @@
     config_path: "{{ discover_config_path }}"
     thorough: false
     timeout: 20
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   any_errors_fatal: false
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
+  vars: {__dsm_node_options: true}
 
 - name: Compare the answers with what the collection assumes
   ansible.builtin.set_fact:
-    __discover_appliance: "{{ hostvars | kmsops.fortanix_dsm._appliance_read(ansible_play_hosts_all) }}"
+    __discover_appliance: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all) }}"
   run_once: true
 
 - name: Read the cluster state
@@ -71,7 +68,6 @@
     path: "{{ __discover_config_path }}"
     apply: false
     accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   check_mode: true
   changed_when: false
   failed_when: false
@@ -79,6 +75,7 @@
   ignore_unreachable: true
   any_errors_fatal: false
   register: __discover_config
+  vars: {__dsm_node_options: true}
 
 - name: Read the cluster state on members that are not in the inventory
   kmsops.fortanix_dsm.cluster_info:
@@ -120,7 +117,7 @@
   loop: "{{ __discover_found.files | map(attribute='path') | list }}"
   loop_control:
     loop_var: __discover_path
-  when: not (discover_replace | bool)
+  when: not 'discover_replace' | kmsops.fortanix_dsm._option
   register: __discover_present
 
 # The output is hidden, because users may have added passwords.

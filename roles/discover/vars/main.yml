@@ -18,7 +18,7 @@ __discover_commands: >-
        __discover_here, host=inventory_hostname, articles=discover_articles,
        looked=__discover_local.results | default([]) + __discover_controller.results | default([])) }}
 __discover_config_path: "{{ __discover_appliance.config_path | default(discover_config_path, true) }}"
-__discover_port: "{{ __discover_appliance.settings | kmsops.fortanix_dsm._api_port | string }}"
+__discover_port: "{{ __discover_appliance.settings | kmsops.fortanix_dsm._read_api_port | string }}"
 # Servers often do not send their CA. If the system does not trust it, look for its certificate on the node.
 __discover_tls_script: |
   for seconds in 10 30; do

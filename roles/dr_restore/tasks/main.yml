@@ -19,7 +19,7 @@
   vars:
     carry_out_entry: dr_restore
     carry_out_goal:
-      goal: "{{ dr_restore_drill | bool | ternary('rehearse', 'fail_over') }}"
+      goal: "{{ 'dr_restore_drill' | kmsops.fortanix_dsm._option | ternary('rehearse', 'fail_over') }}"
       keep: "{{ dr_restore_drill }}"
       backup: "{{ dr_restore_backup }}"
       again: "{{ dr_restore_start_over }}"
@@ -32,7 +32,9 @@
       confirm: true
       hosts: "{{ dr_restore_hosts }}"
       checks:
-        - refuse: "{{ dr_restore_drill | bool and not dsm_rehearsal_allowed | default('') | kmsops.fortanix_dsm.dsm_or(true) | bool }}"
+        - refuse: >-
+            {{ 'dr_restore_drill' | kmsops.fortanix_dsm._option and dsm_rehearsal_allowed | default('') | kmsops.fortanix_dsm.dsm_or('') != ''
+               and not 'dsm_rehearsal_allowed' | kmsops.fortanix_dsm._setting }}
           code: REHEARSAL_NOT_ALLOWED
           message: "dsm_rehearsal_allowed forbids a rehearsal on {{ inventory_hostname }}"
           remedy: set it to true for this host, if rehearsals are approved there

@@ -42,4 +42,4 @@
     - name: Fail if the run has to be signed
       ansible.builtin.fail:
         msg: "{{ ansible_failed_result.msg | default('') }} {{ ansible_failed_result.remedy | default('') }}"
-      when: evidence_required | bool
+      when: "'evidence_required' | kmsops.fortanix_dsm._option"

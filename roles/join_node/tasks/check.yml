@@ -19,10 +19,9 @@
     guest: "{{ join_node_guest }}"
     accept: "{{ join_node_accept }}"
     extra_args: "{{ join_node_extra_args }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(join_node_host) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_host) }}"
   delegate_to: "{{ join_node_host }}"
   check_mode: true
   changed_when: false
   failed_when: false
   register: join_node_checked
+  vars: {__dsm_node_options: true}

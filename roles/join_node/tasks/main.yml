@@ -36,11 +36,11 @@
         kubeconfig: "{{ join_node_kubeconfig }}"
         labels: "{{ join_node_labels | combine({join_node_name: join_node_datacenter}) }}"
         accept: "{{ join_node_accept }}"
-        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_member) }}"
       delegate_to: "{{ join_node_member }}"
       when: join_node_datacenter | length > 0
+      vars: {__dsm_node_options: true}
 
-    - name: Wait until the node reports that it has joined (at most {{ join_node_timeout | kmsops.fortanix_dsm._duration }})
+    - name: Wait until the node reports that it has joined (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_join:
         peer: "{{ join_node_peer }}"
         token: "{{ __join_node_token.token }}"
@@ -58,30 +58,29 @@
         timeout: "{{ join_node_timeout }}"
         wait: true
         expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host) | default(omit, true) }}"
-        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(join_node_host) }}"
-        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_host) }}"
       delegate_to: "{{ join_node_host }}"
       register: __join_node_joined
       until: __join_node_joined.state | default('') != 'awaiting_approval'
       retries: "{{ (__join_node_timeout | int) // __join_node_approval_interval | int }}"
       delay: "{{ __join_node_approval_interval }}"
+      vars: {__dsm_node_options: true}
 
-    - name: Wait until the cluster reports the node as healthy (at most {{ join_node_timeout | kmsops.fortanix_dsm._duration }})
+    - name: Wait until the cluster reports the node as healthy (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_wait_for:
         kubeconfig: "{{ join_node_kubeconfig }}"
         api_address: "{{ join_node_peer }}"
-        ca_path: "{{ join_node_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(join_node_member), true) | default(omit, true) }}"
-        api_host: "{{ join_node_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(join_node_member), true) | default(omit, true) }}"
+        ca_path: "{{ join_node_node_api_ca }}"
+        api_host: "{{ join_node_service_name }}"
         condition: "{{ __join_node_condition }}"
         node: "{{ (__join_node_condition == 'member_ready') | ternary(join_node_name, omit) }}"
         timeout: "{{ join_node_timeout }}"
-        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_member) }}"
       delegate_to: "{{ join_node_member }}"
       loop:
-        - "{{ join_node_serving | bool | ternary('member_ready', 'ring_normal') }}"
+        - "{{ 'join_node_serving' | kmsops.fortanix_dsm._option | ternary('member_ready', 'ring_normal') }}"
         - "{{ (__join_node_down | length > 0) | ternary('health_quorum', 'health_all') }}"
       loop_control:
         loop_var: __join_node_condition
+      vars: {__dsm_node_options: true}
   always:
     - name: Delete the join token
       kmsops.fortanix_dsm.join_token:

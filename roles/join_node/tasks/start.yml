@@ -22,7 +22,6 @@
     timeout: "{{ join_node_timeout }}"
     wait: false
     watch: "{{ __join_node_waited | int > 0 }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(join_node_host) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_host) }}"
   delegate_to: "{{ join_node_host }}"
   register: __join_node_started
+  vars: {__dsm_node_options: true}

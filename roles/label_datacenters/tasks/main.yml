@@ -21,11 +21,11 @@
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ label_datacenters_labels }}"
     accept: "{{ __label_datacenters_accept }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
   check_mode: true
   changed_when: false
   register: __label_datacenters_checked
+  vars: {__dsm_node_options: true}
 
 - name: Compute the plan
   ansible.builtin.set_fact:
@@ -50,9 +50,9 @@
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ label_datacenters_plan.label }}"
     accept: "{{ __label_datacenters_checked_accept }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
   when: label_datacenters_plan.label | length > 0
+  vars: {__dsm_node_options: true}
 
 - name: Move the databases to their data centres, one node at a time
   ansible.builtin.include_tasks:

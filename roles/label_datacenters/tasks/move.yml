@@ -11,8 +11,8 @@
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ {__label_datacenters_move.node: __label_datacenters_move.datacenter} }}"
     accept: "{{ __label_datacenters_checked_accept }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
+  vars: {__dsm_node_options: true}
 
 - name: Move the database
   block:
@@ -31,7 +31,7 @@
       ansible.builtin.fail:
         msg: >-
           COMMAND_FAILED: a step of dsm_relabel_steps has failed for {{ __label_datacenters_move.node }}.
-          {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands(__label_datacenters_move.steps) }}
+          {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands(__label_datacenters_move.steps) }}
           What to do: repair that, then run this again.
 
 - name: Wait until all nodes are healthy after the move

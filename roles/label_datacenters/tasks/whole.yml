@@ -5,12 +5,12 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     api_address: "{{ witnesses_address }}"
-    ca_path: "{{ label_datacenters_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(witnesses_member), true) | default(omit, true) }}"
-    api_host: "{{ label_datacenters_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(witnesses_member), true) | default(omit, true) }}"
+    ca_path: "{{ label_datacenters_node_api_ca }}"
+    api_host: "{{ label_datacenters_service_name }}"
     condition: "{{ __label_datacenters_condition }}"
     timeout: "{{ label_datacenters_timeout }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
   loop: [ring_normal, health_all]
   loop_control:
     loop_var: __label_datacenters_condition
+  vars: {__dsm_node_options: true}

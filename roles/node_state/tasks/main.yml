@@ -15,20 +15,20 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ carry_out_plan.state.reasons.prepare }}"
   when:
-    - node_state_must_respond | bool
+    - "'node_state_must_respond' | kmsops.fortanix_dsm._option"
     - carry_out_plan.state.kind == 'unknown'
 
 - name: Repeat what the node has reported
   kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ node_state_kubeconfig | default('dsm_kubeconfig' | kmsops.fortanix_dsm._setting, true) }}"
-    api_address: "{{ node_state_address | default('dsm_address' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
-    ca_path: "{{ node_state_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
-    api_host: "{{ node_state_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
+    kubeconfig: "{{ node_state_kubeconfig | default(omit) }}"
+    api_address: "{{ node_state_address | default(omit) }}"
+    ca_path: "{{ node_state_node_api_ca | default(omit) }}"
+    api_host: "{{ node_state_service_name | default(omit) }}"
   ignore_unreachable: true
   any_errors_fatal: false
   failed_when: false
   vars:
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
   register: node_state_own

@@ -28,7 +28,7 @@ __quorum_watch_reasons: >-
   {{ __quorum_watch_references | kmsops.fortanix_dsm.dsm_watch_reasons(
        quorum_watch_metrics, quorum_watch_ca,
        [quorum_watch_notify_on] | select | flatten(levels=1))
-     + __quorum_watch_durations | kmsops.fortanix_dsm._duration_problems }}
+     + __quorum_watch_durations | kmsops.fortanix_dsm._check_durations }}
 __quorum_watch_durations:
   quorum_watch_heartbeat: "{{ quorum_watch_heartbeat }}"
   quorum_watch_interval: "{{ quorum_watch_interval }}"
@@ -41,7 +41,7 @@ __quorum_watch_config:
   references: "{{ __quorum_watch_references }}"
   notify_argv: "{{ quorum_watch_notify_argv }}"
   notify_on: "{{ quorum_watch_notify_on }}"
-  heartbeat: "{{ 'quorum_watch_heartbeat' | kmsops.fortanix_dsm._seconds | int }}"
-  timeout: "{{ 'quorum_watch_timeout' | kmsops.fortanix_dsm._seconds | int }}"
+  heartbeat: "{{ 'quorum_watch_heartbeat' | kmsops.fortanix_dsm._seconds(whole=true) }}"
+  timeout: "{{ 'quorum_watch_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
   metrics: "{{ quorum_watch_metrics or '' }}"
   memory: /var/lib/kmsops-quorum-watch/memory.json

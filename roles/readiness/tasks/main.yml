@@ -15,7 +15,7 @@
     endpoint:
       address: "{{ witnesses_address }}"
       host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
+      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
     ca_path: "{{ __readiness_api_ca | default(omit, true) }}"
     api_key: "{{ dsm_api_key }}"
     name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
@@ -50,15 +50,12 @@
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
     kubeconfig: "{{ readiness_kubeconfig }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(readiness_store) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(readiness_store) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(readiness_store) }}"
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
   vars:
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
 
@@ -101,8 +98,8 @@
     rotated_at: "{{ readiness_rotated_at }}"
     cron_schedule: "{{ readiness_cron_schedule }}"
     grace: "{{ readiness_grace }}"
-    target_data_loss: "{{ 'readiness_target_data_loss' | kmsops.fortanix_dsm._seconds | int | default(omit, true) }}"
-    target_recovery_time: "{{ 'readiness_target_recovery_time' | kmsops.fortanix_dsm._seconds | int | default(omit, true) }}"
+    target_data_loss: "{{ 'readiness_target_data_loss' | kmsops.fortanix_dsm._seconds(whole=true) | default(omit, true) }}"
+    target_recovery_time: "{{ 'readiness_target_recovery_time' | kmsops.fortanix_dsm._seconds(whole=true) | default(omit, true) }}"
     recovery_kit_days: "{{ (readiness_recovery_kit_days | string | length > 0) | ternary(readiness_recovery_kit_days, omit) }}"
     controller_time: "{{ now().timestamp() }}"
     fail_when: "{{ readiness_fail_when }}"

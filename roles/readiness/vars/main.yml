@@ -18,7 +18,7 @@ __readiness_takeovers: >-
 __readiness_around: "{{ __readiness_planned.around | default({}) }}"
 __readiness_surroundings: >-
   {{ __readiness_around.facts | default({})
-     | combine({'watchers': __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._watched,
+     | combine({'watchers': __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._list_watched_nodes,
                 'second_store': __readiness_second_holds}) }}
 __readiness_second_holds:
   group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"

@@ -10,7 +10,7 @@
 
 - name: Determine when the wait ends
   ansible.builtin.set_fact:
-    __recover_nodes_deadline: "{{ now(utc=true).timestamp() + 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds | int }}"
+    __recover_nodes_deadline: "{{ now(utc=true).timestamp() + 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
   run_once: true
 
 # Nodes rejoin by themselves when they start. Nothing is removed or restarted here. Without the second condition, Ansible
@@ -19,10 +19,9 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __recover_nodes_endpoints }}"
     ca_path: "{{ recover_nodes_api_ca | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(recover_nodes_api_host) }}"
   delegate_to: "{{ recover_nodes_api_host }}"
   become: "{{ recover_nodes_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
-  vars: {ansible_become: null}
+  vars: {__dsm_node_options: true, ansible_become: null}
   run_once: true
   failed_when: false
   when:
@@ -31,8 +30,8 @@
   register: __recover_nodes_health
   until: >-
     __recover_nodes_health.summary.state | default('') == 'full'
-    or now(utc=true).timestamp() + 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds | int > __recover_nodes_deadline | float
-  retries: "{{ ('recover_nodes_timeout' | kmsops.fortanix_dsm._seconds | int) // ('recover_nodes_interval' | kmsops.fortanix_dsm._seconds | int) + 2 }}"
+    or now(utc=true).timestamp() + 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds(whole=true) > __recover_nodes_deadline | float
+  retries: "{{ 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds(whole=true) + 2 }}"
   delay: "{{ 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds }}"
 
 - name: Show the state of the cluster after the wait
@@ -51,10 +50,6 @@
     condition: member_ready
     node: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(__recover_nodes_node) | default(__recover_nodes_node, true) }}"
     timeout: "{{ 'recover_nodes_pod_timeout' | kmsops.fortanix_dsm._seconds }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) }}"
   delegate_to: "{{ __recover_nodes_working | first }}"
   run_once: true
   failed_when: false
@@ -64,6 +59,7 @@
   loop_control:
     loop_var: __recover_nodes_node
   register: __recover_nodes_waits
+  vars: {__dsm_node_options: true}
 
 - name: Find missing nodes
   ansible.builtin.set_fact:

@@ -19,7 +19,7 @@ __recovery_kit_wish:
     {{ [recovery_kit_store, recovery_kit_control_host] | zip(__recovery_kit_directories) | map('join', ':') | list }}
   directory: "{{ __recovery_kit_directory.path | default('') }}"
   site: "{{ __recovery_kit_site }}"
-  vault_passwords: "{{ hostvars | kmsops.fortanix_dsm._vault_passwords }}"
+  vault_passwords: "{{ hostvars | kmsops.fortanix_dsm._read_vault_passwords }}"
   missing_programs: >-
     {{ __recovery_kit_looked.results | default([]) | selectattr('rc', 'defined') | selectattr('rc', 'in', [1, 126, 127])
        | map(attribute='__recovery_kit_program') | list }}
@@ -47,5 +47,5 @@ __recovery_kit_wish:
 # The checksum is deleted before its archive, so that an interrupted run leaves no checksum without an archive.
 # The new kit stays, even if older ones have later times.
 __recovery_kit_obsolete: >-
-  {{ (__recovery_kit_there.files | sort(attribute='mtime', reverse=true) | map(attribute='path') | list)[(recovery_kit_keep | int):]
+  {{ (__recovery_kit_there.files | sort(attribute='mtime', reverse=true) | map(attribute='path') | list)['recovery_kit_keep' | kmsops.fortanix_dsm._option:]
      | reject('search', __recovery_kit_built.name | regex_escape) | product(['.sha256', '']) | map('join') | list }}

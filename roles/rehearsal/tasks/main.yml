@@ -22,7 +22,7 @@
         rolespec_validate: false
       vars: &options
         __rehearsal_backup: "{{ dr_restore_backup | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | string }}"
-        __rehearsal_corrupted: "{{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario == 'corrupted' }}"
+        __rehearsal_corrupted: "{{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_scenario == 'corrupted' }}"
         carry_out_entry: rehearsal
         carry_out_goal:
           goal: rehearse
@@ -37,7 +37,7 @@
           hosts: "{{ rehearsal_hosts }}"
           standby: "{{ rehearsal_standby }}"
           checks:
-            - refuse: "{{ not (rehearsal_allowed | bool) }}"
+            - refuse: "{{ not 'rehearsal_allowed' | kmsops.fortanix_dsm._option }}"
               code: REHEARSAL_NOT_ALLOWED
               message: "a rehearsal restores a copy of production's keys on {{ inventory_hostname }}, which is not allowed there"
               remedy: set dsm_rehearsal_allowed for this host in the inventory, if rehearsals are approved there

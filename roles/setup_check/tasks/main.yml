@@ -207,7 +207,7 @@
     endpoint:
       address: "{{ (__setup_check_members | first).__setup_check_cluster.host.addresses | first }}"
       host: "{{ __setup_check_known.dsm_service_name | default(omit, true) }}"
-      port: "{{ __setup_check_known.dsm_appliance | default({}, true) | kmsops.fortanix_dsm._api_port }}"
+      port: "{{ __setup_check_known.dsm_appliance | default({}, true) | kmsops.fortanix_dsm._read_api_port }}"
     ca_path: >-
       {{ __setup_check_known.dsm_api_ca | default('', true)
          | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) | default(omit, true) }}

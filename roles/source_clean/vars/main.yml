@@ -21,7 +21,7 @@ __source_clean_checks:
       'backups younger than an hour cannot be deleted (the configured minimum age is ' ~ __source_clean_older_than ~ ' seconds)') }}
     remedy: >-
       set dsm_source_clean_older_than to 1h or more, for example 7d, if only the store should keep backups
-  - refuse: "{{ source_clean_keep | int < 1 }}"
+  - refuse: "{{ 'source_clean_keep' | kmsops.fortanix_dsm._option < 1 }}"
     code: KEEP_NOTHING
     message: "dsm_source_clean_keep is {{ source_clean_keep }}, so all backups could be deleted"
     remedy: set dsm_source_clean_keep to 1 or more, better 2

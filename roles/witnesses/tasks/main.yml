@@ -5,12 +5,10 @@
   kmsops.fortanix_dsm.cluster_info:
     kubeconfig: "{{ witnesses_kubeconfig }}"
     timeout: "{{ 'witnesses_timeout' | kmsops.fortanix_dsm._seconds }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__witnesses_member) | default(omit, true) }}"
-    ca_path: "{{ witnesses_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__witnesses_member), true) | default(omit, true) }}"
-    api_host: "{{ witnesses_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(__witnesses_member), true) | default(omit, true) }}"
+    ca_path: "{{ witnesses_node_api_ca }}"
+    api_host: "{{ witnesses_service_name }}"
     config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__witnesses_member) }}"
     version_argv: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__witnesses_member) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__witnesses_member) }}"
   delegate_to: "{{ __witnesses_member }}"
   loop: "{{ witnesses_members }}"
   loop_control:
@@ -19,8 +17,9 @@
   any_errors_fatal: false
   failed_when: false
   vars:
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
-    ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds | int }}"
+    ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
     __dsm_reuse_seconds: 60
     __dsm_one_of: "{{ witnesses_one_is_enough | ternary(witnesses_members, []) }}"
   register: __witnesses_asked

@@ -15,10 +15,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.executio
     RunSettings,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import explain_client_reach
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import InventoryHost, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 
 FAIL_OVER = Goal("fail_over", "d1")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No action adds settings to a task. So each task has to pass those that its module needs on a site that differs."""
+"""Each task passes the settings that its module needs on a site that differs, or asks the action for them."""
 
 from __future__ import annotations
 
@@ -45,7 +45,8 @@ def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
     for task in tasks_of(module):
         options = task[f"{COLLECTION}.{module}"]
         writes_no_rules = module == "node_firewall" and options["state"] != "present"
-        assert writes_no_rules or needed <= set(options), task["name"]
+        filled_in = MODULES[module].node_options if task.get("vars", {}).get("__dsm_node_options") else ()
+        assert writes_no_rules or needed <= {*(options or ()), *filled_in}, task["name"]
 
 
 def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:

@@ -13,13 +13,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
     Backup,
     Cluster,
+    InventoryHost,
     Node,
     ProductionGeneration,
     SealTarget,
@@ -276,7 +276,9 @@ def test_nothing_speaks_against_a_prepared_node_while_a_backup_waits_for_its_shi
 
 def test_what_a_node_or_the_canary_has_against_it_is_a_reason() -> None:
     wrong = (Reason("WRONG", "it is wrong"),)
-    assert codes(described(changed(site(OLD), "dr1", identity_problems=wrong))["lost"]["reasons"]) == ["WRONG"]
+    assert codes(
+        described(changed(site(OLD), "dr1", inventory=InventoryHost("dr1", identity_problems=wrong)))["lost"]["reasons"]
+    ) == ["WRONG"]
     (reason,) = described(site(OLD)._replace(canary_problems=wrong))["lost"]["reasons"]
     assert (reason["code"], reason["remedy"]) == ("CANARY_NOT_PROVED", "Check dsm_api_key now.")
 

@@ -110,7 +110,7 @@ class RunNotes(RunInvocation):
         return [texts for message, on in self.shown.items() if message.part in parts for texts in on.values()]
 
     def answers(self, *parts: MessagePart) -> list[list[str]]:
-        """Return the same, beginning with the task that ran last. That one has the answer of the whole run."""
+        """Return the messages of these parts, the last task first. That one has the answer of the whole run."""
         messages = [message for message in reversed(self.shown) if message.part in parts]
         return [texts for message in messages for texts in self.shown[message].values()]
 

@@ -233,3 +233,9 @@ def _is_word(value: t.Any) -> bool:
 
 def _is_path(value: str) -> bool:
     return value.startswith("/") and value.isprintable()
+
+
+def read_api_port(given: t.Any, of_service: bool = False) -> int:
+    """Return the port of the API on the nodes, or under the service name. ``given`` is ``dsm_appliance``."""
+    settings = parse_appliance(given)
+    return settings.port_of_service if of_service else settings.api_port

@@ -45,7 +45,7 @@ def redact_settings(settings: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def redact_value(key: str, value: t.Any) -> t.Any:
-    """Return the same for one key."""
+    """Return the value of one key without its secrets."""
     kind = appliance_guesses.KEYS[key].kind
     if kind == appliance_guesses.MAPPING:
         return {name: text if _is_known_variable(name, text) else HIDDEN for name, text in value.items()}

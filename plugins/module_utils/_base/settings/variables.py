@@ -18,6 +18,8 @@ ARTICLES = "https://support.fortanix.com/docs/"
 COMMAND, STEPS = "command", "steps"
 #: Nor has it this one: a number of seconds, or a text such as ``30d`` (see ``durations.py``).
 DURATION = "duration"
+#: In seconds: the default of dsm_target_data_loss and of dsm_backup_max_age
+THREE_DAYS = 259200
 
 
 class SameAs(t.NamedTuple):

@@ -139,7 +139,7 @@ def _copies_are_needed(run: ObservedRun, planned: Plan) -> bool:
     running_member_leaves = (
         first is not None and first.kind is REMOVE and first.node in run.site.clusters[first.cluster].up
     )
-    return (running_member_leaves or run.goal.kind in ("move", "replace")) and bool(run.production()["member"])
+    return (running_member_leaves or run.goal.traits.exchanges_members) and bool(run.production()["member"])
 
 
 def _canary_will_be_written(run: ObservedRun, planned: Plan) -> bool:
@@ -168,7 +168,7 @@ def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     gives_up_a_production = (
         cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
     )
-    is_about_clients = run.goal.kind in ("open", "declare") or gives_up_a_production
+    is_about_clients = run.goal.traits.accepts_cluster or gives_up_a_production
     if not is_about_clients and not any(_has_step(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
         return False
     if run.goal.kind == "move":
@@ -194,7 +194,7 @@ def _is_too_early(cluster: Cluster, planned: Plan) -> bool:
 def _wipes_after_a_long_step(run: ObservedRun, planned: Plan) -> bool:
     """Return whether a recovery is to be wiped after a backup was read or taken. Clients may have come meanwhile."""
     was_long = bool(run.goal.done) and run.goal.done[-1].kind in (VERIFY, TAKE_LAST_BACKUP)
-    return was_long and run.goal.kind in ("fail_over", "open", "abort") and _has_step(planned, RESET)
+    return was_long and run.goal.traits.gives_up_recovery and _has_step(planned, RESET)
 
 
 def _has_step(planned: Plan, kind: StepKind) -> bool:

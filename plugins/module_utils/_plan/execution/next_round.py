@@ -93,7 +93,7 @@ def _plan_step_round(
     """Return the first step. If the backup has to be copied before it, the two share the round and its one plan."""
     step = planned.steps[0]
     is_last_phase = step.kind is RESTORE and all(later.kind is not CHECK_KEYS for later in planned.steps)
-    ending = ["record/end_without_key_check"] if is_last_phase and run.goal.is_failover else []
+    ending = ["record/end_without_key_check"] if is_last_phase and run.goal.traits.is_failover else []
     files = [
         f"steps/{step.kind.name}",
         *ending,

@@ -111,7 +111,7 @@ def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
     # A member that is down comes back.
     for cluster in of_recovery & site.clusters.keys():
         addresses |= {member["address"] for member in _list_nodes(run, site.clusters[cluster].members - {node.name})}
-    stays_alone = run.goal.kind in ("rehearse", "test_node")
+    stays_alone = run.goal.traits.is_trial
     return FirewallArguments(
         host=host,
         address=address_only(run.address(host)),
@@ -136,7 +136,7 @@ def list_firewalls_to_renew(run: ObservedRun, planned: Plan) -> list[FirewallArg
         return []
     clusters = {step.cluster for step in planned.steps if step.kind is JOIN}
     hosts = [host for host, node in run.site.nodes.items() if node.cluster in clusters]
-    if run.goal.is_failover:
+    if run.goal.traits.is_failover:
         hosts = [run.goal.host]
     return [build_firewall_arguments(run, host) for host in hosts if _is_isolated_recovery(run, host)]
 

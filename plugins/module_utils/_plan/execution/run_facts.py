@@ -20,10 +20,9 @@ from ..observe.host_reports import (
     read_cluster_marker,
     read_cluster_view,
 )
-from ..observe.node_identities import InventoryHost
 from ..plan_types import Goal, Step
 from ..rules.goal_rules import list_recovery_hosts
-from ..site import NONE, Site
+from ..site import NONE, InventoryHost, Site
 
 
 class RunSettings(t.NamedTuple):
@@ -135,7 +134,7 @@ class ObservedRun:
 
     def _requested_backup(self) -> str:
         """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
-        if not self.goal.is_failover:
+        if not self.goal.traits.is_failover:
             return ""
         if named := self.site.find_backup_with(self.goal.choice.content):
             return named.name

@@ -121,7 +121,7 @@ def _build_common_arguments(run: ObservedRun, step: Step) -> TaskArguments:
 def _choose_datacenter_label(node: Node, members: t.Iterable[ReportedMember]) -> str:
     """Return the label of a node if all others have one. A mixture breaks local quorums."""
     all_have_one = all(member.get("datacenter") for member in members if member["name"] != node.name)
-    return node.datacenter if all_have_one else ""
+    return node.inventory.datacenter if all_have_one else ""
 
 
 def _list_addresses_and_names(members: t.Iterable[ReportedMember]) -> list[str]:
@@ -135,10 +135,10 @@ def _list_addresses_and_names(members: t.Iterable[ReportedMember]) -> list[str]:
 
 
 def _build_removal_arguments(run: ObservedRun, step: Step) -> Data:
-    can_lower_copies = run.goal.kind in ("move", "replace") and "dsm_replication_steps" not in run.site.unset
+    can_lower_copies = run.goal.traits.exchanges_members and "dsm_replication_steps" not in run.site.unset
     found: Data = {
         # A guest leaves production as large as it was, and the size of a move is judged before it begins.
-        "minimum_size": int(run.goal.kind in ("prepare", "move")),
+        "minimum_size": int(run.goal.traits.judges_size),
         # After a removal that fails, the next plan lowers the copies and tries once more.
         "may_fail": can_lower_copies and step not in run.goal.done,
     }
@@ -231,22 +231,18 @@ def _build_event_after_wipe(run: ObservedRun, host: str, cluster: Cluster) -> Da
 # -- isolation ---------------------------------------------------------------------------------------------------------
 
 
-def _is_rehearsal_or_test(run: ObservedRun) -> bool:
-    return run.goal.kind in ("rehearse", "test_node")
-
-
 def _build_isolation_arguments(run: ObservedRun, step: Step) -> Data:
-    uses_firewall = run.site.nodes[step.host].uses_firewall
+    uses_firewall = run.site.nodes[step.host].inventory.uses_firewall
     return {
         "for_tasks": node_lists.build_isolation_nodes(run, step.host),
         "firewall": node_lists.build_firewall_arguments(run, step.host) if uses_firewall else {},
-        "is_trial": _is_rehearsal_or_test(run),
-        "production": _list_production_endpoints(run) if _is_rehearsal_or_test(run) else [],
+        "is_trial": run.goal.traits.is_trial,
+        "production": _list_production_endpoints(run) if run.goal.traits.is_trial else [],
     }
 
 
 def _build_lifting_arguments(run: ObservedRun, step: Step) -> Data:
-    reports_blocked = _is_rehearsal_or_test(run)
+    reports_blocked = run.goal.traits.is_trial
     return {
         "for_tasks": node_lists.build_isolation_nodes(run, step.host),
         "has_firewall": bool(run.site.nodes[step.host].firewall),
@@ -336,7 +332,7 @@ def _build_choice_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
 
 
 def _build_key_check_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the same as for a restore, and why a rehearsal fails although its keys work."""
+    """Return the arguments of a restore, and why a rehearsal fails although its keys work."""
     cluster = run.site.cluster_on(step.host)
     is_rehearsal = run.goal.kind == "rehearse"
     too_old = check_rehearsal_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
@@ -387,8 +383,8 @@ def _build_approval_arguments(run: ObservedRun, step: Step) -> Data:
     cluster = run.site.cluster_on(step.host)
     if not cluster:
         return {}
-    declares = run.goal.kind in ("declare", "abort")
-    fenced = {} if run.goal.kind in ("move", "abort") else _build_fence_event(run, cluster)
+    declares = run.goal.traits.declares
+    fenced = _build_fence_event(run, cluster) if run.goal.traits.records_fence else {}
     has_accepted = any(done.kind is ACCEPT for done in run.goal.done)
     is_just_recorded = has_accepted and fenced and run.log.generation(fenced["data"]["fingerprint"]).get("fenced")
     return {

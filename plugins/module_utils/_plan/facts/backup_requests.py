@@ -12,12 +12,10 @@ import re
 import typing as t
 
 from ..._base.errors import Refused, refuse_unless_accepted
-from ..._base.output.playbook_commands import YOUR_NAME, format_extra_var, is_name_placeholder
 from ..._base.reasons import Reason, Reasons
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result
 from ..plan_types import NEWEST, BackupChoice
-from ..planner_input import PlannerInput
 from ..site import Backup, Site
 
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
@@ -90,27 +88,6 @@ def check_backup_request(wanted: str) -> list[Reason]:
         f"dsm_backup_id is '{wanted.strip()}', which is not a backup",
         "write latest, the ID of a backup as list_backups shows it, or before: and a time in UTC",
     )
-
-
-def check_names_and_times(goal: str, seen: PlannerInput) -> list[Reason]:
-    """Return what is wrong with the names and times that a goal relies on.
-
-    :param seen: the option of module ``plan``
-    """
-    if goal in ("ship", "status"):
-        return []
-    people = seen["people"]
-    rotated_at = seen["times"][0]
-    # A preparation would take a node for prepared that lacks the new master key.
-    found = check_rotation_time(rotated_at) if goal == "prepare" else []
-    for variable, name in (("dsm_accepted_by", people["accepted"]), ("dsm_attested_by", people["attested"])):
-        if is_name_placeholder(name):
-            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
-            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
-    if is_name_placeholder(fenced_by := str(people["fenced"].get("by") or "")):
-        why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
-        found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
-    return found
 
 
 def check_rotation_time(rotated_at: str) -> list[Reason]:

@@ -25,7 +25,7 @@ def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
         # A cancellation that was interrupted has made the replaced cluster production again.
         is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back(cluster, site))
         return cluster.stage is Stage.REHEARSAL or (bool(cluster.purpose) and is_named_production)
-    if goal.is_failover and goal.start_over and is_on_host:
+    if goal.traits.is_failover and goal.start_over and is_on_host:
         return cluster.purpose == RECOVERY and (cluster.stage in RECOVERING or site.is_production(cluster))
     return False
 
@@ -62,7 +62,7 @@ def explain_wipe_token(goal: Goal, host: str, site: Site) -> str:
 
 def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> bool:
     """Return whether a person can allow this goal to wipe a host of a recovery."""
-    is_replaced = goal.is_failover and recovery.stage in RECOVERING
+    is_replaced = goal.traits.is_failover and recovery.stage in RECOVERING
     is_member = site.nodes[host].name in recovery.members
     is_stranded = is_member and site.is_production(recovery) and not recovery.has_quorum
     return is_given_up(goal, recovery, site) or is_replaced or is_stranded

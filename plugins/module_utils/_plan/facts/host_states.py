@@ -9,13 +9,14 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import YOUR_NAME, format_command
+from ..goal_traits import GoalKind
 from ..goals.standby_goals import explain_needed_preparation
 from ..messages import plan_wording
 from ..messages.data_loss import describe_preparation_interval
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..observe.host_reports import ModuleReports
 from ..observe.node_identities import read_reported_release
-from ..plan_types import Goal, GoalKind, Plan, Refusal
+from ..plan_types import Goal, Plan, Refusal
 from ..planner import build_plan, predict_site
 from ..site import CANARY, REHEARSAL, UNACCEPTED, Site
 from ..steps.host_steps import RESET

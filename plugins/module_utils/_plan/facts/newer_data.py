@@ -119,7 +119,7 @@ def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
 
 
 def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Remedy:
-    if not goal.is_failover:
+    if not goal.traits.is_failover:
         return Remedy(RemedyAction.OPEN, host)
     if loss.newer and loss.newer.left_to_try:
         remedy = _advise_on_newer_backup(goal, host, recovery, loss.newer, site)

@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.reasons import Reason
 from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address
 from ..observe.host_reports import NodeReport, ReportedMember, Result, read_first_address, read_listed_members
-from ..observe.node_identities import InventoryHost
 from ..rules.setup_rules import describe_enabling_backups
-from ..site import RECOVERY, Cluster, Site
+from ..site import RECOVERY, Cluster, InventoryHost, Site
 from .site_facts import lacks_last_backup
 
 Data = t.Dict[str, t.Any]
@@ -30,7 +30,7 @@ class InventoryFacts(t.NamedTuple):
     home_nodes: t.Sequence[str] = ()
     stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
     watchers: t.Sequence[str] = ()
-    destination_problems: t.Sequence[Result] = ()  # of the backups of a restored cluster, as reasons
+    destination_problems: t.Sequence[Reason] = ()  # of the backups of a restored cluster
     recovery_directories: t.Sequence[str] = ()  # on the store, to which a restored cluster would deliver
     recovery_destination: str = ""  # the account, host and directory that it would deliver to
     recovery_pulls: t.Sequence[str] = ()  # the same for its sources on other hosts than the store
@@ -112,7 +112,7 @@ class ProductionSurroundings:
             "delivers": self._production.makes_backups,
             "is_configured": self._is_configured(members),
             "to_enable_backups": self._to_enable_backups(self._production),
-            "destination_problems": list(inventory.destination_problems),
+            "destination_problems": [reason.as_dict() for reason in inventory.destination_problems],
             # Without the store, a second one makes the report.
             "recovery_directories": list(inventory.recovery_directories) if self._site.store else [],
             "recovery_destination": inventory.recovery_destination,

@@ -39,7 +39,7 @@ def check_members_agree(site: Site) -> Reason | None:
 def check_config_derivation(host: str, source: str, site: Site) -> Reason | None:
     """Return why the file of a host cannot be derived from the ``config.yaml`` of a source."""
     node = site.nodes[source]
-    return site.nodes[host].configs.objection(node.configs.of_node, f"{node.config_path} of {source}")
+    return site.nodes[host].configs.objection(node.configs.of_node, f"{node.inventory.config_path} of {source}")
 
 
 def is_config_outdated(host: str, source: str, site: Site) -> bool:

@@ -11,11 +11,11 @@ import typing as t
 from ..._cluster.event_log import EventLog
 from ..messages import kept_copies_report, move_wording
 from ..observe.host_reports import ModuleReports, Result, list_reported_endpoints
-from ..observe.node_identities import InventoryHost, NodeIdentities
+from ..observe.node_identities import NodeIdentities
 from ..plan_types import Goal, Plan
 from ..planner import build_plan
 from ..rules.goal_rules import list_recovery_hosts
-from ..site import NONE, RECOVERING, RECOVERY, Cluster, Site, Stage
+from ..site import NONE, RECOVERING, RECOVERY, Cluster, InventoryHost, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
 from .replica_count import ENOUGH

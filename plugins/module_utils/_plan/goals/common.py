@@ -62,7 +62,7 @@ def plan_cluster_creation(goal: Goal, purpose: Purpose, site: Site) -> Step:
 def lacks_isolation(host: str, goal: Goal, site: Site) -> bool:
     """Return whether an empty host has to be isolated. Rules that an earlier run has left let other hosts through."""
     node = site.nodes[host]
-    if not node.uses_firewall:
+    if not node.inventory.uses_firewall:
         return not node.isolated
     return not node.is_cut_off or not goal.did(ISOLATE)
 

@@ -113,7 +113,7 @@ def plan_membership(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step
     # The command may be meant for the DR node alone. No client knows the others yet.
     can_be_isolated = not any(
         name == "dsm_isolate_argv" and reason.code == "COMMAND_NAMES_OTHER_HOST"
-        for name, reason in node.command_problems
+        for name, reason in node.inventory.command_problems
     )
     is_kept_from_clients = cluster.stage in UNACCEPTED and not _has_let_clients_in(cluster, site)
     if is_kept_from_clients and can_be_isolated and lacks_isolation(host, goal, site):

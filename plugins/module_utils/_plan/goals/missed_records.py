@@ -12,18 +12,13 @@ from ..site import Cluster, Site
 from ..steps.host_steps import RESET
 from ..steps.store_steps import CATCH_UP
 
-#: These goals change nothing, or no run carries them out. To ``declare``, a person tells the store what is true.
-_NEVER = frozenset({"status", "ship", "prune", "test_node", "declare"})
-#: These goals choose a backup. An old copy of the store must go on looking like one to them.
-_RESTORING = frozenset({"fail_over", "open", "rehearse"})
-
 
 def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
     """Return the recording of one thing that the store lacks. A run tries that once, and goes on if it fails.
 
     :param following: the next step of the goal itself
     """
-    if goal.kind in _NEVER or not site.store or not site.can_record or not site.store.accepted:
+    if not goal.traits.catches_up or not site.store or not site.can_record or not site.store.accepted:
         return None
     missed = (
         _plan_approval_record(goal, site),
@@ -57,7 +52,8 @@ def _is_a_successor(goal: Goal, cluster: Cluster, site: Site) -> bool:
     if not is_recovery_with_data(cluster):
         return False
     has_its_backup = site.find_backup_with(cluster.restored) is not None
-    return _is_being_approved(goal, cluster, site) or (has_its_backup and goal.kind not in _RESTORING)
+    # To a goal that chooses a backup, an old copy of the store must go on looking like one.
+    return _is_being_approved(goal, cluster, site) or (has_its_backup and not goal.traits.restores)
 
 
 def _plan_cancellation_record(goal: Goal, site: Site) -> Step | None:

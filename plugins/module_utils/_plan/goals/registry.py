@@ -20,7 +20,8 @@ from ..facts.goal_facts import (
     has_tried_last_backup,
     is_former_member,
 )
-from ..plan_types import Goal, GoalKind, Step
+from ..goal_traits import GoalKind
+from ..plan_types import Goal, Step
 from ..site import Site
 from ..steps.host_steps import RESET
 from ..steps.store_steps import TAKE_LAST_BACKUP

@@ -39,7 +39,7 @@ def list_site_notes(goal: Goal, site: Site) -> list[str]:
     if goal.kind == "prepare" or (goal.kind == "rehearse" and goal.did(CHECK_KEYS)):
         notes += data_loss.describe_preparation_interval(site, goal.host)
     recovery = site.cluster_on(goal.host)
-    if goal.is_failover and recovery and recovery.stage is Stage.RESTORED:
+    if goal.traits.is_failover and recovery and recovery.stage is Stage.RESTORED:
         notes += data_loss.describe_restored_backup(goal, recovery, site)
         if not recovery.keys_proved and goal.did(CHECK_KEYS, since=(RESTORE,)):
             notes.append(f"The keys on {goal.host} are not proved: the check of the canary has failed.")
@@ -113,7 +113,7 @@ def warn_of_accepted_wipes(planned: Plan) -> list[str]:
 def _warn_of_living_production(goal: Goal, site: Site) -> str:
     """Return the warning for people who begin a recovery while production responds."""
     cluster = site.cluster_on(goal.host)
-    if not goal.is_failover or (cluster and site.is_production(cluster)):
+    if not goal.traits.is_failover or (cluster and site.is_production(cluster)):
         return ""
     production = site.production()
     members = (production.members - site.nodes_without(production.cluster)) | site.listed_as_production

@@ -29,8 +29,6 @@ from .active_cluster import (
 )
 from .remedies import Remedy, RemedyAction
 
-#: The goals of a disaster or a move
-_ABOUT_CLIENTS = frozenset({"fail_over", "open", "expand", "abort", "declare", "move"})
 _WHAT_IS_LEFT = f"Next: see what is left until production is protected again: {format_command('report_readiness')}"
 
 
@@ -42,7 +40,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     goal = run.goal
     site = run.site
     is_reached = not planned.steps and not planned.refusals
-    is_about_clients = goal.kind in _ABOUT_CLIENTS
+    is_about_clients = goal.traits.is_about_clients
     is_a_result = is_reached and not run.given.check_mode
     # The plan announces these joins. By the time of the summary, they are over.
     past = [] if run.given.check_mode or planned.refusals else plan_notes.list_join_notes(planned.steps)
@@ -74,7 +72,7 @@ def _format_present_state(run: ObservedRun) -> list[str]:
         return [describe_guest(host) for host in list_guests(run.site)]
     if run.goal.kind == "status":
         return [*format_active_cluster(run.site, run.log, run.given.store), *list_failover_authors(run.site, run.log)]
-    return format_active_cluster(run.site, run.log, run.given.store) if run.goal.kind in _ABOUT_CLIENTS else []
+    return format_active_cluster(run.site, run.log, run.given.store) if run.goal.traits.is_about_clients else []
 
 
 def _format_state_during_step(goal: Goal, planned: Plan) -> list[str]:
@@ -105,7 +103,7 @@ def _format_goal_result(goal: Goal, site: Site) -> list[str]:
 
 def _find_goal_recovery(goal: Goal, site: Site) -> Cluster | None:
     """Return the recovery that a goal is about."""
-    if goal.is_failover:
+    if goal.traits.is_failover:
         return site.cluster_on(goal.host)
     return find_current_recovery(site) if goal.kind == "expand" and not goal.peer else None
 
@@ -132,7 +130,7 @@ def _warn_of_replaced_hosts(cluster: Cluster, site: Site) -> list[str]:
 def _suggest_after_check_mode(run: ObservedRun, planned: Plan) -> list[str]:
     """Return the command that serves clients, if a failover was checked while production is down."""
     goal = run.goal
-    is_possible = goal.is_failover and run.given.check_mode and not planned.refusals
+    is_possible = goal.traits.is_failover and run.given.check_mode and not planned.refusals
     if not is_possible or goal.start_over or production_works(run.site):
         return []
     serve = Remedy(RemedyAction.OPEN, goal.host).text
@@ -155,7 +153,7 @@ def _suggest_next_command(goal: Goal, site: Site, planned: Plan, has_answer: boo
         # These runs warn of an unaccepted recovery, and their warning has the command.
         is_said = goal.kind in ("open", "expand") and bool(planned.warning)
         return [] if is_said else [_suggest_redirection(goal, cluster, site)]
-    if len(cluster.up) < ENOUGH and goal.is_failover and _can_grow(site):
+    if len(cluster.up) < ENOUGH and goal.traits.is_failover and _can_grow(site):
         return [f"Next: add nodes, because the service stops if one fails: {Remedy(RemedyAction.EXPAND).text}"]
     return [_WHAT_IS_LEFT]
 
@@ -177,7 +175,7 @@ def _can_grow(site: Site) -> bool:
 
 
 def _suggest_redirection(goal: Goal, recovery: Cluster, site: Site) -> str:
-    host = goal.host if goal.is_failover else recovery.restored_on
+    host = goal.host if goal.traits.is_failover else recovery.restored_on
     if host not in site.nodes:
         return f"Next: find out which cluster and which node to go on with: {format_command('cluster_status')}"
     redirect = Remedy(RemedyAction.OPEN, host).text

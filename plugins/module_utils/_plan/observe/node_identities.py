@@ -13,26 +13,10 @@ import typing as t
 from collections import Counter
 
 from ..._base.names import normalise_name, normalise_names
-from ..._base.reasons import Reason
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import MemberRecord
-from ..site import CONFIG_PATH, SealTarget
+from ..site import InventoryHost, SealTarget
 from .host_reports import NodeReport, ReportedIdentity, Result, read_cluster_view, read_listed_members
-
-
-class InventoryHost(t.NamedTuple):
-    """What the inventory says about a host."""
-
-    name: str
-    node: str = ""  # its name in Kubernetes, if that is another one
-    address: str = ""
-    datacenter: str = ""
-    identity_problems: tuple[Reason, ...] = ()  # see :class:`site.Node` for this and the next
-    command_problems: tuple[tuple[str, Reason], ...] = ()
-    config_path: str = CONFIG_PATH
-    service_address: str = ""
-    uses_firewall: bool = False
-    recovery_address_owner: str = ""  # a store or a delivery host that has the address for a recovery on this host
 
 
 class NodeIdentities:

@@ -12,13 +12,14 @@ import typing as t
 
 from ..._base.output.playbook_commands import format_command
 from ..._base.reasons import Reason, read_failure_reasons
+from ..._base.settings.variables import THREE_DAYS
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import AttemptRecord, SealRecord
 from ..._store.backups import backup_time
 from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.suspects import IN_DOUBT
 from ..facts.backup_requests import parse_zoned_time
-from ..site import LAST_BACKUP, NO_TARGETS, THREE_DAYS, Backup, SealTarget
+from ..site import LAST_BACKUP, NO_TARGETS, Backup, SealTarget
 from .host_reports import Result
 from .node_identities import NodeIdentities
 

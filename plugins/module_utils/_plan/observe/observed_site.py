@@ -18,10 +18,22 @@ from ..._cluster.log_records import FoldedLog
 from ..._store.backups.backup_time import BackupTime
 from ..facts import move_record
 from ..facts.backup_requests import index_backup_digests, parse_zoned_time
-from ..site import CONFIG, NEVER, UNKNOWN_CLUSTER, Backup, Cluster, Node, ProductionGeneration, Site, Stage, Store
+from ..site import (
+    CONFIG,
+    NEVER,
+    UNKNOWN_CLUSTER,
+    Backup,
+    Cluster,
+    InventoryHost,
+    Node,
+    ProductionGeneration,
+    Site,
+    Stage,
+    Store,
+)
 from . import observed_appliance
 from .host_reports import ModuleReports, NodeReport, Result, list_reported_endpoints, read_cluster_marker
-from .node_identities import InventoryHost, NodeIdentities, read_reported_release
+from .node_identities import NodeIdentities, read_reported_release
 from .observed_backups import (
     NO_TIMES,
     TimeSettings,
@@ -158,14 +170,11 @@ class _SiteBuilder:
             cluster=self._cluster_on[host.name],
             # A port that is closed to the store is no isolation, so only the note on the host counts.
             isolated=bool(report.get("isolated")),
-            datacenter=host.datacenter,
+            inventory=host,
             free_bytes=report.get("free"),
             kept_copies=tuple(str(copy["path"]) for copy in report.get("kept_copies") or ()),
-            identity_problems=host.identity_problems,
             join_problems=_read_reasons(self._reports.get("cluster_join", {}).get(host.name, {})),
             restore_problems=tuple(reason for reason in against_restore if "SECRETS" in reason.code),
-            command_problems=host.command_problems,
-            config_path=host.config_path,
             requested_backup=str(report.get("requested") or ""),
             requested_by=str(requester.get("by") or ""),
             requested_at=str(requester.get("at") or ""),
@@ -177,7 +186,6 @@ class _SiteBuilder:
             reports_release=bool(read_reported_release(report)),
             is_joining=bool(report.get("joining")),
             is_redirecting=bool(read_cluster_marker(report).get("redirecting")),
-            uses_firewall=host.uses_firewall,
             firewall=report.get("firewall"),
             configs=observed_appliance.read_node_configs(
                 host, self._sources.reports, self._sources.endpoints, self._known

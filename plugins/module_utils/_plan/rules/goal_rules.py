@@ -28,9 +28,6 @@ from ..site import RECOVERING, Cluster, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import RESTORE
 
-#: Goals that need to know for sure which cluster is production
-RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "save_former", "prune", "status"})
-
 
 def check_goal(goal: Goal, site: Site) -> list[Refusal]:
     """Return the reasons of the first rule that has any. Each rule relies on those before it."""
@@ -69,7 +66,7 @@ def _advise_on_silent_host(host: str, goal: Goal, site: Site) -> Remedy:
     recovery = find_current_recovery(site) if goal.kind == "open" else None
     if recovery and recovery.has_quorum and host in recovery.members:
         return Remedy(RemedyAction.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
-    if goal.is_failover:
+    if goal.traits.is_failover:
         return _advise_on_silent_dr_node(host, goal, site)
     if goal.kind == "expand" and host == goal.host:
         return Remedy(RemedyAction.START_STANDBY, host)
@@ -163,7 +160,7 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """
     recovery = site.cluster_on(goal.host)
     production = site.production_with_quorum()
-    if not goal.is_failover or goal.start_over or goal.choice.is_given or not recovery or not production:
+    if not goal.traits.is_failover or goal.start_over or goal.choice.is_given or not recovery or not production:
         return
     responding = site.api_responds & production.members
     if recovery.stage is Stage.RESTORED and production.purpose and responding and is_abandoned(recovery, site):
@@ -187,7 +184,7 @@ def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """Clients use the cluster that became production last, if the goal relies on that."""
-    if goal.kind not in RELY_ON_PRODUCTION and not goal.peer:
+    if not goal.traits.relies_on_production and not goal.peer:
         return
     remedy = _advise_on_clients_elsewhere(site)
     production = site.production_with_quorum()

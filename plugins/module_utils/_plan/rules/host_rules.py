@@ -17,12 +17,12 @@ from .shared_refusals import build_module_refusals, refuse_untrusted_certificate
 
 def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host has the serial number and the address that the inventory says."""
-    yield from build_module_refusals(step.host, site.nodes[step.host].identity_problems)
+    yield from build_module_refusals(step.host, site.nodes[step.host].inventory.identity_problems)
 
 
 def commands_are_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The commands of the step name no other host, and its task files can run. A command acts on the host it names."""
-    problems = site.nodes[step.host].command_problems
+    problems = site.nodes[step.host].inventory.command_problems
     yield from build_module_refusals(step.host, [reason for name, reason in problems if name in step.kind.needs])
 
 
@@ -30,7 +30,7 @@ def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     """The config.yaml comes from a member of production. Any other host may have any file, so a person decides."""
     if site.nodes[step.source].cluster == site.production().cluster:
         return
-    path = site.nodes[step.host].config_path
+    path = site.nodes[step.host].inventory.config_path
     why = f"{step.host} has no {path} that can be read. "
     why += f"The run can copy that of {step.source}, which may differ from production's"
     yield Refusal("CONFIG_MISSING", step.host, why, Remedy(RemedyAction.PUT_CONFIG, step.host, path), DELAY)

@@ -33,7 +33,7 @@ def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     elif not step.cluster:
         why = "nothing that responds tells which cluster this is"
         yield Refusal("CLUSTER_UNKNOWN", step.host, why, Remedy(RemedyAction.WAIT))
-    elif goal.kind in ("move", "replace") and not (cluster and cluster.has_quorum):
+    elif goal.traits.exchanges_members and not (cluster and cluster.has_quorum):
         why = "production has no majority that responds"
         yield Refusal("QUORUM_LOST", step.cluster, why, build_remedy(NO_REMOVAL_WITHOUT_QUORUM))
     elif cluster and cluster.certificate_problem:
@@ -189,7 +189,7 @@ def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     labels = cluster.datacenters - {""} if cluster else NONE
     if not labels:
         return
-    label = site.nodes[step.host].datacenter
+    label = site.nodes[step.host].inventory.datacenter
     if label:
         yield from build_module_refusals(
             step.host, topology.check_label_syntax([label]) + topology.check_label_case({label, *labels})

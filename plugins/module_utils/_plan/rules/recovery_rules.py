@@ -90,7 +90,7 @@ def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 def backup_is_at_hand(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store responds, or has copied the backup of a failover to the host before it was lost."""
     backup = site.find_numbered_backup(step.backup)
-    is_on_the_host = goal.is_failover and backup is not None and backup.staged_on == step.host
+    is_on_the_host = goal.traits.is_failover and backup is not None and backup.staged_on == step.host
     if not is_on_the_host:
         yield from store_responds(goal, step, site)
 

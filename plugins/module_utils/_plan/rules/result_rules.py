@@ -43,7 +43,7 @@ def declaration_is_recorded(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """DSM runs on each host that a replacement or a move wants as a member, once it has joined."""
     production = site.production_with_quorum()
-    if goal.kind not in ("replace", "move") or not production:
+    if not goal.traits.exchanges_members or not production:
         return
     for host in goal.hosts or [goal.host]:
         if site.nodes[host].name in production.members - production.up:

@@ -54,7 +54,7 @@ def _may_work(nodes: frozenset[str], site: Site) -> bool:
 
 def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
     """Return what people consider before they switch off a cluster that works. Their own run may be the mistake."""
-    if not goal.is_failover:
+    if not goal.traits.is_failover:
         return f"see which cluster clients use: {format_command('cluster_status')}. Only if it is not that one: "
     only_if = "Only if clients cannot use that cluster, or its data is corrupt: "
     cluster = site.cluster_on(host)
@@ -206,7 +206,7 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         if not other or other.stage is not Stage.RESTORED or not other.has_quorum or other.restored == cluster.restored:
             continue
         # A recovery that was made for this production is older than it, unless both stem from the one before.
-        is_alternative = goal.is_failover and _has_backup_of_another(other, cluster, site)
+        is_alternative = goal.traits.is_failover and _has_backup_of_another(other, cluster, site)
         if other.replaces >= cluster.generation and not is_alternative:
             continue
         store_has_both = bool(site.find_backup_with(cluster.restored) and site.find_backup_with(other.restored))
@@ -254,7 +254,7 @@ BEFORE_CLIENTS_COME = (
 def redirection_is_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The commands that redirect clients name no other host. In a move, any of the wanted members will do."""
     for host in goal.hosts:
-        if dict(site.nodes[host].command_problems).keys().isdisjoint(step.kind.needs):
+        if dict(site.nodes[host].inventory.command_problems).keys().isdisjoint(step.kind.needs):
             return
     yield from commands_are_for_the_host(goal, step, site)
 

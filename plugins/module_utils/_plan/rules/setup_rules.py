@@ -45,7 +45,7 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             why = f"{name} is not set, so {host} stays isolated from clients until a person lifts that"
             yield Refusal("ISOLATION_STAYS", host, why, Remedy(RemedyAction.SET, host, name), DELAY)
         elif name == CONFIG:
-            path = site.nodes[host].config_path
+            path = site.nodes[host].inventory.config_path
             why = f"{host} has no {path} that can be read, and the run needs it"
             yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.PUT_CONFIG, host, path))
         elif name == "dsm_replication_steps":
@@ -95,7 +95,7 @@ def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The source has one virtual address, and the new one is free. In a disaster, people may take the file as it is."""
     reason = recovery_config.check_config_derivation(step.host, step.source, site)
-    if reason and goal.is_failover:
+    if reason and goal.traits.is_failover:
         message = f"{reason.message}. If this is accepted, the cluster is created from the unchanged file"
         reason = Reason(reason.code, message, reason.remedy, hard=False)
     yield from build_module_refusals(step.host, [reason] if reason else [])
@@ -187,7 +187,7 @@ def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         # A rehearsal that proves nothing is none.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
         yield Refusal("CANARY_NOT_PROVED", CANARY, why, _advise_on_missing_variable(CANARY, step.host, site), risk)
-    elif site.canary_problems and goal.is_failover:
+    elif site.canary_problems and goal.traits.is_failover:
         seen = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
         why = f"the canary does not show that keys decrypt on {step.host}. {'; '.join(seen)}"
         remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, step.host, site.canary_problems[0].remedy)

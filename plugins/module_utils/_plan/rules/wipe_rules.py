@@ -73,7 +73,7 @@ def _advise_on_used_cluster(goal: Goal, host: str, cluster: Cluster) -> Remedy:
 
 def _may_be_restored_by_hand(goal: Goal, cluster: Cluster) -> bool:
     """Return whether a cluster works although its restore has failed, and nobody has asked for its wipe."""
-    return cluster.stage is Stage.FAILED and cluster.has_quorum and goal.is_failover and not goal.start_over
+    return cluster.stage is Stage.FAILED and cluster.has_quorum and goal.traits.is_failover and not goal.start_over
 
 
 def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
@@ -118,7 +118,7 @@ def _is_disposable(goal: Goal, cluster: Cluster, node: Node, site: Site) -> bool
         return True
     if cluster.stage in RECOVERING:
         has_no_data = cluster.stage in NOT_RESTORED or is_said_not_to_decrypt(goal, cluster)
-        return has_no_data and (goal.is_failover or goal.kind == "abort")
+        return has_no_data and (goal.traits.is_failover or goal.kind == "abort")
     return site.is_production(cluster) and node.name not in cluster.members
 
 
@@ -143,7 +143,7 @@ def _check_recovery_wipe(goal: Goal, host: str, recovery: Cluster, site: Site) -
 
     A person has to attest that no client wrote there, unless the host is still isolated and gets another backup.
     """
-    if not goal.is_failover and goal.kind != "abort":
+    if not goal.traits.is_failover and goal.kind != "abort":
         cancel = RemedyAction.ABORT_ON_SPARE if goal.kind == "expand" else RemedyAction.ABORT
         first = "" if site.production_with_quorum() else "let the failover finish. Only if it is not needed: "
         yield Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", Remedy(cancel, host, first=first))
@@ -226,7 +226,7 @@ def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[
     cluster = site.cluster_on(step.host)
     if not cluster or not cluster.is_of_another_run or cluster.stage not in UNACCEPTED:
         return
-    if not (goal.is_failover and cluster.stage is Stage.REHEARSAL):
+    if not (goal.traits.is_failover and cluster.stage is Stage.REHEARSAL):
         why = f"another run has created the cluster on {step.host} since this one began"
         yield Refusal("NODE_IN_USE", step.host, why, build_remedy("find out who runs it, and let that run finish"))
 
@@ -256,7 +256,7 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
     """Return how a former production gets a last backup. A failover cannot take it: it needs the other nodes off."""
     remedy = advise_starting_former_production(former, site)
-    if not goal.is_failover or remedy.action is not RemedyAction.START_FORMER:
+    if not goal.traits.is_failover or remedy.action is not RemedyAction.START_FORMER:
         return remedy
     first = "if no client has reached it since, accept this. Otherwise " if has_last_backup(former, site) else ""
     return remedy._replace(action=RemedyAction.SAVE_FORMER_APART, first=first)

@@ -16,7 +16,7 @@ from .common import CHECK_DISK, build_no_progress_refusal, leaves_no_trace, upda
 def _predict_isolation(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     return update_site_node(
-        site, node._replace(isolated=True, firewall="holds" if node.uses_firewall else node.firewall)
+        site, node._replace(isolated=True, firewall="holds" if node.inventory.uses_firewall else node.firewall)
     )
 
 

@@ -25,7 +25,7 @@ def _predict_join(step: Step, site: Site) -> Site:
         up=cluster.up | {node.name},
         changing=cluster.changing - {node.name},
         # DSM is expected to adapt the keyspaces. The observation after the step shows whether it did.
-        copies=cluster.copies and cluster.copies.with_member(node.name, node.datacenter),
+        copies=cluster.copies and cluster.copies.with_member(node.name, node.inventory.datacenter),
     )
     # A join only succeeds with the release of the cluster.
     release = node.release if node.reports_release else cluster.release or node.release

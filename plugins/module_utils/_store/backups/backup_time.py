@@ -80,7 +80,7 @@ def is_undated(manifest: Manifest) -> bool:
 
 
 def read_result_time(backup: Described) -> BackupTime | None:
-    """Return the same for a backup in the result of a module, or None if that has no time at all."""
+    """Return the time of a backup in the result of a module, or None if that has no time at all."""
     if "taken" in backup:
         return BackupTime(*backup["taken"])
     found = _compute_backup_time(
@@ -94,7 +94,7 @@ def read_result_time(backup: Described) -> BackupTime | None:
 
 
 def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
-    """Return the same from the event log, for a backup whose manifest is gone. Its ID has the time of its last file."""
+    """Return the time of a backup without a manifest, from the event log. Its ID has the time of its last file."""
     stamp = _TIME_IN_ID.fullmatch(backup_id)
     try:
         last_file = parse_utc_time("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0

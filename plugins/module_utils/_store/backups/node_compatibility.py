@@ -56,7 +56,7 @@ def read_sealing_facts(manifest: Manifest) -> SealingFacts:
 
 
 def read_recorded_sealing_facts(backup_id: str, backup: BackupRecord) -> SealingFacts:
-    """Return the same facts from the event log's record of a backup."""
+    """Return the sealing facts from the event log's record of a backup."""
     sealed_for = tuple(
         SealedKeyCopy(
             node=item.get("node", ""),

@@ -21,8 +21,8 @@ from ....module_utils._cluster.parsers import versions
 from ....module_utils._plan.facts.backup_choice import choose_best_backup, list_skipped_backups
 from ....module_utils._plan.observe import observed_appliance
 from ....module_utils._plan.observe.host_reports import NodeReport, ReportedEndpoint
-from ....module_utils._plan.observe.node_identities import InventoryHost, NodeIdentities
-from ....module_utils._plan.site import Node, Site
+from ....module_utils._plan.observe.node_identities import NodeIdentities
+from ....module_utils._plan.site import InventoryHost, Node, Site
 from ....module_utils._report.formatting import format_count
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups

@@ -15,7 +15,7 @@
         argv: "{{ __carry_out_isolating_argv }}"
         stdin: ''
       delegate_to: "{{ __carry_out_isolate_host }}"
-      become: "{{ __carry_out_isolate_host | kmsops.fortanix_dsm._become(hostvars, asked=carry_out_isolate_become | bool) }}"
+      become: "{{ __carry_out_isolate_host | kmsops.fortanix_dsm._become(hostvars, asked='carry_out_isolate_become' | kmsops.fortanix_dsm._option) }}"
       vars: {ansible_become: null}
       changed_when: false
       no_log: true
@@ -24,11 +24,11 @@
     - name: Fail because the command did
       ansible.builtin.fail:
         msg: >-
-          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands([__carry_out_as_step]) }}
+          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_as_step]) }}
           What to do: repair that, then run this again.
       vars:
         __carry_out_as_step: {name: "{{ __carry_out_isolating.variable }}", argv: "{{ __carry_out_isolating_argv }}"}
   always:
     - name: Add the time of the site's commands
       ansible.builtin.set_fact:
-        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._sum_command_seconds }}"

@@ -26,9 +26,9 @@
     allowed: "{{ 'dsm_isolation_allow' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) | kmsops.fortanix_dsm.dsm_items }}"
     kept_from: "{{ __carry_out_kept_from | default([]) }}"
     provisional: "{{ __carry_out_firewall.is_empty }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) }}"
   delegate_to: "{{ __carry_out_firewall.host }}"
   register: __carry_out_loaded
+  vars: {__dsm_node_options: true}
 
 # SSH arrives from another address than the controller's. A jump host needs no more than SSH, but a gateway does.
 - name: Check whether a gateway translates the address of the controller
@@ -45,6 +45,7 @@
 - name: Let that gateway through to the API
   kmsops.fortanix_dsm.node_firewall: *rules
   vars:
+    __dsm_node_options: true
     __carry_out_gateways: ["{{ __carry_out_loaded.other_client }}"]
   delegate_to: "{{ __carry_out_firewall.host }}"
   when: __carry_out_route.is_translated | default(false)
@@ -70,6 +71,6 @@
   ansible.builtin.fail:
     msg: >-
       HOST_UNREACHABLE: no new login to {{ __carry_out_firewall.host }} works while its firewall isolates it, so it removes the rules within
-      {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._duration }}. What to do: add the servers that a login needs, such as LDAP or
-      Kerberos, to dsm_isolation_allow, then run this again.
+      {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._format_duration_setting }}. What to do: add the servers that a login needs, such as
+      LDAP or Kerberos, to dsm_isolation_allow, then run this again.
   when: __carry_out_confirmed is unreachable

@@ -6,10 +6,9 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __carry_out_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__carry_out_service_name) + __carry_out_production }}"
     service_name: "{{ __carry_out_service_name | default(omit, true) }}"
-    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
     ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
     timeout: 3
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_place) }}"
   delegate_to: "{{ __carry_out_place }}"
   loop: "{{ [__carry_out_api_host, __carry_out_store] | select | reject('eq', 'localhost') | unique | list + ['localhost'] }}"
   loop_control:
@@ -19,6 +18,7 @@
   any_errors_fatal: false
   failed_when: false
   vars:
+    __dsm_node_options: true
     ansible_become: null
     ansible_ssh_timeout: 5
     __dsm_controller_probes_too: true

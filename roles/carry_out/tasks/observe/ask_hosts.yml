@@ -4,14 +4,9 @@
 - name: Read the state of each node
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
-    config_path: "{{ __carry_out_config_path_of_node }}"
-    secrets_path: "{{ __carry_out_secrets_path_of_node }}"
-    version_argv: "{{ __carry_out_version_argv_of_node | default(omit, true) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+    config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+    secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+    version_argv: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
   delegate_to: "{{ __carry_out_node }}"
   loop: "{{ __carry_out_ask.hosts }}"
   loop_control:
@@ -20,6 +15,7 @@
   any_errors_fatal: false
   failed_when: false
   vars:
+    __dsm_node_options: true
     ansible_ssh_timeout: 5
     __dsm_skip_if_silent: true
     __dsm_begins_observation: true

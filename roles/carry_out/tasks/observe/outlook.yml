@@ -24,7 +24,7 @@
     __dsm_outlook:
       standing: "{{ __carry_out_status.standing | default([]) }}"
       next_step: >-
-        {{ __carry_out_compared | kmsops.fortanix_dsm._next_step(
+        {{ __carry_out_compared | kmsops.fortanix_dsm._find_next_step(
              __carry_out_status.state | default({}), groups.get(__carry_out_node_groups[1], []), groups.get(__carry_out_node_groups[2], [])) }}
   vars:
     __carry_out_compared: >-

@@ -6,7 +6,7 @@
     endpoint:
       address: "{{ carry_out_plan.production.address }}"
       host: "{{ __carry_out_service_name | default(omit, true) }}"
-      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
+      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
     ca_path: "{{ __carry_out_api_ca }}"
     api_key: "{{ __carry_out_api_key }}"
     name: "{{ __carry_out_canary_name }}"

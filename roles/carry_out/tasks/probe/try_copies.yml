@@ -3,7 +3,6 @@
 ---
 - name: Read which nodes have copies of the data
   kmsops.fortanix_dsm.cluster_copies:
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(carry_out_plan.production.member) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(carry_out_plan.production.member) }}"
   delegate_to: "{{ carry_out_plan.production.member }}"
   failed_when: false
+  vars: {__dsm_node_options: true}

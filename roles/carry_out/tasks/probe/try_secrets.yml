@@ -9,15 +9,11 @@
     confirm: "{{ carry_out_plan.restores.node }}"
     host_role: dr
     isolation: {production_endpoints: []}
-    secrets_path: "{{ __carry_out_secrets_path }}"
+    secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
     secrets_content: "{{ __carry_out_secrets | string }}"
     accept: "{{ carry_out_accept }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   check_mode: true
   changed_when: false
   failed_when: false
+  vars: {__dsm_node_options: true}

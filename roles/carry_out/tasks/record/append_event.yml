@@ -18,8 +18,8 @@
   delegate_to: "{{ __carry_out_store_host }}"
   when: __carry_out_event | length > 0 and carry_out_plan.log | length > 0
   register: carry_out_log
-  failed_when: carry_out_log is failed and not __carry_out_goes_on_unrecorded
-  ignore_unreachable: "{{ __carry_out_goes_on_unrecorded }}"
+  failed_when: carry_out_log is failed and not __carry_out_traits.goes_on_unrecorded
+  ignore_unreachable: "{{ __carry_out_traits.goes_on_unrecorded }}"
   any_errors_fatal: false
   vars:
-    __dsm_skip_if_silent: "{{ __carry_out_goes_on_unrecorded }}"
+    __dsm_skip_if_silent: "{{ __carry_out_traits.goes_on_unrecorded }}"

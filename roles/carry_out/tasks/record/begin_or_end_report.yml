@@ -33,7 +33,7 @@
     step: "{{ 'copy' if __carry_out_begins_with_copy else omit }}"
     backup: "{{ carry_out_plan.restores.backup.id if __carry_out_begins_with_copy else omit }}"
     scenario: >-
-      {{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario
+      {{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_scenario
          | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}
     node: "{{ carry_out_plan.host.node }}"
     name: "{{ __carry_out_service_name }}"

@@ -19,13 +19,13 @@
 
 - name: Write the members of production to the configuration of the quorum watcher
   ansible.builtin.copy:
-    content: "{{ __carry_out_config.content | kmsops.fortanix_dsm._watcher_config(carry_out_plan.around.watched) | to_nice_json }}\n"
+    content: "{{ __carry_out_config.content | kmsops.fortanix_dsm._replace_watched_nodes(carry_out_plan.around.watched) | to_nice_json }}\n"
     dest: /opt/kmsops/quorum-watch/config.json
     owner: root
     group: root
     mode: '0600'
   delegate_to: "{{ __carry_out_config.__carry_out_watcher }}"
-  loop: "{{ __carry_out_watchers.results | kmsops.fortanix_dsm._watchers }}"
+  loop: "{{ __carry_out_watchers.results | kmsops.fortanix_dsm._select_installed_watchers }}"
   loop_control:
     loop_var: __carry_out_config
   failed_when: false

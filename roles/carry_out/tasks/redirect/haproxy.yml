@@ -30,7 +30,7 @@
 
 - name: Switch the backends
   vars:
-    __carry_out_switch: "{{ __carry_out_balancers.results | kmsops.fortanix_dsm._haproxy_switch(dsm_step) }}"
+    __carry_out_switch: "{{ __carry_out_balancers.results | kmsops.fortanix_dsm._plan_server_switch(dsm_step) }}"
   block:
     - name: Check that HAProxy can be switched
       ansible.builtin.fail:
@@ -81,7 +81,7 @@
         state: disabled
         shutdown_sessions: true
         fail_on_not_found: true
-      loop: "{{ __carry_out_switch.disable | kmsops.fortanix_dsm._haproxy_replaced(__carry_out_enabled, __carry_out_health) }}"
+      loop: "{{ __carry_out_switch.disable | kmsops.fortanix_dsm._select_replaced_servers(__carry_out_enabled, __carry_out_health) }}"
       loop_control: *each_server
       delegate_to: "{{ __carry_out_server.balancer }}"
       become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
@@ -100,4 +100,4 @@
         msg: "{{ __carry_out_unswitched }}"
       when: __carry_out_unswitched | length > 0
       vars:
-        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._haproxy_unswitched(__carry_out_health, __carry_out_disabled) }}"
+        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._describe_unswitched_servers(__carry_out_health, __carry_out_disabled) }}"

@@ -6,7 +6,7 @@
   vars:
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._dns_records }}"
+    __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._build_dns_records }}"
     # Older releases of the module take no name.
     __carry_out_dns_server: "{{ dsm_step.settings.server | trim | kmsops.fortanix_dsm.dsm_resolved }}"
     __carry_out_dns_login: &login
@@ -46,14 +46,14 @@
       rescue: &explain
         - name: Say why dynamic DNS has failed
           ansible.builtin.fail:
-            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._nsupdate_failure(dsm_step) }}"
+            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
 
     - name: Check that dynamic DNS can redirect the name
       ansible.builtin.fail:
         msg: "{{ __carry_out_dns_problem }}"
       when: __carry_out_dns_problem | length > 0
       vars:
-        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._nsupdate_problem(dsm_step) }}"
+        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_nsupdate_results(dsm_step) }}"
 
     - name: Prove that the DNS server stores a change
       when: dsm_step.trial
@@ -76,13 +76,13 @@
 
         - name: Check that the DNS server has taken the change
           ansible.builtin.fail:
-            msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._nsupdate_failure(dsm_step) }}"
+            msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
           when: __carry_out_dns_trial.rc | default(1) != 0
 
         - name: Say what the trial of dynamic DNS leaves open
           ansible.builtin.include_tasks: redirect_findings.yml
           vars:
-            __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._nsupdate_findings(dsm_step) }}"
+            __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._build_nsupdate_findings(dsm_step) }}"
 
     # In this order, the name always has an address.
     - name: Change the records

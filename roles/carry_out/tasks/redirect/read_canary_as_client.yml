@@ -17,5 +17,5 @@
     __dsm_waits_for_site: true
   register: carry_out_proof
   until: carry_out_proof is not failed
-  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds | int // 5 }}"
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
   delay: 5

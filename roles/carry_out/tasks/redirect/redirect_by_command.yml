@@ -21,9 +21,9 @@
       ansible.builtin.fail:
         msg: >-
           REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
-          {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands([__carry_out_site_step]) }}
+          {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_site_step]) }}
           The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
   always:
     - name: Add the time of the site's commands
       ansible.builtin.set_fact:
-        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._sum_command_seconds }}"

@@ -6,7 +6,7 @@
   vars:
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._dns_records }}"
+    __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._build_dns_records }}"
   block:
     - name: Check the settings of Route 53
       ansible.builtin.fail:
@@ -45,20 +45,20 @@
       rescue: &explain
         - name: Say why Route 53 has failed
           ansible.builtin.fail:
-            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._route53_failure(dsm_step) }}"
+            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
 
     - name: Check that Route 53 can redirect the name
       ansible.builtin.fail:
         msg: "{{ __carry_out_dns_problem }}"
       when: __carry_out_dns_problem | length > 0
       vars:
-        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._route53_problem(dsm_step, __carry_out_zones) }}"
+        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_route53_results(dsm_step, __carry_out_zones) }}"
 
     - name: Say what Route 53 leaves open
       ansible.builtin.include_tasks: redirect_findings.yml
       vars:
         __carry_out_found_now: >-
-          {{ __carry_out_found.results | kmsops.fortanix_dsm._route53_findings(dsm_step, __carry_out_zones, __carry_out_steps_of_service) }}
+          {{ __carry_out_found.results | kmsops.fortanix_dsm._build_route53_findings(dsm_step, __carry_out_zones, __carry_out_steps_of_service) }}
 
     # In this order, the name always has an address.
     - name: Change the records

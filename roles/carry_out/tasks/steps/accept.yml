@@ -13,8 +13,8 @@
     backup: {state: absent}
     audit_backup: {state: absent}
     apply: false
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   when: not __carry_out_step.declares
+  vars: {__dsm_node_options: true}
 
 - name: Record who accepted the cluster
   ansible.builtin.import_tasks: ../record/append_event.yml
@@ -24,8 +24,8 @@
 - name: Label the nodes of the cluster with its generation
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.generation}]) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
+  vars: {__dsm_node_options: true}
 
 - name: Add the approval to the record of a recovery that clients use already
   ansible.builtin.include_tasks: record/record_clients_served.yml

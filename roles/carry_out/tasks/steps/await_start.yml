@@ -1,15 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Wait until DSM has started (at most {{ __carry_out_start_timeout | kmsops.fortanix_dsm._duration }})
+- name: Wait until DSM has started (at most {{ __carry_out_start_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: started
     timeout: "{{ __carry_out_start_timeout }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
   # The next plan says what to do.
   failed_when: false
+  vars: {__dsm_node_options: true}

@@ -6,15 +6,11 @@
   vars:
     __carry_out_phase: start
 
-- name: Wait until every replica of the restored cluster responds (at most {{ carry_out_prove_timeout | kmsops.fortanix_dsm._duration }})
+- name: Wait until every replica of the restored cluster responds (at most {{ carry_out_prove_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: health_all
     timeout: "{{ carry_out_prove_timeout }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
+  vars: {__dsm_node_options: true}
 
 - name: Record the phase
   ansible.builtin.import_tasks: ../record/record_phase.yml

@@ -15,7 +15,7 @@
   when: __carry_out_api_key | length > 0
   register: carry_out_written
   until: carry_out_written is not failed
-  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds | int // 5 }}"
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
   delay: 5
 
 - name: Read the value as clients do

@@ -3,7 +3,7 @@
 ---
 - name: Read config.yaml on a member of production
   ansible.builtin.slurp:
-    src: "{{ __carry_out_config_path_of_node }}"
+    src: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
   delegate_to: "{{ __carry_out_step.source }}"
   vars:
     __carry_out_node: "{{ __carry_out_step.source }}"
@@ -12,7 +12,7 @@
 
 - name: Create the directory of config.yaml on the host
   ansible.builtin.file:
-    path: "{{ __carry_out_config_path_of_node | dirname }}"
+    path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) | dirname }}"
     state: directory
     mode: '0755'
   delegate_to: "{{ __carry_out_step.host }}"
@@ -22,7 +22,7 @@
 - name: Write config.yaml on the host
   ansible.builtin.copy:
     content: "{{ __carry_out_config.content | b64decode }}"
-    dest: "{{ __carry_out_config_path_of_node }}"
+    dest: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
     owner: root
     group: root
     mode: '0600'

@@ -8,7 +8,7 @@
 
 - name: Bootstrap a new cluster (at most 30 min)
   kmsops.fortanix_dsm.cluster_create:
-    self_address: "{{ __carry_out_step.address }}{{ (__carry_out_prefix | int > 0) | ternary('/' ~ __carry_out_prefix, '') }}"
+    self_address: "{{ [__carry_out_step.address, 'dsm_prefix' | kmsops.fortanix_dsm._setting] | select | join('/') }}"
     config: "{{ __carry_out_config_path }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
@@ -20,9 +20,8 @@
     run_id: "{{ __carry_out_run }}"
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   register: carry_out_created
+  vars: {__dsm_node_options: true}
 
 - name: Record the new cluster
   ansible.builtin.import_tasks: ../record/append_event.yml
@@ -40,10 +39,6 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: started
     timeout: "{{ carry_out_prove_timeout }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   failed_when: false
   when: __carry_out_step.release | length == 0
+  vars: {__dsm_node_options: true}

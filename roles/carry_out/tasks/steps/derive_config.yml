@@ -3,7 +3,7 @@
 ---
 - name: Read config.yaml
   ansible.builtin.slurp:
-    src: "{{ __carry_out_config_path_of_node }}"
+    src: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
   delegate_to: "{{ __carry_out_step.source }}"
   vars:
     __carry_out_node: "{{ __carry_out_step.source }}"
@@ -22,7 +22,7 @@
     # Without the last filter, Ansible before 2.19 would parse a text that looks like JSON.
     content: >-
       {{ __carry_out_config.content | b64decode
-         | kmsops.fortanix_dsm._with_address(__carry_out_step.old_address, __carry_out_step.new_address) | string }}
+         | kmsops.fortanix_dsm._replace_address_in_text(__carry_out_step.old_address, __carry_out_step.new_address) | string }}
     dest: "{{ __carry_out_step.path }}"
     owner: root
     group: root

@@ -17,7 +17,6 @@
     apply: false
     # The task before has judged these settings.
     accept: [AUDIT_AMONG_BACKUPS, AUDIT_LOG_LOST, CRON_TIME_ZONE]
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_member) }}"
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
   loop_control:
@@ -29,6 +28,7 @@
     - __carry_out_others.error_code | default('') not in ['CONFIG_MISSING', 'CONFIG_EMPTIED']
   ignore_unreachable: true
   any_errors_fatal: false
+  vars: {__dsm_node_options: true}
 
 - name: Take, ship and verify the first backup of the cluster
   ansible.builtin.include_role:

@@ -5,13 +5,9 @@
 - name: Check that the host still has no cluster
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
   register: __carry_out_before_isolation
+  vars: {__dsm_node_options: true}
 
 - name: Fail if the host has got a cluster meanwhile
   ansible.builtin.fail:
@@ -39,7 +35,7 @@
     __carry_out_firewall: "{{ __carry_out_step.firewall }}"
     # A recovery does not wait until these names are resolved.
     __carry_out_kept_from: >-
-      {{ hostvars | kmsops.fortanix_dsm._kept_from(
+      {{ hostvars | kmsops.fortanix_dsm._list_endpoints_to_block(
            __carry_out_step.production + [__carry_out_service], groups[__carry_out_sources_group] | default([]), __carry_out_store)
          if __carry_out_step.is_trial else [] }}
   when: __carry_out_step.firewall | length > 0

@@ -23,9 +23,9 @@
 - name: Label the node as a member that stays
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
   when: __carry_out_step.name == 'join'
+  vars: {__dsm_node_options: true}
 
 - name: Record the new member
   ansible.builtin.import_tasks: ../record/append_event.yml

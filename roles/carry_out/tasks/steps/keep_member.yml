@@ -4,8 +4,8 @@
 - name: Label the node as a member that stays
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
+  vars: {__dsm_node_options: true}
 
 - name: Record the member
   ansible.builtin.import_tasks: ../record/append_event.yml

@@ -7,6 +7,5 @@
     node: "{{ __carry_out_step.node }}"
     datacenter: "{{ __carry_out_step.copies_in | string }}"
     copies: "{{ __carry_out_step.copies }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
+  vars: {__dsm_node_options: true}

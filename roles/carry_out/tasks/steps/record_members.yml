@@ -13,6 +13,6 @@
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ carry_out_log.folded.generations }}"
     guests: "{{ carry_out_log.folded.guests }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
   when: carry_out_log.folded is defined
+  vars: {__dsm_node_options: true}

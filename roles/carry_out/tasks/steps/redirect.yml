@@ -14,7 +14,7 @@
 # The loop has the kinds of the steps, because Ansible would show a step with its secrets.
 - name: Redirect clients
   ansible.builtin.include_tasks: "redirect/redirect_by_{{ __carry_out_kind }}.yml"
-  loop: "{{ __carry_out_steps_of_service | map('kmsops.fortanix_dsm._kind_of_step') | list }}"
+  loop: "{{ __carry_out_steps_of_service | map('kmsops.fortanix_dsm._classify_redirect_step') | list }}"
   loop_control:
     loop_var: __carry_out_kind
     index_var: __carry_out_number
@@ -25,18 +25,17 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: []
     service_name: "{{ __carry_out_service_name }}"
-    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
     timeout: 3
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_api_host) }}"
   delegate_to: "{{ __carry_out_api_host }}"
   become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
-  vars: {ansible_become: null}
+  vars: {__dsm_node_options: true, ansible_become: null}
   when:
     - __carry_out_step.leaving | length > 0
     - __carry_out_service_name | length > 0
   register: __carry_out_led
   until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
-  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds | int // 5 }}"
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
   delay: 5
   # The next plan says what to do.
   ignore_errors: true
@@ -70,19 +69,19 @@
     endpoints: ["{{ __carry_out_service | combine({'name': __carry_out_service_name | default('the service', true)}) }}"]
     ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
     timeout: 3
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_client_host) }}"
   delegate_to: "{{ __carry_out_client_host }}"
   become: "{{ __carry_out_client_host | kmsops.fortanix_dsm._become(hostvars) }}"
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
   vars:
+    __dsm_node_options: true
     ansible_become: null
     __dsm_skip_if_silent: true
     __dsm_waits_for_site: true
   register: __carry_out_outside
   until: __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length > 0
-  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds | int // 10 }}"
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 10 }}"
   delay: 5
 
 - name: Fail if clients cannot reach the service

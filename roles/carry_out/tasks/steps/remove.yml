@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Remove the node from the cluster (at most {{ carry_out_remove_timeout | kmsops.fortanix_dsm._duration }})
+- name: Remove the node from the cluster (at most {{ carry_out_remove_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_remove:
     node: "{{ __carry_out_step.listed_node }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"
@@ -10,13 +10,12 @@
     timeout: "{{ carry_out_remove_timeout }}"
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(__carry_out_step.member) | default(omit, true) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
   register: __carry_out_removed
   failed_when:
     - __carry_out_removed is failed
     - not __carry_out_step.may_fail or __carry_out_removed.error_code | default('') != 'REMOVE_INCOMPLETE'
+  vars: {__dsm_node_options: true}
 
 # Recorded immediately. If production is lost before the node is wiped, this entry allows the node to be used anyway.
 - name: Record the removal

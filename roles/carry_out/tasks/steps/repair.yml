@@ -5,6 +5,5 @@
   kmsops.fortanix_dsm.cluster_copies:
     repair: true
     timeout: 14400
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
+  vars: {__dsm_node_options: true}

@@ -20,16 +20,12 @@
     keep_days: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
   register: __carry_out_wiped
   until: "'OPERATION_CONFLICT' not in __carry_out_wiped.reasons | default([]) | map(attribute='code')"
   retries: 60
   delay: 10
+  vars: {__dsm_node_options: true}
 
 - name: Record that the host is empty
   ansible.builtin.import_tasks: ../record/append_event.yml

@@ -19,19 +19,14 @@
     expected_addresses: ["{{ __carry_out_step.address }}"]
     isolation: "{{ __carry_out_isolation }}"
     config: "{{ __carry_out_config_path }}"
-    secrets_path: "{{ __carry_out_secrets_path }}"
+    secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
     secrets_content: "{{ __carry_out_secrets | string }}"
-    keep_copy: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting | int != 0 }}"
+    keep_copy: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting != 0 }}"
     health_timeout: "{{ __carry_out_start_timeout }}"
     run_id: "{{ __carry_out_run }}"
     # The planner has chosen the backup, going by all records.
     accept: "{{ __carry_out_accept_in_step + ['JOIN_UNKNOWN', 'LEDGER_MISSING', 'OLDER_THAN_JOIN', 'PLATFORM', 'UNVERIFIED', 'VERSION'] }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   # A backup that turns out damaged in the store is not copied.
   when: __carry_out_step.is_staged or (carry_out_copy | default({})).id | default('') == __carry_out_step.backup.id
   register: __carry_out_restored
@@ -39,6 +34,7 @@
   failed_when:
     - __carry_out_restored is failed
     - (__carry_out_restored.details | default({})).key_opens | default(none) is not false
+  vars: {__dsm_node_options: true}
 
 # Recorded immediately. From now on this cluster may hold the only copy of the data, even if the canary check fails.
 - name: Record the restored backup

@@ -57,7 +57,6 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __carry_out_step.production }}"
     timeout: 3
-    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_member) }}"
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
   loop_control:
@@ -67,4 +66,5 @@
   ignore_unreachable: true
   any_errors_fatal: false
   vars:
+    __dsm_node_options: true
     __dsm_probes_isolation: true

@@ -91,7 +91,7 @@ def test_no_template_computes_with_the_text_of_a_duration() -> None:
     receivers = "|".join([*duration_settings.OPTIONS, *ROLE_DURATIONS, "approval_timeout", "timer_spread"])
     receivers += "|__carry_out_start_timeout"
     read = rf"(?:'(?:{names})' \| kmsops.fortanix_dsm._setting|(?<![\w'])(?:{names})\b(?!['\w]))"
-    converted = re.compile(rf"{read} \| kmsops.fortanix_dsm._duration\b")
+    converted = re.compile(rf"{read} \| kmsops.fortanix_dsm._format_duration_setting\b")
     passed_on = re.compile(rf"^ *(?:{receivers}|__backup_ship_patience): (?!.*{read} \| (int|float))")
     found = []
     for path in [*ROOT.glob("roles/*/[tv]*/**/*.*"), *ROOT.glob("playbooks/**/*.yml")]:

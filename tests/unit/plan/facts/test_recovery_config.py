@@ -13,15 +13,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.sur
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import recovery_config
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_configs import NodeConfigs
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_appliance
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import (
-    InventoryHost,
-    NodeIdentities,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import NodeIdentities
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     Backup,
     Cluster,
+    InventoryHost,
     Node,
     ProductionGeneration,
     SealTarget,

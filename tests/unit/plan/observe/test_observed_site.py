@@ -13,11 +13,11 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import parse_backup_choice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import InventoryHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import TimeSettings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import build_observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    InventoryHost,
     ProductionGeneration,
     SealTarget,
     Site,

@@ -16,7 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.re
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NEVER, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NEVER, InventoryHost, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN, REMOVE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
@@ -36,11 +36,15 @@ def codes(goal: Goal, site: Site) -> list[str]:
 
 def test_a_node_without_a_label_does_not_join_nodes_that_have_one() -> None:
     site = after("")
-    site = site._replace(nodes={name: node._replace(datacenter="") for name, node in site.nodes.items()})
+    site = site._replace(
+        nodes={name: node._replace(inventory=InventoryHost(name)) for name, node in site.nodes.items()}
+    )
     labelled = site._replace(clusters={"c1": site.clusters["c1"]._replace(datacenters=frozenset({"paris"}))})
     assert codes(Goal("prepare", "d1"), site) == []
     assert codes(Goal("prepare", "d1"), labelled) == ["DATACENTER_MISSING"]
-    named = {name: node._replace(datacenter="paris") for name, node in site.nodes.items()}
+    named = {
+        name: node._replace(inventory=InventoryHost(name, datacenter="paris")) for name, node in site.nodes.items()
+    }
     assert codes(Goal("prepare", "d1"), labelled._replace(nodes=named)) == []
 
 

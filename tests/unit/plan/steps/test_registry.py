@@ -13,9 +13,10 @@ from model.steps import Tasks
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import task_arguments
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS, GoalKind
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.legacy_steps import build_legacy_step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import GoalKind, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CONFIG, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 
@@ -37,7 +38,7 @@ def test_a_declaration_names_only_what_exists(kind) -> None:
 
 
 def test_each_goal_has_a_function() -> None:
-    assert set(GOALS) == set(t.get_args(GoalKind))
+    assert set(GOALS) == set(GOAL_TRAITS) == set(t.get_args(GoalKind))
 
 
 @pytest.mark.parametrize(
@@ -65,3 +66,11 @@ def test_tasks_read_only_values_that_the_plan_gives_them() -> None:
     given = {*task_arguments.TaskArguments.__annotations__, "waived", *map("".join, of_some_kinds)}
     assert len(read) > 20
     assert read - given == set()
+
+
+def test_no_rule_is_written_and_then_forgotten() -> None:
+    folder = Path(__file__).resolve().parents[4] / "plugins/module_utils/_plan"
+    source = "".join(path.read_text() for path in folder.rglob("*.py"))
+    rules = re.findall(r"def (\w+)\([^)]*\) -> t.Iterator\[Refusal\]", source)
+    assert len(rules) > 50
+    assert [rule for rule in rules if source.count(rule) == 1] == []

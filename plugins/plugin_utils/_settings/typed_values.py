@@ -1,0 +1,38 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads numbers and switches, which are text if they come from ``-e`` or an INI inventory. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ...module_utils._base.errors import refuse_unless_accepted
+from ...module_utils._base.reasons import Reason
+
+TYPES = ("int", "float", "bool")
+_TRUE = ("true", "yes", "on", "y", "t", "1")
+_FALSE = ("false", "no", "off", "n", "f", "0")
+
+
+def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
+    """Return why the value of a variable does not fit one of :data:`TYPES`."""
+    text = str(value).strip().lower()
+    if kind == "bool" and text not in (*_TRUE, *_FALSE):
+        return [Reason("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
+    if kind != "bool" and not re.fullmatch(r"[+-]?\d*\.?\d+", text):
+        return [Reason("VARIABLE_TYPE", f"{name} must be a number", "write it without a unit or text")]
+    if kind == "int" and not float(text).is_integer():
+        return [Reason("VARIABLE_TYPE", f"{name} must be a whole number", "write it without a fraction")]
+    return []
+
+
+def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
+    """Return the value of a variable as one of :data:`TYPES`, or refuse it."""
+    refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting is not understood.")
+    text = str(value).strip().lower()
+    if kind == "bool":
+        return text in _TRUE
+    return int(float(text)) if kind == "int" else float(text)
