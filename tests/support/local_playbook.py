@@ -6,8 +6,7 @@ from __future__ import annotations
 
 import gc
 import sys
-
-import site_shortcuts
+from pathlib import Path
 
 ANSIBLE_PLAYBOOK = (sys.executable, __file__)
 
@@ -15,6 +14,9 @@ ANSIBLE_PLAYBOOK = (sys.executable, __file__)
 def main() -> None:
     # A run is too short to need garbage collection.
     gc.disable()
+    sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "simulator"))
+    import site_shortcuts
+
     site_shortcuts.install()
     from ansible.cli.playbook import main as play
 

@@ -854,6 +854,7 @@ class Plan(World):
             inventory=InventoryFacts(),
             times=NO_TIMES,
             this_run=NO_RUN,
+            runners={},
             today="2026-01-01",
             second_store="dsm_second_store",
         )

@@ -16,6 +16,7 @@ from .execution.run_facts import ObservedRun
 from .execution.task_arguments import build_task_arguments
 from .facts import last_copies
 from .facts.backup_requests import describe_requested_time
+from .facts.command_hosts import list_silent_command_hosts
 from .facts.host_states import build_host_state
 from .facts.readiness_facts import ProductionSurroundings
 from .facts.site_facts import find_current_recovery, list_running_clusters
@@ -46,7 +47,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         unread=seen.unread,
         redirection_has_parts=seen.redirection_has_parts,
         redirects_by_tasks=seen.redirects_by_tasks,
-        silent_runners=seen.silent_runners,
+        silent_runners=list_silent_command_hosts(seen.runners, seen.reports, seen.inventory.stores),
         unreadable=seen.unreadable,
         recovery_backup_problems=seen.recovery_backup_problems,
     )

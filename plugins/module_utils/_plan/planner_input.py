@@ -14,7 +14,7 @@ from .facts.readiness_facts import InventoryFacts
 from .observe.host_reports import ModuleReports
 from .observe.observed_backups import TimeSettings
 from .observe.observed_cluster import RunIdentity
-from .site import InventoryHost, SilentCommandHost
+from .site import InventoryHost
 
 #: The name of a variable, and a reason against its value
 VariableProblem = t.Tuple[str, Reason]
@@ -30,11 +30,11 @@ class PlannerInput(t.NamedTuple):
     times: TimeSettings
     this_run: RunIdentity
     today: str
+    runners: t.Mapping[str, str]  # the variables that name hosts for commands and requests, as far as they are set
     recovery_backup_notes: t.Sequence[str]
     # See :class:`site.Site` for the rest.
     second_store: str
     unread: tuple[str, ...]
-    silent_runners: tuple[SilentCommandHost, ...]
     redirection_has_parts: bool
     redirects_by_tasks: bool
     unset: t.Sequence[str]

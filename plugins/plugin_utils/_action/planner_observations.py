@@ -21,7 +21,7 @@ from ...module_utils._base.settings import appliance, site_task_files, unreadabl
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._lifecycle.firewall import firewall_policy
 from ...module_utils._plan.execution.run_facts import RunSettings
-from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS, list_silent_command_hosts
+from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, check_redirection_home, is_at_home
 from ...module_utils._plan.facts.readiness_facts import InventoryFacts
 from ...module_utils._plan.observe import observed_appliance
@@ -116,9 +116,7 @@ def collect_planner_input(
     closed_secrets = _find_closed_secrets(params["host"] or "", settings)
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     redirections = [given.get(AWAY_STEPS) for given in command_sources]
-    inventory = _read_inventory_facts(settings, recovery, redirections)
     of_play = settings.read_for_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested", "dsm_appliance"))
-    runners = _choose_command_hosts(settings, command_sources)
     return PlannerInput(
         hosts=[_read_inventory_host(host, settings, known[host], reports, command_problems[host]) for host in hosts],
         reports=reports,
@@ -136,14 +134,14 @@ def collect_planner_input(
             check_mode=context.check_mode,
             tried=frozenset(params["after"].get("tried") or ()),
         ),
-        inventory=inventory,
+        inventory=_read_inventory_facts(settings, recovery, redirections),
         times=_read_time_settings(known, is_move, task_vars, settings),
         this_run=_record_initial_clusters(reports["cluster_info"]),
         today=str(read_utc_date()),
         recovery_backup_notes=recovery.notes,
         second_store=_find_second_store_group(task_vars, settings),
         unread=tuple(list_unread_places(places, reports, store)),
-        silent_runners=list_silent_command_hosts(runners, reports, inventory.stores),
+        runners=_choose_command_hosts(settings, command_sources),
         redirection_has_parts=any(map(site_task_files.may_redirect_partly, redirections)),
         redirects_by_tasks=any(map(site_task_files.select_automatic_steps, redirections)),
         unset=unset + [name for name, _reason in closed_secrets],
