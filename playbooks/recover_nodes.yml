@@ -8,9 +8,23 @@
     dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
     dsm_runs_on: "{{ [__dsm_nodes_group] }}"
 
+- name: Gather the state of all hosts
+  ansible.builtin.import_playbook: private/observe.yml
+
+- name: Ask the planner which hosts are members
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  any_errors_fatal: false
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  run_once: true
+  tasks:
+    - name: Find the members of production
+      ansible.builtin.import_tasks: private/tasks/find_members.yml
+
 - name: Wait until the nodes of production have rejoined
   hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
+    {{ (hostvars | default({})).localhost.__dsm_advice.members | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -20,5 +34,6 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.recover_nodes
       vars:
-        recover_nodes_nodes: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
+        recover_nodes_nodes: "{{ hostvars.localhost.__dsm_advice.members | kmsops.fortanix_dsm._from_host }}"
+        cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.lasting | kmsops.fortanix_dsm._from_host }}"
         recover_nodes_store: "{{ __dsm_store }}"

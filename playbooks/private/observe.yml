@@ -41,3 +41,17 @@
         rolespec_validate: false
       vars:
         __carry_out_ask: {reuse: 60}
+
+# --limit says where a playbook acts. What it reports and decides is about the whole site.
+- name: Gather the state of the hosts outside of the limit
+  hosts: "{{ (ansible_limit is defined and not __dsm_nodes_only | default(false)) | ternary('localhost:all', 'all:!all') }}"
+  strategy: ansible.builtin.linear
+  any_errors_fatal: false
+  gather_facts: false
+  tasks:
+    - name: Ask those that have not responded yet
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: ask_whole_site.yml
+        rolespec_validate: false
+      when: inventory_hostname == ansible_play_hosts | last

@@ -328,7 +328,9 @@ class Tasks:
             self._label(name, adopted=host.name)
         data = {"joined_at": self.world.time, "version": host.release, "platform_id": self._arguments["machine"]}
         kind = "joined" if is_guest else "expanded"
-        self._record({"kind": kind, "data": {**data, "addresses": [self._arguments["address"]]}})
+        self._record(
+            {"kind": kind, "data": {**data, **self._arguments["for_event"], "addresses": [self._arguments["address"]]}}
+        )
 
     def _do_keep_member(self) -> None:
         self._label(self._working(), adopted=self._arguments["node"])
@@ -355,7 +357,7 @@ class Tasks:
             left = left.naming(place, len(left.at(place)))
         self.world = world.with_cluster(name, left)._replace(service=world.service - {node})
         data = {"version": self._arguments["version"], "platform_id": self._arguments["machine"]}
-        self._record({"kind": "removed", "data": data})
+        self._record({"kind": "removed", "data": {**data, **self._arguments["for_event"]}})
 
     def _do_record_members(self) -> None:
         name = self._working()

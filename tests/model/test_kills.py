@@ -16,6 +16,7 @@ from model.search import GROWN, OPEN, SAVED
 from model.story import Command, run, tell
 from model.world import BALANCER, PRODUCTION, REDIRECT_FAILS, STANDBY, World, beginning
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import build_status_advice
 
@@ -26,6 +27,12 @@ GROWN_IN_ISOLATION = f"{LOST}; fail_over d1; expand s1 with d1; expand d2 with d
 NEVER_REDIRECTED = f"{LOST}; {REDIRECT_FAILS}; {OPEN}; what failed is repaired; power back at A; clients led to a1"
 #: What has happened before, the run that is killed, and the members of the cluster that clients use in the end
 RUNS = {
+    "prepare_dr_node": ("", "prepare d1", PRODUCTION),
+    "rehearse": (SAVED, "rehearse d1", PRODUCTION),
+    "test_dr_node": ("", "test d1", PRODUCTION),
+    "replace_node of a dead node": (f"{SAVED}; a3 dies", "replace a3 by s1", ("a1", "a2", "s1")),
+    "replace_node of a running node": (SAVED, "replace a3 by s1", ("a1", "a2", "s1")),
+    "move_production": (SAVED, "move to d1,d2,s1", STANDBY),
     "fail_over": (LOST, OPEN, STANDBY),
     "expand_cluster": (f"{LOST}; {OPEN}", "expand s1 with d1", STANDBY),
     "abort_recovery": (GROWN_IN_ISOLATION, "abort d1", PRODUCTION),
@@ -41,17 +48,13 @@ MOST_COMMANDS = 5
 def told(world: World) -> str:
     """Return all that ``cluster_status`` advises."""
     hosts, reports, site = observation(world, "store", Tried())
-    production = site.production()
-    outdated = production.members.isdisjoint(PRODUCTION)
-    compared = {"hosts": sorted(production.members), "generation": production.generation, "outdated": outdated}
-    silent = {"works": False, "urgent": "", "beside": [], "compared": [], "told": []}
-    advice = build_status_advice(
-        {**compared, **silent}, build_site_overview(site, hosts, reports).as_result(), ["d1", "d2"], ["s1"]
-    )
+    log = EventLog(reports["ledger"]["store"].get("folded"))
+    overview = build_site_overview(site, hosts, reports, log=log, listed=PRODUCTION)
+    advice = build_status_advice({"hosts": [], "compared": []}, overview.as_result(), ["d1", "d2"], ["s1"])
     return " ".join([*advice["told"], advice["urgent"]]).strip()
 
 
-def in_the_model(advice: str) -> list[str]:
+def in_the_model(advice: str, members: tuple[str, ...]) -> list[str]:
     """Return the runs that the only command in an advice stands for."""
     (playbook,) = re.findall(r"kmsops\.fortanix_dsm\.(\w+)", advice)
     confirmed = "".join(re.findall(r"dsm_confirm=(\S+)", advice))
@@ -61,7 +64,13 @@ def in_the_model(advice: str) -> list[str]:
         return ["expand s1 with d1", "expand d2 with d1"]
     if playbook == "abort_recovery":
         return [f"abort {confirmed}"]
+    if playbook == "prepare_dr_node":
+        return [f"prepare {confirmed}"]
+    if playbook == "replace_node":
+        return ["replace {} by {}".format(*re.findall(r"_node=(\S+)", advice))]
     assert playbook == "fail_back", advice
+    if members == STANDBY:
+        return ["move to d1,d2,s1"]  # The model has this move in one stage.
     stage = "move to" if "dsm_accepted_by" in advice else "lead to" if "dsm_open_service" in advice else "join at"
     return [f"{stage} a1,a2,a3" + (" accepting RETIRED_MEMBER" if "dsm_attested_by" in advice else "")]
 
@@ -73,13 +82,13 @@ def with_token(world: World, text: str) -> Command:
     return command._replace(accept=command.accept | tokens)
 
 
-def followed(world: World) -> World:
+def followed(world: World, members: tuple[str, ...]) -> World:
     """Return the world after people have done what they are told, until they are told nothing."""
     for _command in range(MOST_COMMANDS):
         advice = told(world)
         if not advice:
             return world
-        for text in in_the_model(advice):
+        for text in in_the_model(advice, members):
             outcome = run(world, with_token(world, text))
             assert (outcome.result, outcome.findings) == ("done", ()), (advice, outcome.refusals, outcome.why)
             world = outcome.world
@@ -96,7 +105,7 @@ def test_the_advice_leads_to_the_goal_after_each_step(name: str, trait: str) -> 
     for steps in itertools.count(1):
         outcome = run(before, with_token(before, killed)._replace(after=steps))
         assert outcome.result in ("cut", "done"), outcome.refusals
-        world = followed(outcome.world)
+        world = followed(outcome.world, members)
         assert world.clusters[world.used()].members == set(members), outcome.steps
         others = [host for host in world.hosts.values() if host.up and host.name not in members]
         assert [host.name for host in others if host.cluster or host.isolated] == [], outcome.steps

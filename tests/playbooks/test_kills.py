@@ -80,6 +80,27 @@ def test_a_failover_serves_clients_and_grows(prepared: GuideSite) -> None:
     assert site.back_up("dr1", "of the new production")
 
 
+@pytest.mark.parametrize(
+    ("beginning", "playbook", "variables"),
+    [
+        ("site", "prepare_dr_node", {}),
+        ("prepared", "rehearse", {}),
+        ("site", "test_dr_node", {}),
+        ("expanded", "abort_recovery", {"dsm_attested_by": "Ada"}),
+    ],
+)
+def test_the_next_shift_finishes_what_was_killed_before_a_wipe(
+    request: pytest.FixtureRequest, beginning: str, playbook: str, variables: dict[str, str]
+) -> None:
+    site = request.getfixturevalue(beginning)
+    if beginning == "expanded":
+        site.bring_production_back()
+    site.kill_before("cluster_reset", "dr1")
+    assert site.play(playbook, dsm_confirm="dr1", **variables).code == -9
+    played = site.paste(next_command(site.play("cluster_status")))
+    assert played.code == 0 and members(site) == sorted(NODES), played.output
+
+
 @pytest.mark.slow(reason="a killed run and a status for each step on three nodes")
 def test_a_grown_recovery_is_called_off(expanded: GuideSite) -> None:
     site = expanded

@@ -87,7 +87,7 @@ def test_a_run_that_was_interrupted_after_the_removal_is_finished_by_the_next(br
     broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
     assert set(broken.world.clusters[broken.production].nodes) == {"dc1-n1", "dc3-n1"}
 
-    played = broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
+    played = broken.paste(broken.play("cluster_status").command_with("replace_node"))
     assert played.code == 0, played.output
     assert set(broken.world.clusters[broken.production].nodes) == {"dc1-n1", "dc3-n1", "spare2"}
 

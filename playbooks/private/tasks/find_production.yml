@@ -22,9 +22,10 @@
   register: __dsm_event_log
 
 # A replaced production that has power again is a second cluster, and clients may still know its addresses.
+# A playbook that observes the site asks the hosts of the inventory then, so only the others are asked here.
 - name: Check whether another cluster runs beside production
   kmsops.fortanix_dsm.health_info:
-    endpoints: "{{ __dsm_compared.clusters | map('combine', {'host': 'dsm_service_name' | kmsops.fortanix_dsm._setting}) | list }}"
+    endpoints: "{{ __dsm_recorded | map('combine', {'host': 'dsm_service_name' | kmsops.fortanix_dsm._setting}) | list }}"
     ca_path: >-
       {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
          | default(omit, true) }}
@@ -33,12 +34,13 @@
   become: "{{ __dsm_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   when:
     - dsm_if_outdated == 'report'
-    - __dsm_compared.clusters | length > 0
+    - __dsm_recorded | length > 0
   run_once: true
   failed_when: false
   ignore_unreachable: true
   vars:
     __dsm_node_options: true
+    __dsm_recorded: "{{ __dsm_compared.unlisted if __dsm_tells_production | default(false) else __dsm_compared.clusters }}"
     ansible_become: null
     __dsm_skip_if_silent: true
   ignore_errors: true

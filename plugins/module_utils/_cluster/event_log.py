@@ -20,6 +20,7 @@ from .log_records import (
     MemberRecord,
     MoveRecord,
     RemovalRecord,
+    ReplacementRecord,
 )
 
 _Record = t.TypeVar("_Record")
@@ -74,6 +75,11 @@ class EventLog:
     def move(self) -> MoveRecord:
         """The record of the move of production that has begun and not ended."""
         return self.folded.get("move") or {}
+
+    @property
+    def replacement(self) -> ReplacementRecord:
+        """The record of the replacement of a node that has begun and not ended."""
+        return self.folded.get("replacement") or {}
 
     @property
     def guests(self) -> list[str]:

@@ -52,6 +52,13 @@ class RemovalRecord(EventRecord, MachineRecord, NodeRecord, total=False):
     seen_since: bool  # a later list of members has it
 
 
+class ReplacementRecord(t.TypedDict, total=False):
+    broken: str
+    new: str
+    dead: list[str]
+    sequence: int  # of its last event
+
+
 class MoveRecord(t.TypedDict, total=False):
     hosts: list[str]
     target: str | None
@@ -182,3 +189,4 @@ class FoldedLog(t.TypedDict, total=False):
     started: BackupStartRecord | None
     golden: list[GoldenPair]
     move: MoveRecord | None
+    replacement: ReplacementRecord | None

@@ -100,7 +100,8 @@ def format_expansion_shortfall(
         return []
     heading = [f"The restored cluster has {size} of {target} nodes."] if size else []
     meanwhile = ["Until it has more, losing one stops it. Clients need not wait for that."] if size else []
-    return [*heading, *dict.fromkeys(problems), *meanwhile]
+    another = ["Any other empty node will do, too: add it to dsm_spare_nodes, and run this again."] if size else []
+    return [*heading, *dict.fromkeys(problems), *another, *meanwhile]
 
 
 def _stays_isolated(variables: t.Mapping[str, t.Any]) -> bool:

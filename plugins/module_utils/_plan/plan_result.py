@@ -30,7 +30,7 @@ from .observe.observed_site import build_observed_site
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import build_plan, predict_site
 from .planner_input import PlannerInput
-from .site import InventoryHost, Site
+from .site import Site
 from .steps.recovery_steps import RESTORE
 
 Data = t.Dict[str, t.Any]
@@ -83,7 +83,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         "reached": not planned.steps and not planned.refusals,
         "done": [name_legacy_step(step) for step in goal.done],
         "members": sorted(_predict_members(planned, goal, site)),
-        "state": _build_status(run, seen.hosts) if goal.kind == "status" else {},
+        "state": _build_status(run, seen) if goal.kind == "status" else {},
         "around": {
             **around,
             **_build_observed_values(run, planned),
@@ -188,9 +188,11 @@ def _build_step_arguments(run: ObservedRun, step: Step | None) -> Data:
     return {**released, "what": arguments["backup_id"] or released["what"], **arguments}
 
 
-def _build_status(run: ObservedRun, hosts: t.Sequence[InventoryHost]) -> Data:
+def _build_status(run: ObservedRun, seen: PlannerInput) -> Data:
     if not run.goal.host:
-        return build_site_overview(run.site, hosts, run.reports).as_result()
+        return build_site_overview(
+            run.site, seen.hosts, run.reports, log=run.log, listed=seen.inventory.nodes
+        ).as_result()
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
     return {

@@ -362,6 +362,7 @@ class Site(t.NamedTuple):
     balancer_has_no_node: bool = False  # it responds there, and says that it is down
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
     move: Move | None = None
+    is_replacing: bool = False  # the event log has the replacement of a member as begun, and not as ended
     redirects_by_tasks: bool = False  # task files lead clients to whichever nodes a run names
     redirection_has_parts: bool = False  # clients may have moved before its last step, or its last task, has run
 

@@ -584,4 +584,5 @@ def find_current_production(
         "compared": found["told"],
         "generation": int(events.generation(events.production).get("generation") or 0),
         "replaced": watched,
+        "unlisted": [one for one in second["clusters"] if one["name"] not in groups["all"] and then == "report"],
     }

@@ -20,6 +20,7 @@ from ...module_utils._base.output.playbook_commands import (
     format_command,
     format_prepare_command,
 )
+from ...module_utils._plan.facts.replica_count import ENOUGH
 from ...module_utils._plan.facts.site_overview import (
     ABANDONED,
     BEGUN,
@@ -49,17 +50,11 @@ _MAY_BE_REPLACED = (
 )
 
 
-class ProductionComparison(t.TypedDict):
-    """The inventory and the event log, as :mod:`production_hosts` and :mod:`second_cluster` compare them."""
+class RecordedProduction(t.TypedDict):
+    """What :mod:`production_hosts` has found before any node was asked."""
 
-    hosts: list[str]  # of production
-    generation: int
-    works: bool
-    outdated: bool  # the inventory lists a former production
-    compared: list[str]  # what people are told of that
-    beside: list[Result]  # hosts of other clusters whose API responds
-    told: list[str]  # all that people are told if the planner has seen nothing
-    urgent: str  # and their next step then
+    hosts: list[str]
+    compared: list[str]  # what people are told about an outdated inventory
 
 
 class SiteAdvice(t.NamedTuple):
@@ -78,117 +73,85 @@ class StandbyHosts(t.NamedTuple):
 
 
 def build_status_advice(
-    compared: ProductionComparison, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
+    recorded: RecordedProduction, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
-    """Return the ``hosts`` to report on, and the fields of :class:`SiteAdvice`.
+    """Return the fields of :class:`SiteAdvice`, the ``members``, the ``hosts`` to report on, and ``notes``.
+
+    ``lasting`` is the next step if that still holds when all members are back.
 
     :param state: a :class:`SiteOverview` as module ``plan`` returns it; empty if no host was asked
     """
     overview = SiteOverview.from_result(state) if state else None
-    hosts, advice = _choose_hosts_and_advice(compared, overview, StandbyHosts(dr_nodes, spare_nodes))
-    return {"hosts": hosts, "told": list(advice.told), "urgent": advice.urgent, "alone": advice.alone}
+    if not overview or overview.is_doubtful:
+        by_the_records = SiteAdvice(recorded["compared"])._asdict()
+        return {**by_the_records, "members": recorded["hosts"], "hosts": recorded["hosts"], "notes": [], "lasting": ""}
+    members = list(overview.production.hosts or recorded["hosts"])
+    advice = _choose_advice(overview, StandbyHosts(dr_nodes, spare_nodes), recorded["compared"])
+    return {
+        # The API of a new recovery would pass for that of production.
+        "hosts": [] if overview.restarted else members,
+        "members": members,
+        "lasting": advice.urgent if overview.production.works else "",
+        "notes": [*_describe_listed_strangers(overview), *overview.kept],
+        **advice._asdict(),
+    }
 
 
 def find_next_step(
-    compared: ProductionComparison | None, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
+    recorded: RecordedProduction | None, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
 ) -> list[str]:
     """Return the advice as lines, for a run that prints no report on the nodes. It is empty if all is well.
 
-    :param compared: empty if the run has not compared the inventory with the event log since it changed something
+    :param recorded: empty if the run has not compared the inventory with the event log since it changed something
     """
-    if not state:
-        return list(compared["told"]) if compared else []
-    overview = SiteOverview.from_result(state)
+    about_the_inventory = list(recorded["compared"]) if recorded else []
+    overview = SiteOverview.from_result(state) if state else None
+    if not overview or overview.is_doubtful:
+        return about_the_inventory
     standby = StandbyHosts(dr_nodes, spare_nodes)
-    if compared:
-        _hosts, advice = _choose_hosts_and_advice(compared, overview, standby)
-    else:
-        # The inventory follows a failover later.
-        is_outdated = not overview.production.hosts.keys().isdisjoint(dr_nodes)
-        advice = _Adviser(overview, standby, is_outdated).advice()
+    advice = (
+        _choose_advice(overview, standby, about_the_inventory) if recorded else _Adviser(overview, standby).advice()
+    )
     step = advice.urgent or (_CARRY_ON if overview.is_silent else "")
     # People paste the first command, and a dispute between two clusters has its own.
     lines = advice.told if _SEE_ABOVE in step else [*step.splitlines(), *advice.told]
     return list(filter(None, lines))
 
 
-def _choose_hosts_and_advice(
-    compared: ProductionComparison, overview: SiteOverview | None, standby: StandbyHosts
-) -> tuple[list[str], SiteAdvice]:
-    listed = list(compared["hosts"])
-    by_the_records = SiteAdvice(compared["told"], compared["urgent"])
-    if not overview:
-        return listed, by_the_records
-    production = overview.production
-    hosts = list(production.hosts) if _shows_later_production(compared, overview) else listed
-    if production.hosts and production.hosts.keys().isdisjoint(hosts):
-        # The planner has missed the present production, for example because of --limit.
-        return hosts, by_the_records
-
-    about_the_inventory = compared["compared"]
-    if former := [host for host in listed if host not in hosts]:
-        about_the_inventory = [
-            f"Production is {production.names}, as its own nodes say. The store does not confirm that.",
-            f"The inventory is outdated: {', '.join(former)} is the former production. Do not start its nodes.",
-        ]
-    production = production._replace(
-        hosts=production.hosts or dict.fromkeys(hosts, ""),
-        works=production.works or (compared["works"] and not former),
-    )
-    overview = overview._replace(production=production, others=_list_other_clusters(compared, overview))
-    advice = _Adviser(overview, standby, outdated=bool(former or compared["outdated"])).advice()
+def _choose_advice(overview: SiteOverview, standby: StandbyHosts, about_the_inventory: t.Sequence[str]) -> SiteAdvice:
+    advice = _Adviser(overview, standby).advice()
     if overview.restarted:
-        # Their API would pass for that of production.
         wiped = f"Production does not run: it was wiped on {', '.join(overview.restarted)} for a new recovery."
-        return [], SiteAdvice([wiped, advice.urgent], advice.urgent, alone=True)
+        return SiteAdvice([wiped, advice.urgent], advice.urgent, alone=True)
     # The inventory is not to follow a production before it is clear that this one stays, or while it moves.
     clients_are_elsewhere = advice.alone and any(other.led for other in overview.others)
-    is_disputed = clients_are_elsewhere or (_SEE_ABOVE in advice.urgent and not production.led)
+    is_disputed = clients_are_elsewhere or (_SEE_ABOVE in advice.urgent and not overview.production.led)
     if is_disputed or overview.move:
-        return hosts, advice
-    return hosts, advice._replace(told=[*advice.told, *about_the_inventory])
+        return advice
+    if former := ", ".join(overview.former):
+        about_the_inventory = [
+            f"Production is {overview.production.names}, as its own nodes say. The store does not confirm that.",
+            f"The inventory is outdated: {former} is the former production. Do not start its nodes.",
+        ]
+    return advice._replace(told=[*advice.told, *about_the_inventory])
 
 
-def _shows_later_production(compared: ProductionComparison, overview: SiteOverview) -> bool:
-    """Return whether living nodes tell of a later production than the event log, which is silent or an old copy.
-
-    The first production may only be the last one that responds, unless clients use it.
-    """
-    production = overview.production
-    if not production.hosts or overview.generation <= compared["generation"]:
-        return False
-    is_elsewhere = production.hosts.keys().isdisjoint(compared["hosts"])
-    if overview.generation == 1:
-        return is_elsewhere and production.led
-    return is_elsewhere or production.works
-
-
-def _list_other_clusters(compared: ProductionComparison, overview: SiteOverview) -> list[ClusterOverview]:
-    """Return the clusters beside production, also with hosts that only the event log knows and whose API responds."""
-    found = {cluster.name: cluster for cluster in overview.others}
-    for host in compared["beside"]:
-        if host["cluster"] == overview.production.name:
-            continue
-        cluster = found.get(
-            host["cluster"], ClusterOverview(host["cluster"], REPLACED if host["replaced"] else RECOVERY)
-        )
-        # The event log has the name of a host that was asked by its address.
-        named = {name: address for name, address in cluster.hosts.items() if name != host["address"]}
-        new = {} if host["address"] in named.values() else {host["name"]: host["address"]}
-        found[cluster.name] = cluster._replace(
-            hosts={**named, **new},
-            works=cluster.works or host["writes"],
-            led=cluster.led or host["address"] in overview.service,
-        )
-    return list(found.values())
+def _describe_listed_strangers(overview: SiteOverview) -> list[str]:
+    """Return a line for each host that the inventory has in production, and the cluster has not."""
+    if overview.replacement:
+        return []
+    return [
+        *(f"{host} is in dsm_nodes, but is empty and no member." for host in overview.unjoined),
+        *(f"{host} is in dsm_nodes, but is no member. Take it out of that group." for host in overview.gone),
+    ]
 
 
 class _Adviser:
-    def __init__(self, overview: SiteOverview, standby: StandbyHosts, outdated: bool) -> None:
+    def __init__(self, overview: SiteOverview, standby: StandbyHosts) -> None:
         self._overview = overview
         self._production = overview.production
         self._standby = standby
-        self._outdated = outdated
+        self._outdated = overview.is_outdated
         others = [other for other in overview.others if not self._is_wiped_by_the_move(other)]
         # What clients use comes first, then what could take their writes.
         self._others = sorted(others, key=lambda other: (not other.led, not other.works))
@@ -221,7 +184,7 @@ class _Adviser:
             found = [*disputes, self._unfinished(), *undisputed]
         if any(part.urgent for part in found):
             return found
-        return [*found, self._growth() or self._deliveries() or self._isolation()]
+        return [*found, self._growth() or self._deliveries() or self._rehearsal() or self._isolation()]
 
     # -- clusters beside production -----------------------------------------------------------------------------------
     def _about(self, other: ClusterOverview) -> SiteAdvice:
@@ -362,6 +325,11 @@ class _Adviser:
 
     # -- production, and hosts without a cluster ----------------------------------------------------------------------
     def _unfinished(self) -> SiteAdvice:
+        if replacement := self._overview.replacement:
+            finish = _format_replacement(replacement["broken"], replacement["new"], replacement.get("dead") or ())
+            return SiteAdvice(
+                urgent=f"Unless a run is still on it, finish the replacement of {replacement['broken']}: {finish}"
+            )
         if emptied := self._overview.emptied:
             return SiteAdvice(urgent=Remedy(RemedyAction.REJOIN, emptied[0]).text, alone=True)
         if self._overview.move:
@@ -373,11 +341,18 @@ class _Adviser:
             return SiteAdvice(urgent=f"Finish the failover ({'; '.join(undone)}): {finish}")
         if correction := self._overview.correction:
             return SiteAdvice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
-        if guests := self._overview.guests:
+        removed_guests = [host for host in self._overview.removed if host in self._standby.dr_nodes]
+        if guests := [*self._overview.guests, *removed_guests]:
             guest = guests[0]
             return SiteAdvice(
                 urgent=f"Unless a run is still on it, finish the preparation of {guest}: "
                 f"{format_prepare_command(guest)}"
+            )
+        if removed := self._overview.removed:
+            # A replacement that has its new member only has the wipe left.
+            wipe = _format_replacement(removed[0], next(iter(self._production.hosts)))
+            return SiteAdvice(
+                urgent=f"{removed[0]} was removed from production, and runs with its database. Wipe it: {wipe}"
             )
         return SiteAdvice()
 
@@ -386,8 +361,14 @@ class _Adviser:
         too_small = "Production has fewer than three nodes, so losing one stops it."
         if not standby.isdisjoint(self._overview.can_join):
             return SiteAdvice(urgent=f"{too_small} Add nodes: {format_command('expand_cluster')}")
+        if self._overview.unjoined and len(self._production.hosts) < ENOUGH:
+            host = self._overview.unjoined[0]
+            return SiteAdvice(urgent=f"{too_small} Let {host} join: {_format_replacement(host, host)}")
         if silent := ", ".join(sorted(standby.intersection(self._overview.may_join))):
-            return SiteAdvice(urgent=f"{too_small} Start {silent}, then add it: {format_command('expand_cluster')}")
+            return SiteAdvice(
+                urgent=f"{too_small} Start {silent}, or put another empty node into dsm_spare_nodes. "
+                f"Then add it: {format_command('expand_cluster')}"
+            )
         return None
 
     def _deliveries(self) -> SiteAdvice | None:
@@ -396,6 +377,13 @@ class _Adviser:
         return SiteAdvice(
             urgent=f"DSM has delivered no backup since {self._overview.last_delivery}.\n{CHECK_BACKUP_JOB}"
         )
+
+    def _rehearsal(self) -> SiteAdvice | None:
+        if not self._overview.rehearsing or not self._production.works:
+            return None
+        host = self._overview.rehearsing[0]
+        clean_up = self._abort(ClusterOverview(hosts={host: ""}))
+        return SiteAdvice(urgent=f"{host} has a rehearsal or a test. Unless a run is still on it, clean up: {clean_up}")
 
     def _isolation(self) -> SiteAdvice:
         """An isolated, empty host is all that the first step of a failover leaves, or the last wipe of its end."""
@@ -427,6 +415,11 @@ class _Adviser:
             return {"dsm_confirm": dr_node}
         host = next(iter(cluster.hosts))
         return {"dsm_dr_host": host, "dsm_confirm": host}
+
+
+def _format_replacement(broken: str, new: str, dead: t.Sequence[str] = ()) -> str:
+    options = {"dsm_broken_node": broken, "dsm_new_node": "" if new == broken else new, "dsm_also_dead": ",".join(dead)}
+    return format_command("replace_node", **{name: value for name, value in options.items() if value})
 
 
 def _describe_service_target(production: ClusterOverview) -> str:

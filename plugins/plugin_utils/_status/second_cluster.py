@@ -4,7 +4,7 @@
 
 """Tells whether a second cluster runs beside production, such as a replaced one that has power again. Pure.
 
-Which one is to go depends on the service name, so that is left to :mod:`advice`.
+This is the alarm of playbooks that observe no site. It leads to ``cluster_status``, which asks the planner.
 """
 
 from __future__ import annotations

@@ -4,9 +4,10 @@
 # The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
 # site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
 #
-#   step    does                    module          file
-#   remove  remove the broken node  cluster_remove  steps/remove.yml
-#   join    join the new node       cluster_join    steps/join.yml, then role join_node
+#   step            does                    module          file
+#   remove          remove the broken node  cluster_remove  steps/remove.yml
+#   join            join the new node       cluster_join    steps/join.yml, then role join_node
+#   record_members  record that it is done  ledger          steps/record_members.yml
 
 - name: Remove the broken node and join the new one
   ansible.builtin.include_role:

@@ -24,7 +24,7 @@ STORIES = {
     "expand_cluster": (*RESTORED, "expand s1 with d1"),
     "open_service": (*RESTORED, "open d1 accepting IS_IT_OFF:c1"),
     "rehearsal": ("prepare d1", "rehearse d1"),
-    "replace_node": ("a3 dies", "replace a3 by s1"),
+    "replace_node": ("prepare d1", "a3 dies", "replace a3 by s1"),
 }
 
 

@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
@@ -75,20 +76,14 @@ def changed(seen: Site, name: str, **changes: Any) -> Site:
 def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **compared: Any) -> dict[str, Any]:
     """The advice for an inventory with the ``listed`` production. ``text`` has all of it."""
     address = address or (BALANCER if seen.is_balanced else ADDRESSES[min(seen.service)])
-    told = {"cluster_info": {}, "health_info": {"localhost": {"endpoints": [{"service": True, "address": address}]}}}
-    logged = max(seen.store.accepted) if seen.store else ProductionGeneration(0, "", frozenset(listed))
-    known = {
-        "hosts": sorted(logged.members),
-        "generation": logged.generation,
-        "outdated": logged.members.isdisjoint(listed),
-        "works": False,
-        "urgent": "",
-        **{name: [] for name in ("beside", "compared", "told")},
-    }
-    hosts = [InventoryHost(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *listed)]
-    found = build_status_advice(
-        {**known, **compared}, build_site_overview(seen, hosts, told).as_result(), ["dr1", "dr2"], ["spare"]
-    )
+    endpoints = [{"service": False, "name": name, "address": one} for name, one in ADDRESSES.items()]
+    endpoints.append({"service": True, "address": address})
+    told = {"cluster_info": {}, "health_info": {"localhost": {"endpoints": endpoints}}}
+    seen = seen._replace(silent=seen.silent | (set(listed) - set(seen.nodes)))
+    hosts = [InventoryHost(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *seen.silent)]
+    overview = build_site_overview(seen, hosts, told, log=EventLog(None), listed=listed)
+    recorded = {"hosts": list(listed), "compared": [], **compared}
+    found = build_status_advice(recorded, overview.as_result(), ["dr1", "dr2"], ["spare"])
     return {**found, "text": " ".join([*found["told"], found["urgent"]]).strip()}
 
 
@@ -130,13 +125,39 @@ def test_people_are_warned_if_nothing_tells_which_cluster_is_production() -> Non
 
 
 def test_without_an_observation_the_event_log_counts() -> None:
-    compared = {"hosts": ["dr1"], "compared": [], "told": ["alarm"], "urgent": "look"}
-    assert build_status_advice(compared, {}, []) == {
-        "hosts": ["dr1"],
-        "told": ["alarm"],
-        "urgent": "look",
-        "alone": False,
-    }
+    found = build_status_advice({"hosts": ["dr1"], "compared": ["outdated"]}, {}, [])
+    assert (found["hosts"], found["told"]) == (["dr1"], ["outdated"])
+
+
+@pytest.mark.parametrize("listed", [("a1",), HOME, (*HOME, "spare")])
+def test_the_members_are_those_of_the_cluster_whatever_the_inventory_lists(listed: tuple[str, ...]) -> None:
+    for state in (OLD.state, NO_MAJORITY):
+        assert advised(site(OLD._replace(state=state)), listed)["hosts"] == list(HOME)
+
+
+def test_the_inventory_stands_in_for_silent_hosts_that_nothing_else_knows() -> None:
+    alone = cluster("old", "a1", generation=1, state=NO_MAJORITY)
+    assert advised(site(alone)._replace(store=None), (*HOME, "spare"))["hosts"] == list(HOME)
+
+
+def test_listed_hosts_that_are_no_members_are_named_and_not_started() -> None:
+    two = cluster("old", "a1", "a2", generation=1)
+    found = advised(site(two, recorded=(two,)), (*HOME, "spare"))
+    assert found["hosts"] == ["a1", "a2"] and found["urgent"].endswith("replace_node -e dsm_broken_node=spare")
+    assert [note.split()[0] for note in found["notes"]] == ["spare", "a3"]
+
+
+@pytest.mark.parametrize("listed", [HOME, (*HOME, "spare")])
+@pytest.mark.parametrize(("host", "command"), [("spare", "dsm_broken_node=spare"), ("dr1", "prepare_dr_node")])
+def test_a_removed_node_that_runs_is_named(listed: tuple[str, ...], host: str, command: str) -> None:
+    found = advised(changed(site(OLD), host, cluster="old"), listed)
+    assert found["hosts"] == list(HOME) and command in found["urgent"]
+
+
+def test_a_dead_spare_leads_to_another_one() -> None:
+    seen = site(NEW, service="dr1")
+    seen = seen._replace(nodes={"dr1": seen.nodes["dr1"]}, silent=frozenset({"spare"}))
+    assert "Start spare, or put another empty node into dsm_spare_nodes" in advised(seen)["urgent"]
 
 
 # -- a second cluster --------------------------------------------------------------------------------------------------
@@ -192,8 +213,9 @@ def test_behind_a_load_balancer_it_does_not_guess(new: Cluster) -> None:
 
 @pytest.mark.parametrize(("service", "switched_off"), [("dr1", True), ("", False)])
 def test_a_host_that_only_the_event_log_knows_counts_by_its_address(service: str, switched_off: bool) -> None:
-    beside = [{"name": "a1", "address": ADDRESSES["a1"], "cluster": "old", "replaced": True, "writes": True}]
-    text = advised(site(NEW, service=service), ("dr1",), ADDRESSES[service or "a1"], beside=beside)["text"]
+    running = frozenset({"dr1", "a1"})
+    seen = site(NEW, service=service)._replace(api_responds=running, api_writes=running)
+    text = advised(seen, ("dr1",), ADDRESSES[service or "a1"])["text"]
     assert text.startswith("TWO CLUSTERS RUN") and "cannot tell" not in text and ("poweroff" in text) == switched_off
 
 

@@ -25,7 +25,7 @@ from ..observe.host_reports import (
     read_first_address,
     read_restore_journal,
 )
-from ..plan_types import Step, StepKind
+from ..plan_types import Goal, Step, StepKind
 from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Stage
 from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import REMOVE
@@ -69,6 +69,7 @@ class TaskArguments(t.TypedDict):
     version: str
     leaving: list[str]  # addresses of the members that a move leaves behind
     gets_clients: bool  # a redirection brings them from another cluster, and not only to other members of this one
+    for_event: Data  # what the event of a join or a removal says about the goal
 
 
 def build_task_arguments(run: ObservedRun, step: Step) -> Data:
@@ -115,7 +116,14 @@ def _build_common_arguments(run: ObservedRun, step: Step) -> TaskArguments:
         version=str(view.get("version") or ""),
         leaving=[run.address(other) for other in others if site.nodes[other].name in leaving],
         gets_clients=run.goal.kind != "move",
+        for_event=_describe_replacement(run.goal),
     )
+
+
+def _describe_replacement(goal: Goal) -> Data:
+    if goal.kind != "replace":
+        return {}
+    return {"replacement": {"broken": goal.broken_node, "new": goal.host, "dead": sorted(goal.dead_nodes)}}
 
 
 def _choose_datacenter_label(node: Node, members: t.Iterable[ReportedMember]) -> str:
@@ -159,6 +167,8 @@ def _build_member_record_arguments(run: ObservedRun, step: Step) -> Data:
         "generation": int(view.get("generation") or 1),
         "members": view["nodes"],
     }
+    if run.goal.kind == "replace" and step.kind is RECORD_MEMBERS:
+        observed["ends_replacement"] = run.log.replacement.get("sequence")
     return {"observed": observed}
 
 

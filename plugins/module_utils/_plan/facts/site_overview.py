@@ -9,8 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from ..._cluster.event_log import EventLog
+from ..._cluster.log_records import ReplacementRecord
 from ..messages import kept_copies_report, move_wording
-from ..observe.host_reports import ModuleReports, Result, list_reported_endpoints
+from ..observe.host_reports import ModuleReports, ReportedEndpoint, Result, list_reported_endpoints
 from ..observe.node_identities import NodeIdentities
 from ..plan_types import Goal, Plan
 from ..planner import build_plan
@@ -18,6 +19,7 @@ from ..rules.goal_rules import list_recovery_hosts
 from ..site import NONE, RECOVERING, RECOVERY, Cluster, InventoryHost, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
+from .membership import Membership, ProductionHosts
 from .replica_count import ENOUGH
 from .site_facts import (
     find_current_recovery,
@@ -62,11 +64,9 @@ class SiteOverview(t.NamedTuple):
     """The whole site. Hosts have the names of the inventory."""
 
     production: ClusterOverview
-    generation: int  # of production
     others: t.Sequence[ClusterOverview]  # of several recoveries, the one to go on with comes first
     isolated: t.Sequence[ClusterOverview]  # each is an empty host that a run has isolated
-    service: t.Sequence[str]  # the addresses of the service name
-    assumed: bool  # nothing shows where it leads
+    assumed: bool  # nothing shows where the service name leads
     undone: t.Mapping[str, str]  # the steps that an opening has left, in words, each with its name
     move: str  # how a move goes on that is half done
     moving_to: t.Sequence[str]  # its hosts
@@ -75,11 +75,19 @@ class SiteOverview(t.NamedTuple):
     store: bool  # it responds
     restarted: t.Sequence[str]  # hosts of a lost production on which a recovery was begun
     kept: t.Sequence[str]  # lines about the copies of wiped databases
-    may_join: t.Sequence[str] = ()  # silent hosts, while a recovered production is too small
-    guests: t.Sequence[str] = ()  # hosts whose preparation has left them in production
-    emptied: t.Sequence[str] = ()  # hosts that production lists, and that have lost its data
-    is_silent: bool = False  # production was asked, and no member responds
-    last_delivery: str = ""  # when the newest backup was taken, if that is too long ago and no other one waits
+    may_join: t.Sequence[str]  # silent hosts, while a recovered production is too small
+    guests: t.Sequence[str]  # hosts whose preparation has left them in production
+    emptied: t.Sequence[str]  # hosts that production lists, and that have lost its data
+    removed: t.Sequence[str]  # hosts that a quorum no longer lists, and that run with its data
+    unjoined: t.Sequence[str]  # empty hosts that only the inventory has in production
+    gone: t.Sequence[str]  # the other hosts that only the inventory has there
+    former: t.Sequence[str]  # what the inventory lists, if only living nodes know of a later production
+    rehearsing: t.Sequence[str]  # hosts with the cluster of a rehearsal or a test
+    replacement: ReplacementRecord  # empty unless one is half done
+    is_outdated: bool  # the inventory lists a former production
+    is_doubtful: bool  # production may only be the last cluster that responds, and the inventory lists another one
+    is_silent: bool  # production was asked, and no member responds
+    last_delivery: str  # when the newest backup was taken, if that is too long ago and no other one waits
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -99,23 +107,28 @@ class SiteOverview(t.NamedTuple):
         )
 
 
-def build_site_overview(site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports) -> SiteOverview:
-    """Describe the whole site."""
+def build_site_overview(
+    site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports, *, log: EventLog, listed: t.Sequence[str]
+) -> SiteOverview:
+    """Describe the whole site. ``listed``: the hosts that the inventory has as production."""
     production = site.production()
+    known = NodeIdentities(hosts, reports["cluster_info"], log)
+    by_kind = ProductionHosts(site, known, listed)
+    has_quorum = site.production_with_quorum() is not None
+    is_outdated = by_kind.is_unlisted or bool(by_kind.list_former())
+    can_compare = has_quorum and not is_outdated and not site.move
+    is_confirmed = by_kind.is_recorded or production.generation > 1 or service_points_to(production.members, site)
     others = [other for other in site.clusters.values() if _classify_cluster(other, site)]
     others.sort(key=lambda other: (other != find_current_recovery(site), other.stage is not Stage.RESTORED))
+    logged_in = [_build_cluster_overview(other, site, hosts) for other in others]
     elsewhere = [
         refusal for refusal in build_plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"
     ]
     restarted = [host for host in list_recovery_hosts(site) if site.nodes[host].name in production.members]
     return SiteOverview(
-        production=_build_production_overview(site, hosts, reports),
-        generation=production.generation,
-        others=[_build_cluster_overview(other, site, hosts) for other in others],
+        production=_build_production_overview(site, hosts, by_kind.list_members()),
+        others=_add_members_without_login(logged_in, site, list_reported_endpoints(reports), known),
         isolated=_list_isolated_empty_hosts(site),
-        service=sorted(
-            {str(endpoint["address"]) for endpoint in list_reported_endpoints(reports) if endpoint["service"]}
-        ),
         assumed=site.service_is_assumed,
         undone=_list_unfinished_failover_steps(site),
         move=move_wording.describe_next_move_command(site),
@@ -124,6 +137,14 @@ def build_site_overview(site: Site, hosts: t.Sequence[InventoryHost], reports: M
         may_join=sorted(site.silent) if _is_too_small(site) else [],
         guests=list_guests(site),
         emptied=_list_emptied_members(site),
+        removed=by_kind.select(Membership.REMOVED) if has_quorum else [],
+        unjoined=by_kind.select_listed(Membership.EMPTY) if can_compare else [],
+        gone=by_kind.select_listed(Membership.SILENT, Membership.ELSEWHERE) if can_compare else [],
+        former=by_kind.list_former(),
+        rehearsing=_list_rehearsing_hosts(site),
+        replacement=log.replacement if has_quorum and log.production == production.cluster else {},
+        is_outdated=is_outdated,
+        is_doubtful=bool(listed) and by_kind.is_unlisted and not is_confirmed,
         is_silent=is_production_silent(site) and bool(site.silent),
         last_delivery=_find_last_delivery(site),
         correction=elsewhere[0].remedy.text if elsewhere else "",
@@ -146,15 +167,14 @@ def is_leftover_recovery(cluster: Cluster, site: Site) -> bool:
 # -- clusters ----------------------------------------------------------------------------------------------------------
 
 
-def _build_production_overview(site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports) -> ClusterOverview:
+def _build_production_overview(site: Site, hosts: t.Sequence[InventoryHost], members: list[str]) -> ClusterOverview:
     production = site.production()
     cluster = site.production_cluster()
-    known = NodeIdentities(hosts, reports["cluster_info"], EventLog(None))
-    members = [host for host in hosts if known.name(host.node, host.name, host.address) in production.members]
+    addresses = {host.name: host.address for host in hosts}
     return ClusterOverview(
         name=production.cluster,
         kind=RECOVERED if cluster and cluster.purpose else PRODUCTION,
-        hosts={host.name: host.address for host in members},
+        hosts={host: addresses[host] for host in members},
         works=production_works(site),
         led=service_points_to(production.members, site),
     )
@@ -179,6 +199,13 @@ def _is_being_called_off(cluster: Cluster, site: Site) -> bool:
     return has_given_way and production_works(site) and not service_points_to(cluster.members, site)
 
 
+def _name_host(host: InventoryHost, site: Site) -> str:
+    """Return the name of a host for people. A member of a former production may have been asked by its address."""
+    cluster = site.clusters[site.nodes[host.name].cluster]
+    was_asked_by_address = host.name == host.address and _classify_cluster(cluster, site) == REPLACED
+    return site.nodes[host.name].name if was_asked_by_address else host.name
+
+
 def _build_cluster_overview(cluster: Cluster, site: Site, hosts: t.Sequence[InventoryHost]) -> ClusterOverview:
     own_hosts = [host for host in hosts if site.cluster_on(host.name) == cluster]
     recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
@@ -186,14 +213,39 @@ def _build_cluster_overview(cluster: Cluster, site: Site, hosts: t.Sequence[Inve
     return ClusterOverview(
         name=cluster.name,
         kind=_classify_cluster(cluster, site),
-        # A host that the inventory lacks was asked by its address.
-        hosts={host.name: host.address or host.name for host in own_hosts},
-        works=cluster.has_quorum,
+        hosts={_name_host(host, site): host.address or host.name for host in own_hosts},
+        works=cluster.has_quorum or not site.api_writes.isdisjoint(cluster.members),
         led=service_points_to(cluster.members.union(*recorded) - site.production().members, site),
         requested=next(filter(None, requests), ""),
         is_isolated=all(site.nodes[host.name].is_cut_off for host in own_hosts),
         was_chosen=cluster.backup_was_chosen and not cluster.is_old,
     )
+
+
+def _add_members_without_login(
+    others: list[ClusterOverview], site: Site, endpoints: t.Sequence[ReportedEndpoint], known: NodeIdentities
+) -> list[ClusterOverview]:
+    """Return the clusters beside production, also with recorded members of which only the API responds."""
+    found = {cluster.name: cluster for cluster in others}
+    service = {endpoint["address"] for endpoint in endpoints if endpoint["service"]}
+    of_nodes = {known.name_node_of_host(one["name"]): one for one in endpoints if not one["service"]}
+    unclaimed = site.api_responds.intersection(of_nodes) - {node.name for node in site.nodes.values()}
+    recoveries = [site.store.recovery] if site.store and site.store.recovery else []
+    # A node belongs to the latest cluster that had it.
+    for recorded in (*recoveries, *site.accepted()):
+        nodes = unclaimed & recorded.members
+        unclaimed -= nodes
+        if not nodes or recorded.cluster == site.production().cluster:
+            continue
+        hosts = {of_nodes[node]["name"]: of_nodes[node]["address"] for node in sorted(nodes)}
+        kind = REPLACED if recorded.generation else RECOVERY
+        cluster = found.get(recorded.cluster, ClusterOverview(recorded.cluster, kind))
+        found[cluster.name] = cluster._replace(
+            hosts={**cluster.hosts, **hosts},
+            works=cluster.works or not site.api_writes.isdisjoint(nodes),
+            led=cluster.led or not service.isdisjoint(hosts.values()),
+        )
+    return list(found.values())
 
 
 # -- unfinished work ---------------------------------------------------------------------------------------------------
@@ -206,6 +258,11 @@ def _list_isolated_empty_hosts(site: Site) -> list[ClusterOverview]:
         for host, node in site.nodes.items()
         if node.isolated and not node.cluster
     ]
+
+
+def _list_rehearsing_hosts(site: Site) -> list[str]:
+    rehearsals = [one for one in site.clusters.values() if one.stage is Stage.REHEARSAL and not one.is_called_off]
+    return [host for cluster in rehearsals for host in site.hosts_with(cluster.name)]
 
 
 def _list_unfinished_failover_steps(site: Site) -> dict[str, str]:

@@ -9,13 +9,14 @@ from __future__ import annotations
 import typing as t
 
 from ..facts.goal_facts import find_broken_member, find_move_sides
-from ..facts.site_facts import find_current_recovery, is_starting_recovery, serves_clients
+from ..facts.site_facts import find_current_recovery, is_starting_recovery, serves_clients, store_knows_members
 from ..plan_types import Goal, Step
 from ..site import UNACCEPTED, Cluster, Site
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, KEEP_MEMBER, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
 from ..steps.recovery_steps import AWAIT_START
 from ..steps.service_steps import ANNOUNCE, REDIRECT
+from ..steps.store_steps import RECORD_MEMBERS
 from .common import lacks_isolation, plan_lifting_isolation, plan_member_record
 
 
@@ -90,7 +91,17 @@ def replace_node(goal: Goal, site: Site) -> Step | None:
         plan_removed_host_wipe(site.nodes, production, site)
         or plan_lowering_copies(goal, production)
         or plan_member_record(production, site)
+        or _plan_end_of_replacement(goal, production, site)
     )
+
+
+def _plan_end_of_replacement(goal: Goal, production: Cluster, site: Site) -> Step | None:
+    """Return the record that ends a replacement. The events of its removal and its join say that it has begun."""
+    has_begun = site.is_replacing or goal.did(REMOVE) or goal.did(JOIN)
+    can_be_recorded = site.can_record and store_knows_members(site)
+    if has_begun and can_be_recorded and not goal.did(RECORD_MEMBERS, since=(REMOVE, JOIN)):
+        return Step(RECORD_MEMBERS, cluster=production.name)
+    return None
 
 
 # -- parts: each returns the next step to the state that it names, or None if that holds -------------------------------

@@ -138,6 +138,7 @@ class _SiteBuilder:
             now=_parse_timestamp(times.now),
             disaster_at=_parse_timestamp(times.disaster_at),
             prepare_every_days=max(1, round(times.max_age / 86400)),
+            is_replacing=bool(self._log.replacement),
             canary_since=self._canary_since(),
             listed_as_production=frozenset(map(self._known.name, listed)),
         )

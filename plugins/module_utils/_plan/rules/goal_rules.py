@@ -271,7 +271,7 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if wiped := leaving - goal.dead_nodes:
         yield from _check_move_confirmation(goal, staying, wiped, site)
     if len(staying) < ENOUGH:
-        remedy = build_remedy("add hosts to the group that it moves to")
+        remedy = build_remedy(f"add hosts to {'dsm_move_to' if goal.move_to else 'dsm_home_nodes'}")
         yield Refusal("BELOW_MINIMUM", site.production().cluster, _describe_too_few(staying), remedy, DELAY)
 
 

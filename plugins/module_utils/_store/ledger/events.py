@@ -68,6 +68,8 @@ _SLICE = {"slice": COUNT, "slices": COUNT}
 _VERDICT = {"verdict": build_choice_rule("ok", "failed"), "codes": [str], "digest": str, "not_checked": str, **_SLICE}
 #: Where production moves to. Without hosts, the move is over.
 _MOVE = {"hosts": [str], "target": str, "leaving": [str], "dead": [str], "machines": [_SEAL_TARGET], "redirected": bool}
+#: The replacement of a node that an event is part of. It is over with a list of members that has ``ends_replacement``.
+_REPLACEMENT = {"replacement": {"broken": str, "new": str, "dead": [str]}}
 KINDS = {
     "observed_members": _EventKind(
         {**_CLUSTER, "members": _MEMBERS, "version": str, "move": _MOVE}, needs=("members", "fingerprint")
@@ -78,12 +80,14 @@ KINDS = {
         {"fingerprint": str, "digest": str, "manifest": str, "bytes": COUNT, "clock_skew": int, **_SNAPSHOT}
     ),
     "verified": _EventKind(_VERDICT, undone_by=("shipped", "pruned")),
-    "removed": _EventKind({}, undone_by=("joined", "restored", "expanded")),
+    "removed": _EventKind(_REPLACEMENT, undone_by=("joined", "restored", "expanded")),
     "set_aside": _EventKind({}, undone_by=("joined", "restored", "expanded", "removed")),
     "trial_created": _EventKind({"by": str, "began": _TIME}, undone_by=("trial_reset",)),
     "restored": _EventKind({**_PLACE, "fingerprint": str, "backup": str}, ("fingerprint", "backup"), ("trial_reset",)),
     "proved": _EventKind({**_SEAL_TARGET, "backup": str}, needs=("backup",)),
-    "expanded": _EventKind({**_PLACE, "joined_at": _TIME}, undone_by=("trial_reset", "joined", "removed", "set_aside")),
+    "expanded": _EventKind(
+        {**_PLACE, **_REPLACEMENT, "joined_at": _TIME}, undone_by=("trial_reset", "joined", "removed", "set_aside")
+    ),
     "trial_reset": _EventKind(_SEAL_TARGET, undone_by=("trial_created",)),
     "fenced": _EventKind({"fingerprint": str}, needs=("fingerprint",)),
     "accepted": _EventKind(_CLUSTER, needs=("fingerprint",)),

@@ -27,6 +27,7 @@ from ..._cluster.log_records import (
     MoveRecord,
     PruneRecord,
     RemovalRecord,
+    ReplacementRecord,
     TrialRecord,
 )
 from ..._cluster.parsers import versions
@@ -81,6 +82,7 @@ class EventLogState:
         self.unopened: list[AttemptRecord] = []
         self.started: BackupStartRecord | None = None
         self.move: MoveRecord | None = None  # of production, from before its first step until after its last
+        self.replacement: ReplacementRecord | None = None
         self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
         self.first_shipped: dict[str, tuple[int, str]] = {}  # digest -> number and time, even if it was pruned
         self._generations: dict[str, GenerationRecord] = {}
@@ -130,6 +132,7 @@ class EventLogState:
             "started": self.started,
             "golden": self.golden,
             "move": self.move,
+            "replacement": self.replacement,
         }
 
     @property
@@ -186,6 +189,8 @@ class EventLogState:
         if fingerprint == self.accepted_fingerprint:
             self._home = dict(seen)
             self._note_move(event)
+            if event.data.get("ends_replacement") or self.move:
+                self.replacement = None
         recovered = any(item["backup"] is not None for item in self._generations.values())
         strange = event.replicated and recovered and fingerprint != self._serving
         if strange or self._superseded(fingerprint):
@@ -211,6 +216,11 @@ class EventLogState:
         if move is not None:
             self.move = move.copy() if move.get("hosts") else None
 
+    def _note_replacement(self, event: Event) -> None:
+        replacement: ReplacementRecord = event.data.get("replacement") or {}
+        if replacement.get("broken") and replacement.get("new"):
+            self.replacement = {**replacement, "sequence": event.sequence}
+
     def _on_joined(self, event: Event) -> None:
         name = event.subject
         self.joins[name] = _make_record(event, JoinRecord())
@@ -228,6 +238,7 @@ class EventLogState:
         name = event.subject
         if event.kind == "removed":
             self._upgraded(name, event)
+            self._note_replacement(event)
         removal = _make_record(event, RemovalRecord(kind=event.kind, out=True, seen_since=False))
         self.removed.setdefault(name, {}).update(removal)
         self._members.pop(name, None)
@@ -250,6 +261,7 @@ class EventLogState:
         if event.replicated and name in self._out_here:
             return
         self._note_exchange(event)
+        self._note_replacement(event)
         self.removed.get(name, {}).update({"out": False})
         if name in self.joins and event.data.get("joined_at"):
             # The machine or its release may be another one than when it was prepared.
@@ -312,7 +324,7 @@ class EventLogState:
             if generation is not former:
                 # The replaced production may get power again.
                 former["members"] = list(self._home.values())
-                self.move = None
+                self.move = self.replacement = None
             self.accepted_fingerprint = fingerprint
             self._home = dict(self._members)
 

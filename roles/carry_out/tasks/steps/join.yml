@@ -33,9 +33,10 @@
     __carry_out_event:
       # A node that joins only to be prepared as a DR node leaves again.
       kind: "{{ (__carry_out_step.name == 'join_as_guest') | ternary('joined', 'expanded') }}"
-      data:
-        joined_at: "{{ join_node_result.joined_at }}"
-        version: "{{ join_node_result.version | default('', true) }}"
-        platform_id: "{{ __carry_out_step.machine }}"
-        addresses: "{{ join_node_result.addresses }}"
-        host_id: "{{ join_node_result.host_id }}"
+      data: "{{ __carry_out_joined | combine(__carry_out_step.for_event) }}"
+    __carry_out_joined:
+      joined_at: "{{ join_node_result.joined_at }}"
+      version: "{{ join_node_result.version | default('', true) }}"
+      platform_id: "{{ __carry_out_step.machine }}"
+      addresses: "{{ join_node_result.addresses }}"
+      host_id: "{{ join_node_result.host_id }}"

@@ -23,5 +23,5 @@
   vars:
     __carry_out_event:
       kind: removed
-      data: {version: "{{ __carry_out_step.version }}", platform_id: "{{ __carry_out_step.machine }}"}
+      data: "{{ dict(__carry_out_step.for_event, version=__carry_out_step.version, platform_id=__carry_out_step.machine) }}"
   when: __carry_out_removed.error_code is not defined

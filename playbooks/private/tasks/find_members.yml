@@ -1,0 +1,20 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Sets the fact __dsm_advice of localhost, which later plays read.
+- name: Plan what clients need to use production
+  kmsops.fortanix_dsm.plan:
+    goal: status
+  failed_when: false
+  vars:
+    __dsm_just_observed: true
+  register: __dsm_planned
+
+- name: Choose the hosts to report on, and the next step
+  ansible.builtin.set_fact:
+    __dsm_advice: >-
+      {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._build_status_advice(
+           __dsm_planned.state | default({}), __dsm_dr_nodes, __dsm_spare_nodes) }}
+  # An inventory may have the controller as 127.0.0.1.
+  delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
+  delegate_facts: true

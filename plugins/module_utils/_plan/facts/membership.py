@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Tells what each host is to production, whatever group lists it. Pure."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from ..observe.node_identities import NodeIdentities
+from ..site import NONE, Site
+
+
+class Membership(enum.Enum):
+    """What a host is to production."""
+
+    MEMBER = enum.auto()  # also if it is down, or has lost its data
+    GUEST = enum.auto()
+    REMOVED = enum.auto()  # it still has the data
+    EMPTY = enum.auto()
+    ELSEWHERE = enum.auto()  # it has another cluster
+    SILENT = enum.auto()  # and no member
+
+
+def classify_host(host: str, known: NodeIdentities, site: Site) -> Membership:
+    """Return what a host is. A quorum lists the members. Without one, records and disks fill in."""
+    name = known.name_node_of_host(host)
+    cluster = site.production_cluster()
+    if cluster and name in cluster.guests:
+        return Membership.GUEST
+    if name in site.production().members | (cluster.members | cluster.missing if cluster else NONE):
+        return Membership.MEMBER
+    node = site.nodes.get(host)
+    if not node:
+        return Membership.SILENT
+    if not node.cluster or node.is_joining:
+        return Membership.EMPTY
+    return Membership.REMOVED if cluster and node.cluster == cluster.name else Membership.ELSEWHERE
+
+
+class ProductionHosts:
+    """The hosts that a run has asked, by what they are to production.
+
+    :param listed: the hosts that the inventory has as production
+    """
+
+    def __init__(self, site: Site, known: NodeIdentities, listed: t.Sequence[str]) -> None:
+        self._site = site
+        self._listed = listed
+        asked = site.nodes.keys() | site.silent
+        first_host_of: dict[str, str] = {}
+        for host in (*filter(asked.__contains__, listed), *sorted(asked)):
+            first_host_of.setdefault(known.name_node_of_host(host), host)
+        self._hosts = {host: classify_host(host, known, site) for host in first_host_of.values()}
+
+    def select(self, *kinds: Membership) -> list[str]:
+        return [host for host, kind in self._hosts.items() if kind in kinds]
+
+    def select_listed(self, *kinds: Membership) -> list[str]:
+        return [host for host in self.select(*kinds) if host in self._listed]
+
+    @property
+    def is_recorded(self) -> bool:
+        """Whether the event log has this production, and so knows its members."""
+        return self._site.store is not None and self._site.store.knows(self._site.production().cluster)
+
+    @property
+    def is_unlisted(self) -> bool:
+        """Whether production is known, and the inventory lists none of its members as such."""
+        return bool(self.select(Membership.MEMBER)) and not self.select_listed(Membership.MEMBER)
+
+    def list_members(self) -> list[str]:
+        """Return the members. Where neither a quorum nor a record tells, the inventory stands in for silent hosts."""
+        if self._site.production_with_quorum() or self.is_recorded or self.is_unlisted:
+            return self.select(Membership.MEMBER)
+        return self.select(Membership.MEMBER) + self.select_listed(Membership.SILENT)
+
+    def list_former(self) -> list[str]:
+        """Return the listed hosts of a production whose successor only the living nodes know."""
+        has_a_successor = self._site.production().generation > 1 or self.is_unlisted
+        if self.is_recorded or not has_a_successor:
+            return []
+        others = self.select_listed(Membership.SILENT, Membership.ELSEWHERE)
+        return [host for host in others if host not in self.list_members()]
