@@ -101,6 +101,14 @@ def test_the_next_shift_finishes_what_was_killed_before_a_wipe(
     assert played.code == 0 and members(site) == sorted(NODES), played.output
 
 
+def test_the_next_shift_goes_on_with_a_move(prepared: GuideSite) -> None:
+    prepared.variables["dsm_version_argv"] = ["dsm-release"]
+    prepared.world.killed_after = []
+    assert prepared.play("move_production", dsm_move_to=":".join(OUT), dsm_confirm=",".join(NODES)).code == -9
+    prepared.paste(next_command(prepared.play("cluster_status")))
+    assert prepared.cluster_on("dr1") == prepared.production, prepared.world.killed_after
+
+
 @pytest.mark.slow(reason="a killed run and a status for each step on three nodes")
 def test_a_grown_recovery_is_called_off(expanded: GuideSite) -> None:
     site = expanded
