@@ -28,7 +28,7 @@ from .._plan.observe.observed_site import build_site_from_store
 from .._plan.site import Backup, Site
 from .._report.formatting import format_count, format_duration_range, format_seconds, format_time
 from .._store.ad_hoc_commands import format_store_command
-from .._store.backups.backup_time import BackupTime
+from .._store.backups.backup_time import BackupTime, compute_backup_positions, read_arrival
 from .._store.backups.freshness import compute_age, is_in_the_future
 from .._store.backups.suspects import END_THE_DOUBT
 from . import delivery_tries, dr_nodes, failover_needs, redirection
@@ -194,8 +194,13 @@ def _omit_key(fields: Result, key: str) -> dict[str, t.Any]:
 
 
 def _find_future_backup_time(known: ReadinessInput) -> str:
-    """Return when the last backup was published if the clock has not reached that time, so that ages are unknown."""
-    last = max((str(backup.get("published_at") or "") for backup in known.backups), default="")
+    """Return when the last backup was published if the clock has not reached that time, so that ages are unknown.
+
+    Backups from before the clock was set back do not count once another one has arrived.
+    """
+    arrivals = [read_arrival(backup) for backup in known.backups if backup.get("published_at")]
+    positions = compute_backup_positions(arrivals)
+    _era, last = max(((positions[arrival.number].era, arrival.published) for arrival in arrivals), default=(0, ""))
     return last if last and is_in_the_future(parse_utc_time(last), known.now) else ""
 
 
@@ -210,7 +215,8 @@ def _build_clock_facts(known: ReadinessInput) -> list[ReadinessFact]:
         message = f"the clock of the store is {format_seconds(known.behind)} behind that of the controller"
     else:
         return []
-    remedy = f"Correct the clock (timedatectl set-ntp true), then: {format_command('ship_backups')}"
+    ship = format_command("ship_backups")
+    remedy = f"If the clock is wrong, correct it (timedatectl set-ntp true). Then ship a new backup: {ship}"
     return [ReadinessFact("CLOCK_SKEW", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
 
 

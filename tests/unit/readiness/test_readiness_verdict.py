@@ -204,6 +204,16 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"LATE", "DATA_LOSS"},
     ),
     "the clock is a day behind": ({"now": parse_utc_time("2026-12-21T02:05:00Z")}, "at_risk", {"CLOCK_SKEW"}),
+    "it was a year ahead for the last backup": (
+        {"backups": (GOLDEN, SCHEDULED, backup(3, "2028-01-01T00:13:00Z"))},
+        "at_risk",
+        {"CLOCK_SKEW"},
+    ),
+    "it was a year ahead for an earlier backup": (
+        {"backups": (GOLDEN, backup(2, "2028-01-01T00:13:00Z"), backup(3, "2026-12-22T01:13:00Z"))},
+        "ready",
+        set(),
+    ),
     "it is a minute behind the backup": ({"now": parse_utc_time("2026-12-22T01:12:00Z")}, "ready", set()),
     "it is behind that of the controller": ({"behind": 3600.0}, "at_risk", {"CLOCK_SKEW"}),
     "backups stopped": ({"now": parse_utc_time("2026-12-22T06:13:00Z")}, "not_ready", {"DATA_LOSS"}),
