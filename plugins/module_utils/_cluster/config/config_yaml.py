@@ -31,6 +31,8 @@ _BEGINNING = re.compile(r"^---(?:[ \t]+#.*|[ \t]*)$")
 _KEY = re.compile(r"""^(?P<key>[A-Za-z0-9_.-]+|"[^"\\]+"|'[^']+') *:(?P<rest> .*)?$""")
 #: Quoted text and comments, which may contain invisible characters.
 _QUOTED_OR_COMMENT = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|(?:^|[ \t])#.*""")
+#: What gives a line its structure: dashes of lists and a key, each with the character that has to be a space
+_STRUCTURE = re.compile(r"""(?:- +)*(?:(?:[\w./-]+|"[^"]*"|'[^']*') *:.|-.)""")
 _BLOCK_SCALAR = re.compile(r"(^|[:\-] +)(![^ ]+ +)?[|>][-+0-9]*( +#.*)?$")
 _INT = re.compile(r"^[-+]?(0|[1-9][0-9]*)$")
 _FLOAT = re.compile(r"^[-+]?[0-9]+\.[0-9]+$")
@@ -93,6 +95,8 @@ def parse_top_level_blocks(text: str) -> list[YamlBlock]:
                 _require_first_document_start(line, number, is_first=not found and not has_document_start)
                 has_document_start = True
                 continue
+            if structure := _STRUCTURE.match(line, len(lead)):
+                _refuse_invisible(structure[0], number)
             if _BLOCK_SCALAR.search(stripped):
                 scalar_indent = len(lead)
             key = None if lead else _parse_top_key(line, number, first_lines)

@@ -207,3 +207,14 @@ def test_whatever_is_written_is_read_back_here_and_by_a_library(one: dict[str, A
     assert read_block(again, "backup") == other
     assert yaml.safe_load(again) == {"cluster": {"a": 1}, "backup": other, "z": 1}
     assert again.startswith(rest) and again.endswith("\n# tail\nz: 1\n")
+
+
+@pytest.mark.parametrize("line", ["name:\u00a0acme", "name:\u00a0", "-\u2003acme", '- "name":\u200b acme'])
+def test_an_invisible_character_that_breaks_another_block_is_named(line: str) -> None:
+    with pytest.raises(ConfigTextError, match="line 2: an invisible character"):
+        read_block(f"cluster:\n  {line}\nbackup:\n  a: 1\n", "backup")
+
+
+@pytest.mark.parametrize("line", ["name: Site\u00a0:\u00a0Paris", "note: |\n    name:\u00a0acme", "# name:\u00a0acme"])
+def test_the_text_of_another_block_may_have_invisible_characters(line: str) -> None:
+    assert read_block(f"cluster:\n  {line}\nbackup:\n  a: 1\n", "backup") == {"a": 1}
