@@ -99,6 +99,20 @@ def _remove(session: WriteSession, path: str) -> bool:
 @contextlib.contextmanager
 def open_password_session(target: ssh.SshTarget, password: str) -> t.Iterator[WriteSession]:
     """Check the key of the host, only then log in, and yield a session of SFTP, or else of scp."""
+    with contextlib.ExitStack() as connections:
+        connection = connections.enter_context(_connect(target))
+        methods = _list_methods(connection)
+        # paramiko requests the login service again for each attempt. OpenSSH allows that, and others hang up.
+        if methods and "OpenSSH" not in connection.transport.remote_version:
+            connections.close()
+            connection = connections.enter_context(_connect(target))
+        _log_in(connection, password, methods)
+        yield _start_sftp(connection) or _Scp(connection, password)
+
+
+@contextlib.contextmanager
+def _connect(target: ssh.SshTarget) -> t.Iterator[ssh.SshConnection]:
+    """Yield a connection to a host whose key is checked."""
     connection = ssh.SshConnection(ssh.load_paramiko(), target)
     # paramiko would wait forever for a program to start.
     timer = threading.Timer(target.connect_timeout + target.stall_timeout, connection.transport.close)
@@ -106,8 +120,7 @@ def open_password_session(target: ssh.SshTarget, password: str) -> t.Iterator[Wr
     timer.start()
     try:
         _check_host_key(connection)
-        _log_in(connection, password)
-        yield _start_sftp(connection) or _Scp(connection, password)
+        yield connection
     finally:
         timer.cancel()
         connection.transport.close()
@@ -131,9 +144,9 @@ def _read_keys(path: str) -> str:
         return ""
 
 
-def _log_in(connection: ssh.SshConnection, password: str) -> None:
+def _log_in(connection: ssh.SshConnection, password: str, methods: list[str]) -> None:
     """Send the password once, however often the host asks for it."""
-    library, transport, user = connection.library, connection.transport, connection.target.user
+    transport, user = connection.transport, connection.target.user
     unsent = [password]
 
     def answer(_title: str, _instructions: str, prompts: t.Sequence[t.Any]) -> list[str]:
@@ -142,7 +155,6 @@ def _log_in(connection: ssh.SshConnection, password: str) -> None:
         return [unsent.pop() for _prompt in prompts]
 
     try:
-        methods = _list_methods(connection)
         if "password" in methods:
             further = transport.auth_password(user, password, fallback=False)
         elif "keyboard-interactive" in methods:
@@ -150,10 +162,7 @@ def _log_in(connection: ssh.SshConnection, password: str) -> None:
         else:
             further = methods
     except connection.failures as error:
-        if isinstance(error, library.AuthenticationException) and transport.is_active():
-            why = "the login is refused. sshd answers the same if the account is missing, locked or not allowed"
-            raise UndeliverableError(PASSWORD, why) from None
-        raise UndeliverableError(HOST, f"it ended the connection during the login ({type(error).__name__})") from None
+        raise _explain_failed_login(connection, error) from None
     if further:
         raise UndeliverableError(ACCOUNT, f"sshd does not let it in with a password alone, and asks for {further[0]}")
 
@@ -164,6 +173,15 @@ def _list_methods(connection: ssh.SshConnection) -> list[str]:
         return list(connection.transport.auth_none(connection.target.user))
     except connection.library.BadAuthenticationType as error:
         return [format_host_output(method.encode()) for method in error.allowed_types]
+    except connection.failures as error:
+        raise _explain_failed_login(connection, error) from None
+
+
+def _explain_failed_login(connection: ssh.SshConnection, error: BaseException) -> UndeliverableError:
+    if isinstance(error, connection.library.AuthenticationException) and connection.transport.is_active():
+        why = "the login is refused. sshd answers the same if the account is missing, locked or not allowed"
+        return UndeliverableError(PASSWORD, why)
+    return UndeliverableError(HOST, f"it ended the connection during the login ({type(error).__name__})")
 
 
 def _start_sftp(connection: ssh.SshConnection) -> SftpSession | None:

@@ -132,6 +132,22 @@ def test_a_refused_login_is_not_repeated(there: Destination, changes: dict[str, 
     assert there.passwords_sent == 1
 
 
+def test_another_server_than_openssh_gets_one_request_on_each_checked_connection(
+    there: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    check_host_key, checked = password_delivery._check_host_key, []
+
+    def check_and_rename(connection: Any) -> None:
+        check_host_key(connection)
+        connection.transport.remote_version = "SSH-2.0-Go"
+        checked.append(connection.transport)
+
+    monkeypatch.setattr(password_delivery, "_check_host_key", check_and_rename)
+    there.start()
+    assert there.play()["worked"] and there.passwords_sent == 1
+    assert [transport.auth_handler.auth_method for transport in checked] == ["none", "password"]
+
+
 def test_a_password_can_be_asked_for_by_a_prompt(there: Destination) -> None:
     there.start(options=WITH_PAM)
     assert there.play()["worked"] and there.passwords_sent == 1
