@@ -29,6 +29,8 @@
     mode: '0600'
     regexp: "{{ __backup_store_public_key.split(' ')[1] | regex_escape }}"
     line: "{{ __backup_store_line }}"
+  # DSM's account writes this file, and Ansible would print its other lines with their escape sequences.
+  diff: false
   delegate_to: "{{ __backup_store_source.name }}"
   loop: "{{ __backup_store_delivering }}"
   loop_control:

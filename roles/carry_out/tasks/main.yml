@@ -116,6 +116,8 @@
         path: "{{ __carry_out_left_key.path }}"
         regexp: "{{ __carry_out_push_key_pattern }}"
         state: absent
+      # Ansible would print the other lines with their escape sequences.
+      diff: false
       delegate_to: "{{ __carry_out_left_key.host | default(inventory_hostname) }}"
       loop: "{{ carry_out_plan.around.store_keys }}"
       loop_control:
