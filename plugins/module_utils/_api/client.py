@@ -403,9 +403,9 @@ _STATUS_REMEDIES = {
     409: "The name is taken, maybe in a group that this app does not see: use another name.",
 }
 _LOGIN_REMEDIES = {
-    401: "The credential is wrong, or belongs to another cluster.",
-    403: "The credential is not allowed to log in: check that the app or user is enabled. If it is, look into the "
-    "log of a firewall or proxy before DSM.",
+    401: "The credential is wrong, or belongs to another cluster. An app may also be limited to other IP addresses.",
+    403: "The credential is not allowed to log in: check that the app or user is enabled, and may log in from this "
+    "IP address. If so, look into the log of a firewall or proxy before DSM.",
     423: "The app or user is locked: unlock it, or wait until it is unlocked.",
 }
 

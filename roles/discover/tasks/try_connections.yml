@@ -11,9 +11,18 @@
   ignore_errors: true  # noqa: ignore-errors
   block:
     # An upgrade of the host removes /usr/bin/python3.8, so the name without a version is preferred.
+    # The program of a virtual environment is its base Python, so that is told by the name with which it was called.
     - name: Find the Python that runs modules
       ansible.builtin.command:
-        argv: [sh, -c, 'if [ /proc/$PPID/exe -ef /usr/bin/python3 ]; then echo /usr/bin/python3; else readlink /proc/$PPID/exe; fi']
+        argv:
+          - sh
+          - -c
+          - |
+            called=$(tr '\0' '\n' </proc/$PPID/cmdline | head -n 1)
+            if [ -f "${called%/*}/../pyvenv.cfg" ]; then echo "$called"
+            elif [ /proc/$PPID/exe -ef /usr/bin/python3 ]; then echo /usr/bin/python3
+            else readlink /proc/$PPID/exe
+            fi
         stdin: ''
       delegate_to: "{{ __discover_tried }}"
       loop: "{{ __discover_responding }}"

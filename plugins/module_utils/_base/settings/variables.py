@@ -944,7 +944,7 @@ SUBJECTS = {
             "str",
             "latest",
             DECISION,
-            "Backup to restore: `latest`, exactly one by its ID, or `before:` and a time.",
+            "Backup to restore: `latest`, exactly one by its ID, or `before:` and a time. Empty means `latest`.",
         ),
         Variable(
             "dsm_start_over",
