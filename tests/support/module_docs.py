@@ -18,7 +18,8 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "kmsops.fortanix_dsm"
-MODULES = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))
+#: ``lenient_command`` has no code: its action runs a module of Ansible.
+MODULES = sorted({path.stem for path in (ROOT / "plugins" / "modules").glob("*.py")} - {"lenient_command"})
 #: Return values of all modules. A module documents them only if it has something to add.
 BASE_RETURNS = {"changed", "actions", "before", "after", "diff", "invocation", "warnings", "deprecations"}
 _STRINGS = ("DOCUMENTATION", "EXAMPLES", "RETURN")

@@ -15,7 +15,7 @@
 
 # It only changes the copy of the project that this job has. The login always fails.
 - name: Read the SSH host keys that a person has accepted
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv: "{{ __dsm_learning_argv }}"
     stdin: ''
   delegate_to: localhost

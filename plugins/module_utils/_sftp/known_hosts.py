@@ -46,7 +46,9 @@ class PinnedHostKeys:
         """Numbers of the lines for a host. ``ssh`` writes IP addresses in their canonical form."""
         for name in sorted({host.lower(), normalise_name(host)}):
             argv = ["ssh-keygen", "-F", format_known_hosts_name(name, port), "-f", "/dev/stdin"]
-            done = subprocess.run(argv, input="\n".join(self._lines), capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                argv, input="\n".join(self._lines), capture_output=True, text=True, errors="replace", check=False
+            )
             yield from map(int, re.findall(r"^# Host .* found: line (\d+)", done.stdout, re.MULTILINE))
 
     def _parse(self, numbers: t.Iterable[int]) -> list[t.Any]:

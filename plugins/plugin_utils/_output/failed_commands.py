@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.filesystem.text_encoding import list_printed_lines
 from ...module_utils._base.process.site_commands import SiteCommand, redact_secrets
 
 Data = t.Mapping[str, t.Any]
@@ -29,8 +30,16 @@ def _describe_failed_step(step: Data, end: Data) -> str:
     argv = step.get("argv") or [""]
     command = SiteCommand([argv] if isinstance(argv, str) else argv)
     has_run = bool(end.get("start"))
-    how = f"ended with exit code {end.get('rc')}" if has_run else "did not run"
+    if has_run:
+        how = f"ended with exit code {end.get('rc')}"
+    elif "cmd" in end:
+        # Only the module itself names the command, so it has answered.
+        how = "did not run"
+    else:
+        how = "gave no result, and may have run"
     printed = f"{end.get('stdout') or ''} {end.get('stderr') or ''}".strip()
     said = printed or ("no output" if has_run else str(end.get("msg")))
+    # A colour in the middle of a secret would keep it from being found.
+    said = "\n".join(list_printed_lines(redact_secrets(said, command.possible_secrets)))
     last_words = " ".join(redact_secrets(said, command.possible_secrets).split())[-_TAIL:]
     return f"{step.get('name')} ({command.shown[0]}) {how}: {last_words.rstrip('.')}."

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Look for the delivery account
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv: [getent, passwd, "{{ backup_store_drop_user }}"]
     stdin: ''
   changed_when: false
@@ -20,7 +20,7 @@
   register: __backup_store_drop_told
 
 - name: Check that the sshd configuration is valid
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv: [/usr/sbin/sshd, -t]
     stdin: ''
   changed_when: false

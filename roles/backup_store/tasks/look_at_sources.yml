@@ -3,7 +3,7 @@
 ---
 # Reads all host keys, because sshd decides which one it presents. In FIPS mode, it has or uses no Ed25519 key.
 - name: Read the SSH host keys and the authorized keys on every delivery host
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv:
       - sh
       - -c

@@ -9,7 +9,7 @@
   when: not __carry_out_begins_with_copy
 
 - name: Read the public SSH key of the store
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv: [ssh-keygen, -y, -f, "{{ __carry_out_store_key }}"]
     stdin: ''
   delegate_to: "{{ __carry_out_store_host }}"

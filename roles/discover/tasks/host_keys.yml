@@ -3,7 +3,7 @@
 ---
 # Adds the SSH host keys to the inventory, for jobs in AWX. All keys are read, because sshd decides which one it presents.
 - name: Read the SSH host keys
-  ansible.builtin.command: &read
+  kmsops.fortanix_dsm.lenient_command: &read
     argv: [sh, -c, 'cat "${1%/*}"/ssh_host_*_key.pub 2>/dev/null', sh, /etc/ssh/ssh_host_ed25519_key.pub]
     stdin: ''
   changed_when: false
@@ -15,7 +15,7 @@
   register: __discover_host_keys
 
 - name: Read the SSH host keys of the other members, and of other hosts that playbooks use
-  ansible.builtin.command: *read
+  kmsops.fortanix_dsm.lenient_command: *read
   delegate_to: "{{ __discover_other }}"
   run_once: true
   loop: "{{ (__discover_written.others + __discover_more_hosts | default([])) | difference(ansible_play_hosts_all + ['localhost']) | sort }}"

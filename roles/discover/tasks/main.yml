@@ -52,7 +52,7 @@
   register: __discover_dsm
 
 - name: Read the certificate of the DSM API and find its CA
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv: [sh, -c, "{{ __discover_tls_script }}", sh, "{{ __discover_cluster.host.addresses | first }}", "{{ __discover_port }}"]
     stdin: ''
   changed_when: false

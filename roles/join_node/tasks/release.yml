@@ -3,7 +3,7 @@
 ---
 # A node without a cluster has no API that reports its release.
 - name: Read the DSM release of the node
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv: "{{ __join_node_version_argv }}"
     stdin: ''
   delegate_to: "{{ join_node_host }}"

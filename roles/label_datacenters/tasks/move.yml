@@ -17,7 +17,7 @@
 - name: Move the database
   block:
     - name: Run the commands that move the database
-      ansible.builtin.command:
+      kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __label_datacenters_step.argv }}"
       loop: "{{ __label_datacenters_move.steps }}"
       loop_control:

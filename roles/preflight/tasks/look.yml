@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Uses raw, because modules need a suitable Python.
+# Uses raw, because modules need a suitable Python. The version gets a line of its own, whatever a login prints before it.
 - name: Check the Python version
-  ansible.builtin.raw: "{{ preflight_python | quote }} -c 'import sys; print(\"%d.%d\" % sys.version_info[:2])'"
+  ansible.builtin.raw: "{{ preflight_python | quote }} -c 'import sys; print(); print(\"%d.%d\" % sys.version_info[:2])'"
   changed_when: false
   failed_when: false
   check_mode: false

@@ -13,7 +13,7 @@
   rescue:
     # Its last line says why it failed.
     - name: Read the log of the quorum watcher
-      ansible.builtin.command:
+      kmsops.fortanix_dsm.lenient_command:
         argv: [journalctl, --unit=kmsops-quorum-watch.service, --identifier=python3, --lines=1, --output=cat, --no-pager]
       changed_when: false
       failed_when: false

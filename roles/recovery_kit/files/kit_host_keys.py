@@ -17,7 +17,9 @@ def keys_known_to_controller(names: Iterable[str], files: Sequence[str]) -> set[
 def _found(names: Iterable[str], options: Sequence[str]) -> set[str]:
     keys = set()
     for name in names:
-        done = subprocess.run(["ssh-keygen", "-F", name, *options], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            ["ssh-keygen", "-F", name, *options], capture_output=True, text=True, errors="replace", check=False
+        )
         found = [line.split() for line in done.stdout.splitlines() if line and line[0] not in "#@"]
         keys |= {" ".join(words[1:3]) for words in found}
     return keys

@@ -108,7 +108,7 @@ def download(target: Path, python: str, machine: str, wheelhouse: str) -> None:
     argv += ["--requirement", str(target / "wanted.txt"), "--dest", str(target)]
     if wheelhouse:
         argv += ["--no-index", "--find-links", wheelhouse]
-    done = subprocess.run(argv, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+    done = subprocess.run(argv, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL, check=False)
     if done.returncode != 0:
         lines = [line for line in done.stderr.splitlines() if line.startswith("ERROR")] or done.stderr.splitlines()
         raise Refusal(

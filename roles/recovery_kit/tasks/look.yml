@@ -10,7 +10,7 @@
       ansible_ssh_private_key_file: "{{ ansible_ssh_private_key_file | default('', true) }}"
 
 - name: Read the SSH host keys
-  ansible.builtin.command:
+  kmsops.fortanix_dsm.lenient_command:
     argv:
       - sh
       - -c

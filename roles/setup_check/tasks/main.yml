@@ -64,7 +64,7 @@
 
     # A node without a cluster has no API that reports its release.
     - name: Read the DSM release of the node
-      ansible.builtin.command:
+      kmsops.fortanix_dsm.lenient_command:
         argv: "{{ [__setup_check_known.dsm_version_argv] | flatten(levels=1) }}"
         stdin: ''
       changed_when: false
@@ -78,7 +78,7 @@
       register: __setup_check_version
 
     - name: Check the free disk space of the store
-      ansible.builtin.command:
+      kmsops.fortanix_dsm.lenient_command:
         argv:
           - sh
           - -c

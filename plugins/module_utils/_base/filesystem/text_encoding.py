@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads text files from any editor: detects encodings and finds invisible characters. Pure."""
+"""Reads text from any editor or program: detects encodings and finds invisible characters. Pure."""
 
 from __future__ import annotations
 
 import codecs
+import re
 import unicodedata
 
 #: UTF-32 comes before UTF-16, because its little-endian mark begins with that of UTF-16.
@@ -17,6 +18,10 @@ _MARKS = (
     (codecs.BOM_UTF16_LE, "utf-16-le"),
     (codecs.BOM_UTF16_BE, "utf-16-be"),
 )
+#: In JSON: a backslash, a character that takes two escapes, or a byte that Python could not decode
+_JSON_ESCAPE = re.compile(r"\\\\|\\ud[89ab]\w\w\\ud[c-f]\w\w|\\udc(?P<byte>[89a-f]\w)")
+#: Sets a colour, moves the cursor, or names the window of a terminal
+_TERMINAL_SEQUENCE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*\x07?|[ -/]*[0-~])")
 
 
 def detect_encoding(data: bytes) -> str:
@@ -38,6 +43,16 @@ def detect_encoding(data: bytes) -> str:
 def decode_text(data: bytes) -> str:
     """Decode a text without its byte-order mark. In other 8-bit encodings, only ASCII characters are reliable."""
     return data.decode(detect_encoding(data), "replace").lstrip("\ufeff")
+
+
+def decode_stray_bytes_in_json(text: str) -> str:
+    """Return the JSON that a module has printed, with the bytes that were not UTF-8 read as Latin-1."""
+    return _JSON_ESCAPE.sub(lambda found: f"\\u00{found['byte']}" if found["byte"] else found[0], text)
+
+
+def list_printed_lines(text: str) -> list[str]:
+    """Return the lines that a program has printed, without colours and the blanks around them."""
+    return [line.strip() for line in split_lines(_TERMINAL_SEQUENCE.sub("", text))]
 
 
 def split_lines(text: str) -> list[str]:

@@ -8,11 +8,16 @@ from __future__ import annotations
 
 import re
 
+from ..._base.filesystem.text_encoding import list_printed_lines
+
 #: First release that supports the DR plan in the article "Introduction to Fortanix DSM Backup and Restore".
 OLDEST = (3, 15)
 
 #: A release in the output of a command, such as ``DSM 5.6.2919-rc1, installed yesterday``.
 _PRINTED = re.compile(r"\d+\.\d+\.\d+\w*(?:[-.+~]\w+)*")
+#: A line that a login adds, if the command uses ``su`` or ``ssh``
+_GREETING = re.compile(r"Last (failed )?login|Welcome to Ubuntu|Linux \S+ \d")
+_ADDRESS = re.compile(r"\d{1,3}(\.\d{1,3}){3}")
 _MAJOR_MINOR = re.compile(r"(\d+)\.(\d+)")
 _VERSION = re.compile(r"^(\d{1,5})\.(\d{1,5})(?:\.(\d{1,9}))?(?:\.\d{1,9})?(?:[-+][0-9A-Za-z.+-]{1,64})?\Z")
 
@@ -27,8 +32,12 @@ def parse_version(text: str) -> tuple[int, int, int] | None:
 
 def find_version_in_output(text: str) -> str:
     """Return the release that a command printed, or "" if there is none."""
-    found = _PRINTED.search(text)
-    return found[0] if found else ""
+    lines = [line for line in list_printed_lines(text) if not _GREETING.match(line)]
+    found: list[str] = _PRINTED.findall("\n".join(lines))
+    # A release may have four numbers, too, so these only come last.
+    releases = [number for number in found if not _ADDRESS.fullmatch(number)] or found
+    alone_on_a_line = [release for release in releases if release in lines]
+    return next(iter(alone_on_a_line or releases), "")
 
 
 def is_older(version: object, minimum: object) -> bool:

@@ -252,7 +252,9 @@ def _print_line(line: str) -> None:
 
 def _run_command(argv: t.Sequence[str], text: str) -> str:
     try:
-        done = subprocess.run(argv, input=text, capture_output=True, text=True, timeout=30, check=False)
+        done = subprocess.run(
+            argv, input=text, capture_output=True, text=True, errors="replace", timeout=30, check=False
+        )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise FirewallCommandError(f"{argv[0]}: {error}") from None
     if done.returncode:

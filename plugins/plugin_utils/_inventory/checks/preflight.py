@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import typing as t
 
+from ....module_utils._base.filesystem.text_encoding import list_printed_lines
 from ....module_utils._base.names import parse_item_list
 from ....module_utils._base.output.rerun_offers import build_offer
 from ....module_utils._base.reasons import Reason
@@ -44,19 +46,27 @@ def _check_software(given: Result, python: Result) -> t.Iterator[Reason]:
         yield Reason("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
     if not is_older(ansible, "2.20") and is_older(needed, "3.9"):
         needed = "3.9"
-    # A login may print a greeting first.
-    version = str(python.get("stdout") or "").strip().rpartition("\n")[2]
+    version = _find_python_version(str(python.get("stdout") or ""))
     if python.get("unreachable"):
         return
     if python.get("rc") != 0:
         remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
         yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
+    elif not version:
+        remedy = "check that Ansible's user gets a shell there, and that ansible_python_interpreter names a Python"
+        yield Reason("PYTHON_MISSING", f"{given['python']} did not print its version", remedy)
     elif is_older(version, needed):
         remedy = f"set ansible_python_interpreter to Python {needed} or newer"
         only_ansible_needs_it = not is_older(version, given["python_minimum"])
         if only_ansible_needs_it:
             remedy += ", or run this with an ansible-core before 2.20"
         yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
+
+
+def _find_python_version(printed: str) -> str:
+    """Return the version, or "". A login, ``su`` and ``sudo`` may print their own lines before and after it."""
+    versions = [line for line in list_printed_lines(printed) if re.fullmatch(r"[23](\.\d+){1,2}", line)]
+    return versions[-1] if versions else ""
 
 
 def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:

@@ -11,7 +11,7 @@
 - name: Change the firewall
   block:
     - name: "{{ __carry_out_isolating.task }}"
-      ansible.builtin.command:
+      kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __carry_out_isolating_argv }}"
         stdin: ''
       delegate_to: "{{ __carry_out_isolate_host }}"

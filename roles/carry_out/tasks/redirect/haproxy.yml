@@ -14,7 +14,7 @@
         haproxy.settimeout(10)
         haproxy.connect(sys.argv[1])
         haproxy.sendall(b"show cli level; show servers state; show stat -1 4 -1\n")
-        print(haproxy.makefile().read())
+        print(haproxy.makefile(encoding="ascii", errors="backslashreplace").read())
       - &socket "{{ dsm_step.settings.socket | default('/run/haproxy/admin.sock', true) }}"
   loop: "{{ dsm_step.settings.hosts | kmsops.fortanix_dsm.dsm_items }}"
   loop_control:

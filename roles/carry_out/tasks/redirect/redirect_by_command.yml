@@ -5,7 +5,7 @@
 - name: Redirect clients
   block:
     - name: Run a command that redirects clients
-      ansible.builtin.command:
+      kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __carry_out_site_step.argv }}"
         stdin: ''
       delegate_to: "{{ __carry_out_runner }}"

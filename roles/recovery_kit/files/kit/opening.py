@@ -77,7 +77,7 @@ def decrypt(files: Sequence[Path], options: Sequence[str], environment: Mapping[
     if not files:
         return
     argv = [sys.executable, "-m", "ansible.cli.vault", "decrypt", *options, *map(str, files)]
-    done = subprocess.run(argv, env=dict(environment), capture_output=True, text=True, check=False)
+    done = subprocess.run(argv, env=dict(environment), capture_output=True, text=True, errors="replace", check=False)
     if done.returncode != 0:
         lines = done.stderr.strip().splitlines()
         raise StaysClosed(lines[-1] if lines else "no reason given")
