@@ -149,6 +149,9 @@ OPENED = after(OPEN, "enable_backups")
 # -- the table ---------------------------------------------------------------------------------------------------------
 
 
+WITH_A_GUEST = with_production("p1 p2 p3 d1", guests="d1", release="5.4")
+
+
 class Row(t.NamedTuple):
     """A refusal, and a goal and a site whose plan has it."""
 
@@ -217,6 +220,7 @@ TABLE = [
         EXPAND,
         with_host(running(), "n1", join_problems=reported("ARGUMENT_MISSING", hard=False)),
     ),
+    Row("VERSION", HARD, "d1 has DSM 5.2", PREPARE, with_host(WITH_A_GUEST, "d1", release="5.2")),
     Row("VERSION", HARD, "has DSM 5.2", EXPAND, with_host(with_production(release="5.4"), "n1", release="5.2")),
     Row("VERSION_UNKNOWN", DELAY, "is unknown", EXPAND, with_production(release="5.4")),
     Row("NAME_SPELLING", HARD, "Paris", EXPAND, with_host(LABELLED, "n1", datacenter="Paris")),

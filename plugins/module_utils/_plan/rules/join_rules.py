@@ -169,6 +169,12 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_version_argv"), DELAY)
 
 
+def guest_has_same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host that is being prepared has the DSM release of production. It may only tell that once it has joined."""
+    if goal.kind == "prepare":
+        yield from same_release(goal, step._replace(host=goal.host), site)
+
+
 def _stays_in_production(goal: Goal, step: Step, cluster: Cluster, site: Site) -> bool:
     """Return whether a node joins production for good. After a failover, that needs more nodes too urgently to ask."""
     grows_after_a_failover = goal.kind == "expand" and bool(cluster.purpose)

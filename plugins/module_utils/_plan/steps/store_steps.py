@@ -112,6 +112,7 @@ BACK_UP = StepKind(
     rules=(
         join_rules.cluster_has_quorum,
         join_rules.all_members_up,
+        join_rules.guest_has_same_release,
         setup_rules.canary_can_be_written,
         store_rules.cluster_has_a_destination,
         store_rules.store_responds,
@@ -123,8 +124,8 @@ BACK_UP = StepKind(
     effect=_predict_delivery,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "a new backup should have been delivered",
-        but="none was",
+        "the store should have a backup that each new member can decrypt",
+        but="none is known to fit",
         remedy=f"{CHECK_DELIVERY}. If it does, see whether a node that has just joined has another release of DSM",
     ),
 )
