@@ -9,10 +9,12 @@ from __future__ import annotations
 import typing as t
 
 from ..facts.site_facts import serves_clients
-from ..plan_types import Plan
+from ..plan_types import Plan, Step
+from ..site import Site
 from ..steps.copy_step import BackupCopyStep, find_backup_copy_step
 from ..steps.host_steps import ISOLATE, RESET
 from ..steps.recovery_steps import CHECK_KEYS, RESTORE
+from ..steps.store_steps import BACK_UP, SHIP, VERIFY
 from . import next_observation
 from .run_facts import ObservedRun
 from .task_arguments import build_task_arguments
@@ -67,8 +69,15 @@ class StepPosition(t.NamedTuple):
         total = max(self.total, self.number + steps_left)
         return StepPosition(total - steps_left + 1, total)
 
-    def title(self, summary: str) -> str:
-        return f"Step {self.number} of {self.total}: {summary}"
+    def last_of(self, count: int) -> StepPosition:
+        """Return the position of the last of so many steps that begin here."""
+        return self._replace(number=self.number + count - 1)
+
+    def title(self, *summaries: str) -> str:
+        """Return the title of the steps that begin here, and are carried out together."""
+        last = self.last_of(len(summaries))
+        numbers = f"Step {self.number}" if last == self else f"Steps {self.number} to {last.number}"
+        return f"{numbers} of {self.total}: {', '.join(summaries)}"
 
 
 def plan_next_round(
@@ -104,10 +113,9 @@ def _plan_step_round(
     copy = _find_pending_copy(run, planned, copied)
     position = last.following(len(planned.steps) + bool(copy))
     if not copy or copy.before:
-        after_step = {**after.step, "position": list(position), "copied": copied}
-        return TaskRound(
-            title=position.title(step.summary(run.site)), files=[*first, *files], then=_NOTHING, after=after_step
-        )
+        summaries = [joint.summary(run.site) for joint in list_joint_steps(planned.steps, run.site)]
+        after_step = {**after.step, "position": list(position.last_of(len(summaries))), "copied": copied}
+        return TaskRound(title=position.title(*summaries), files=[*first, *files], then=_NOTHING, after=after_step)
     second = position.following(len(planned.steps))
     return TaskRound(
         title=position.title(copy.summary),
@@ -115,6 +123,18 @@ def _plan_step_round(
         then=TaskFiles(title=second.title(step.summary(run.site)), files=files),
         after={**after.step, "position": list(second), "copied": _read_backup_id(run, copy)},
     )
+
+
+def list_joint_steps(steps: t.Sequence[Step], site: Site) -> list[Step]:
+    """Return the first step, and those that its tasks carry out as well: a new backup is shipped and verified."""
+    joint = [steps[0]]
+    for previous, step in zip(steps, steps[1:]):
+        ships_it = previous.kind is BACK_UP and step.kind is SHIP
+        verifies_it = previous.kind is SHIP and step.kind is VERIFY and not site.find_numbered_backup(step.backup)
+        if not (ships_it or verifies_it):
+            break
+        joint.append(step)
+    return joint
 
 
 def _find_pending_copy(run: ObservedRun, planned: Plan, copied: str) -> BackupCopyStep | None:
