@@ -16,6 +16,7 @@ from ...module_utils._base.names import format_known_hosts_name, normalise_names
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
+from ...module_utils._cluster.parsers import versions
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 from ...module_utils._store.backups.suspects import IN_DOUBT
@@ -309,10 +310,13 @@ def _read_results(result: Result) -> Result:
     return result.get("details") or result
 
 
-def build_shipment_report(result: Result, node: str = "", requested_at: str = "") -> dict[str, t.Any]:
+def build_shipment_report(
+    result: Result, node: str = "", requested_at: str = "", release: str = ""
+) -> dict[str, t.Any]:
     """Return the summary of a result of ``backup_ship``, also of a failed run.
 
     :param requested_at: the start of the snapshot that the run has waited for
+    :param release: the DSM release that the cluster runs now, if a member has told it
     :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
         ``requested`` backup, or of one that is ``in_doubt`` instead, and ``lines`` for people
     """
@@ -320,7 +324,8 @@ def build_shipment_report(result: Result, node: str = "", requested_at: str = ""
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_format_backup_line, new)]
+    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}"]
+    lines += [_format_backup_line(backup, release) for backup in new]
     lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
@@ -343,9 +348,20 @@ def _find_requested_backup(new: t.Sequence[Result], requested_at: str) -> dict[s
     return found
 
 
-def _format_backup_line(backup: Result) -> str:
+def _format_backup_line(backup: Result, release: str) -> str:
     """Return the line about a new backup: its size, its state, and which nodes can open it."""
     state = "stored" if backup["published"] else "to be stored"
     suspect = ", but suspect" if backup.get("suspect") else ""
-    opens = "".join(f", {pair['node']} {_OPENS[pair['kind']]}" for pair in backup["pairs"])
+    opens = "".join(f", {pair['node']} {_describe_decryption(backup, pair, release)}" for pair in backup["pairs"])
     return f"{backup['id']}, {backup['bytes']} bytes, {state}{suspect}{opens}"
+
+
+def _describe_decryption(backup: Result, pair: Result, release: str) -> str:
+    """Return whether a node opens a backup. Around an upgrade, and for a timer, nothing tells which release made it."""
+    sealed_releases = {copy["node"]: copy["version"] for copy in backup.get("sealed_for") or ()}
+    sealed = sealed_releases.get(pair["node"])
+    if pair["kind"] != "presumed" or backup.get("version") or not sealed:
+        return _OPENS[pair["kind"]]
+    if versions.releases_differ(sealed, release):
+        return f"cannot decrypt it unless it is from before the change from DSM {sealed} to {release}"
+    return f"should decrypt it if DSM {sealed} made it (not tried yet)"

@@ -277,3 +277,18 @@ def test_what_a_former_production_delivers_is_left_where_it_is():
     assert found(old) == ([], ["FORMER_PRODUCTION_DELIVERS"])
     folded["backups"]["3"] = backup(3, "new", "/drop/3")
     assert found(old) == (["/drop/*"], [])
+
+
+@pytest.mark.parametrize(
+    ("made_by", "running", "words"),
+    [
+        ("5.4.1", "5.4.1", "should decrypt it (not tried yet)"),
+        ("", "5.6.1", "cannot decrypt it unless it is from before the change from DSM 5.4.1 to 5.6.1"),
+        ("", "5.4.1", "should decrypt it if DSM 5.4.1 made it (not tried yet)"),
+        ("", "", "should decrypt it if DSM 5.4.1 made it (not tried yet)"),
+    ],
+)
+def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words):
+    sealing = {"sealed_for": [{"node": "dr1", "version": "5.4.1"}], "pairs": [{"node": "dr1", "kind": "presumed"}]}
+    result = {"backups": [{**BACKUPS[1], **sealing, "version": made_by}]}
+    assert ship_plan.build_shipment_report(result, release=running)["lines"][1].endswith(f"dr1 {words}")
