@@ -61,6 +61,9 @@ def record_clients_served(drill: Drill, now: float, *, is_complete: bool, proved
     vendor = round(sum(run["vendor"] for run in runs))
     site = round(sum(run["site"] for run in runs))
     began = min((parse_utc_time(run["began"]) for run in runs), default=now)
+    last_run_ended = max((parse_utc_time(run["began"]) + run["seconds"] for run in runs), default=now)
+    # Clients that a run finds served may have come at any time since the last run that was recorded.
+    waited_until = now if is_complete else last_run_ended
     found = {
         "at": format_utc_time(now),
         "complete": is_complete,
@@ -68,7 +71,7 @@ def record_clients_served(drill: Drill, now: float, *, is_complete: bool, proved
         "vendor": vendor,
         "site": site,
         "own": max(0, seconds - vendor - site),
-        "between_runs": max(0, round(now - began) - seconds) if len(runs) > 1 or not is_complete else 0,
+        "between_runs": max(0, round(waited_until - began) - seconds) if len(runs) > 1 else 0,
     }
     settled = {f"that {claim}" for claim in proved}
     return {
@@ -89,4 +92,5 @@ def _describe_time_to_serve(times: Drill) -> str:
     shares = f"DSM {format_seconds(times['vendor'])}, your commands {format_seconds(times['site'])}"
     shares += f", the playbook {format_seconds(times['own'])}"
     pause = f", plus {format_seconds(times['between_runs'])} between runs" if times["between_runs"] else ""
-    return f"Clients were served after {took} ({shares}){pause}."
+    unknown = "" if times["complete"] else " No run has recorded when they were redirected."
+    return f"Clients were served after {took} ({shares}){pause}.{unknown}"

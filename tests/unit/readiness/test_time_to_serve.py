@@ -76,6 +76,14 @@ def test_a_redirection_that_nobody_recorded_makes_it_a_lower_bound(record: Recor
     assert "At least 1 min 40 s" in page.render_report_page(found)
 
 
+def test_the_time_until_a_run_finds_clients_served_is_no_time_between_runs(record: Record) -> None:
+    second = time_to_serve.record_run_time(record, RunTime(id="second", seconds=30, vendor=0, site=0), BEGAN + 730)
+    for recorded, pause in ((record, 0), (second, 600)):
+        served = time_to_serve.record_clients_served(recorded, BEGAN + 3 * 3600, is_complete=False)["served"]
+        assert served["between_runs"] == pause
+        assert served["sentence"].endswith("No run has recorded when they were redirected.")
+
+
 def test_the_steps_of_an_earlier_release_count_as_a_run() -> None:
     old = time_to_serve.derive_runs_from_steps(restored())
     served = served_by(old, RunTime(id="second", seconds=30, vendor=0, site=10), after=130)["served"]
