@@ -15,6 +15,7 @@ from signal import SIGKILL
 from typing import Any
 from unittest import mock
 
+import site_journal
 from site_files import TOP
 from site_network import Network
 from site_world import opened
@@ -57,9 +58,12 @@ def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
         if goal.done:
             _die_after_a_new_step(goal, site)
         found = plan(goal, site)
+        steps = [step.kind.name for step in found.steps]
+        refusals = [refusal.code for refusal in found.refusals]
         with open(TOP / "plans", "ab") as file:
-            steps = [step.kind.name for step in found.steps]
-            pickle.dump((goal.kind, site, (steps, [refusal.code for refusal in found.refusals])), file)
+            pickle.dump((goal.kind, site, (steps, refusals)), file)
+        seen = {"clusters": site.clusters, "silent": site.silent}
+        site_journal.note_entry(TOP, "plans", {"goal": goal, "steps": steps, "refusals": refusals, **seen})
         return found
 
     return planned

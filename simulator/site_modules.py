@@ -27,6 +27,7 @@ from unittest import mock
 import module_run
 import site_clock
 import site_firewall
+import site_journal
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.executor import task_executor
 from ansible.module_utils import basic
@@ -112,6 +113,11 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         return module_run.call(MODULES[name].main, args, check=check).result
 
 
+def _log_in(world: World, where: str) -> Host:
+    site_journal.note_entry(TOP, "asked", where)
+    return connect(world, where)
+
+
 def with_simulated_raw(shell: Callable[..., Any]) -> Callable[..., Any]:
     """Let the site answer ``raw``, which runs no module. Playbooks use it only to ask for the version of Python."""
 
@@ -121,7 +127,7 @@ def with_simulated_raw(shell: Callable[..., Any]) -> Callable[..., Any]:
             return shell(self, command, *rest, **{**more, "sudoable": False})
         assert "sys.version_info" in command, f"the simulated site has no answer to {command}"
         with opened(TOP) as world:
-            connect(world, self._task.delegate_to or self._play_context.remote_addr)
+            _log_in(world, self._task.delegate_to or self._play_context.remote_addr)
         # Enough for every ansible-core, and for the timers of the store.
         return {"rc": 0, "stdout": "3.11\n", "stdout_lines": ["3.11"], "stderr": "", "stderr_lines": []}
 
@@ -182,7 +188,7 @@ def execute(
     with opened(TOP) as world, ExitStack() as clock:
         if name in world.lost_at and not check:
             world.hosts[world.lost_at.pop(name)].alive = False
-        here = connect(world, where)
+        here = _log_in(world, where)
         if here.name == "localhost" and self._connection.become and not world.controller_has_sudo:
             # Not a result, which failed_when could hide
             raise AnsibleError(f"sudo: a password is required on the controller, for: {self._task.name}")

@@ -64,6 +64,8 @@ class Cluster:
     backup: dict[str, Any] = field(default_factory=dict)
     #: the last entry of its audit log, if backups are to differ although no key has changed
     audit: str = ""
+    #: the time at which a command first led clients here
+    redirected_at: float | None = field(default=None, compare=False, repr=False)
 
     def label(self, argv: list[str]) -> str:
         """``kubectl label node NAME KEY=VALUE``, or ``KEY-`` to remove a label."""
@@ -215,9 +217,10 @@ class World:
     def lead_to(self, node: Host) -> None:
         """Let the service name lead to a node of a cluster."""
         self.service, self.balancer_target = node.cluster, ""
-        nodes = self.clusters[self.service].nodes
+        cluster = self.clusters[self.service]
+        cluster.redirected_at = cluster.redirected_at or self.now()
         # The first one is where the service name leads.
-        self.clusters[self.service].nodes = {node.name: nodes[node.name], **nodes}
+        cluster.nodes = {node.name: cluster.nodes[node.name], **cluster.nodes}
 
     def now(self) -> float:
         """Return the time of the site's clock."""

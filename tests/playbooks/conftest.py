@@ -4,12 +4,36 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import site_shortcuts
 from guide_site import GuideSite, UndiscoveredSite
 from playbook_site import Played
+from run_judge import list_untruths
+from run_records import Record, record_runs
+
+
+@pytest.fixture(scope="session", autouse=True)
+def run_records() -> Iterator[list[Record]]:
+    """The runs that are not judged yet. That of a shared situation counts for the first test that needs it."""
+    with record_runs() as records:
+        yield records
+
+
+@pytest.fixture(autouse=True)
+def _judged_by_the_truth(run_records: list[Record]) -> Iterator[None]:
+    """Fail after a test if one of its runs has said something that is not true of the simulated site."""
+    yield
+    lines = []
+    while run_records:
+        record = run_records.pop(0)
+        if untruths := list_untruths(record):
+            lines += [f"{record['test']}: {' '.join(record['arguments'])}", *record["summary"]]
+            lines += [f"UNTRUE: {untruth}" for untruth in untruths]
+    if lines:
+        pytest.fail("\n".join(lines), pytrace=False)
 
 
 @pytest.fixture(autouse=True)
