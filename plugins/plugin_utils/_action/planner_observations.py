@@ -65,6 +65,7 @@ _READ = (
     "dsm_service_address",
     _ROTATED,
     _MAX_AGE,
+    _LOSS,
     HOME_STEPS,
     site_task_files.ISOLATION,
     firewall_policy.VARIABLE,
