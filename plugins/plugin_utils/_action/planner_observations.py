@@ -65,7 +65,6 @@ _READ = (
     "dsm_service_address",
     _ROTATED,
     _MAX_AGE,
-    _LOSS,
     HOME_STEPS,
     site_task_files.ISOLATION,
     firewall_policy.VARIABLE,
@@ -207,7 +206,7 @@ def _read_time_settings(
     known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables, settings: Settings
 ) -> TimeSettings:
     max_age = _LOSS if is_move else _MAX_AGE
-    given = {max_age: _find_first_value(max_age, known), _LOSS: settings.value(_LOSS)}
+    given = {_LOSS: settings.value(_LOSS), _MAX_AGE: None if is_move else _find_first_value(_MAX_AGE, known)}
     seconds = duration_settings.parse_durations(given, task_vars)
     disaster_at = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
     return TimeSettings(
