@@ -82,9 +82,9 @@ def test_a_good_failover_has_50_lines_at_most_and_no_red(prepared: Site, steps: 
     assert len(planned) >= 8 and re.findall(r"(?m)^Step \d+ of \d+: (.+) \.\.\. \d+ (?:s|min)", output) == planned
     assert output.count("SUMMARY") == 1 and "No response from dc1-n1, dc2-n1, dc3-n1" in played.summary
     status = prepared.play("cluster_status").summary
-    assert "approved by Ada" in status and "The failover to dr1 was begun by Bob at 2" in status
+    assert "decided by Ada" in status and "The failover to dr1 was begun by Bob at 2" in status
     (page,) = (prepared.top / "reports").glob("recovery-*.html")
-    assert re.search("Begun by</dt><dd>Bob, <time.*Approved by</dt><dd>Ada, <time", page.read_text(), re.DOTALL)
+    assert re.search("Begun by</dt><dd>Bob, <time.*Decided by</dt><dd>Ada, <time", page.read_text(), re.DOTALL)
 
 
 def test_a_shipment_has_10_lines_at_most(prepared: Site, steps: None) -> None:

@@ -24,7 +24,7 @@ TEXTS = {
 #: our words -> what to say instead
 INSTEAD = {
     r"\blead(s|ing)? (clients|the service name)|clients (are|were) led|service name leads": "redirect, point to",
-    r"on (the|whose) word\b": "approved by",
+    r"on (the|whose) word\b": "decided by",
     r"\b(is|was|be|not|never|bytes,) published\b(?! to customers)|published backup": "stored",
     r"(?<!a DR node with a backup that it )\b(can|cannot|should|known to|did not) open\b|opens on": "decrypt",
     r"\(soft\)|\bsoft\*? (reason|one)": "can be overridden",

@@ -321,7 +321,7 @@ def _build_no_recovery_fact(known: ReadinessInput, candidates: t.Sequence[dr_nod
     if former and current.get("accepted_at"):
         nodes = ", ".join(str(member["name"]) for member in log.members())
         host = former[0].name
-        since = f"{format_time(current['accepted_at'], clock=False)} (approved by {current.get('accepted_by')})"
+        since = f"{format_time(current['accepted_at'], clock=False)} (decided by {current.get('accepted_by')})"
         message = f"production has run on {nodes} since {since}, with {message}"
         remedy = (
             f"Add {host} to dsm_dr_nodes{'' if former[0].state else ' once it is repaired'}. "

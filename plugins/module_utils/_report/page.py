@@ -115,7 +115,7 @@ def _render_evidence(document: Record) -> Html:
                     ", ".join(f"{name} {coerce_text(value)}" for name, value in versions.items() if coerce_text(value)),
                 ),
                 ("Begun by", _render_person_and_time(document.get("operator"), document.get("began"))),
-                ("Approved by", _render_person_and_time(approved.get("by"), approved.get("at"))),
+                ("Decided by", _render_person_and_time(approved.get("by"), approved.get("at"))),
                 ("Job", coerce_text(document.get("job"))),
                 ("Ended", render_time(document["ended"]) if document.get("ended") else None),
                 ("Event log", _describe_event_count(log)),

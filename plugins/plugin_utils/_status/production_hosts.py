@@ -198,7 +198,7 @@ def list_member_endpoints(members: t.Sequence[Result], names: Names) -> list[Ans
 
 def _describe_approval(record: GenerationRecord) -> str:
     when = f" since {record['accepted_at']}" if record.get("accepted_at") else ""
-    return when + (f" (approved by {record['accepted_by']})" if record.get("accepted_by") else "")
+    return when + (f" (decided by {record['accepted_by']})" if record.get("accepted_by") else "")
 
 
 def _explain_unread_log(ledger: Result) -> list[str]:

@@ -299,7 +299,7 @@ def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
     former = (StandbyHost("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
     first = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=former))["facts"][0]
-    assert "on dr1, spare1 since 22 Dec 2026 (approved by Ada), with no DR node" in first["message"]
+    assert "on dr1, spare1 since 22 Dec 2026 (decided by Ada), with no DR node" in first["message"]
     assert 'dsm_confirm=dc2-n1 -e "dsm_attested_by' in first["remedy"]
     assert first["remedy"].endswith("fail_back --check")
 

@@ -106,7 +106,7 @@ def _describe_approval(cluster: str, log: EventLog) -> str:
     record = log.generation(cluster)
     if not record.get("accepted_by") or not record.get("accepted_at"):
         return ""
-    return f", production since {record['accepted_at']}, approved by {record['accepted_by']}"
+    return f", production since {record['accepted_at']}, decided by {record['accepted_by']}"
 
 
 def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> str:
@@ -121,7 +121,7 @@ def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> st
     sentence = f"The failover{f' to {host}' if host else ''} was begun{f' by {person}' if person else ''} at {began}"
     is_said = site.is_production(cluster) and list_nodes_clients_reach(cluster, site)
     if record.get("accepted_by") and not is_said:
-        return f"{sentence}, and approved by {record['accepted_by']} at {record['accepted_at']}."
+        return f"{sentence}, and decided by {record['accepted_by']} at {record['accepted_at']}."
     return f"{sentence}."
 
 

@@ -74,7 +74,7 @@ def test_each_finding_has_its_own_words(seen, expected):
 
 def test_it_names_who_has_accepted_production_and_when():
     record = {"fingerprint": "prod", "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
-    assert "since 2026-01-01T13:25:00Z, approved by Ada" in told(
+    assert "since 2026-01-01T13:25:00Z, decided by Ada" in told(
         site(production(), service=ALL), {"generations": [record]}
     )
 
@@ -90,7 +90,7 @@ def test_it_names_who_began_a_failover_until_production_has_moved():
 
     assert who() == [f"{sentence}."]
     record = {"fingerprint": name, "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
-    assert who(record) == [f"{sentence}, and approved by Ada at 2026-01-01T13:25:00Z."]
+    assert who(record) == [f"{sentence}, and decided by Ada at 2026-01-01T13:25:00Z."]
     assert who({**record, "moved_at": "2026-02-01T00:00:00Z"}) == []
 
 
