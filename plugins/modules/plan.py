@@ -86,6 +86,10 @@ options:
       - With V(open), whether the recovery on the host is opened as it is, so that nothing is restored.
     type: bool
     default: false
+  asks_gate:
+    description: For V(fail_over), refuse what the gate before clients would refuse after the restore.
+    type: bool
+    default: false
   if_served:
     description: Whether V(expand) leaves a recovery as it is unless that serves clients. Private to the collection.
     type: bool
@@ -356,6 +360,7 @@ ARGUMENT_SPEC = dict(
     again={"type": "bool", "default": False},
     ended={"type": "bool", "default": False},
     keep={"type": "bool", "default": False},
+    asks_gate={"type": "bool", "default": False},
     if_served={"type": "bool", "default": False},
     tries={"type": "int", "default": 0},
     replaced={"type": "bool", "default": False},

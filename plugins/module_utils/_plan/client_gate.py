@@ -66,20 +66,26 @@ def read_allowed_loss(site: Site) -> float:
     return 0 if site.allows_no_loss else site.target_data_loss
 
 
-def find_excessive_age(backup: Backup, site: Site) -> DataAge | None:
-    """Return the age of a backup if that is beyond the target, or unknown."""
+def measure_data_age(backup: Backup, site: Site) -> DataAge | None:
+    """Return the age of a backup at the disaster, or else now. None: the run has no clock."""
     if site.now is None:
         return None
     # A time far in the future shows a wrong clock, and hides any age.
     if not backup.taken or backup.taken.earliest > site.now + DAY:
         return DataAge(math.inf, is_at_disaster=False)
-    allowed = read_allowed_loss(site)
     # A time long before the backup is mistyped, or is left from an earlier disaster.
     if site.disaster_at is not None and site.disaster_at >= backup.taken.earliest - DAY:
-        age = backup.taken.age(min(site.disaster_at, site.now))
-        return DataAge(age, is_at_disaster=True) if age > allowed else None
-    age = backup.taken.age(site.now)
-    return DataAge(age, is_at_disaster=False) if age - TIME_TO_DECIDE > allowed else None
+        return DataAge(backup.taken.age(min(site.disaster_at, site.now)), is_at_disaster=True)
+    return DataAge(backup.taken.age(site.now), is_at_disaster=False)
+
+
+def find_excessive_age(backup: Backup, site: Site) -> DataAge | None:
+    """Return the age of a backup if that is beyond the target, or unknown."""
+    age = measure_data_age(backup, site)
+    if age is None or math.isinf(age.seconds):
+        return age
+    lost = age.seconds if age.is_at_disaster else age.seconds - TIME_TO_DECIDE
+    return age if lost > read_allowed_loss(site) else None
 
 
 def _is_given_up(backup: Backup, since: float | None) -> bool:

@@ -40,6 +40,7 @@ def build_goal(params: Result, site: Site, check_mode: bool) -> Goal:
         accepted_by_person=bool(seen["people"]["accepted"].strip()),
         wanted_size=params["size"],
         grows_only_if_served=params["if_served"],
+        asks_gate=params["asks_gate"],
         minimum_size=params["minimum_size"],
         dead_nodes=frozenset(params["also_dead"]),
         move_to=params["move"].get("target", ""),

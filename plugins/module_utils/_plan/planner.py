@@ -21,10 +21,12 @@ from .rules.goal_rules import check_goal
 from .rules.host_rules import is_the_right_host
 from .rules.join_rules import same_release
 from .rules.result_rules import check_result
+from .rules.service_rules import no_backup_is_newer
 from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
 from .steps.host_steps import RESET
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
+from .steps.service_steps import REDIRECT
 from .steps.store_steps import TAKE_LAST_BACKUP
 
 #: How far a plan looks ahead. The plans after later steps go on from there.
@@ -46,6 +48,8 @@ def build_plan(goal: Goal, site: Site) -> Plan:
         # Repeating the run does not help until a person has changed something.
         last = goal.done[-1]
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
+    if goal.asks_gate and goal.kind == "fail_over" and not planned.refusals:
+        planned = planned._replace(refusals=_ask_gate(goal, predict_site(planned.steps, site)))
     warnings = [plan_notes.choose_plan_warning(goal, planned, site), *map(plan_notes.announce_refusal, postponed)]
     if goal.kind == "fail_over" and not planned.refusals:
         warnings.append(warn_of_newer_data(goal, predict_site(planned.steps, site)))
@@ -73,6 +77,12 @@ def predict_site(steps: t.Iterable[Step], site: Site) -> Site:
     for step in steps:
         site = step.kind.effect(step, site)
     return site
+
+
+def _ask_gate(goal: Goal, site: Site) -> tuple[Refusal, ...]:
+    """Return what the gate has against a redirection. No other rule is asked: the old production may still run."""
+    questions = no_backup_is_newer(goal._replace(kind="open"), Step(REDIRECT, goal.host), site)
+    return tuple(question for question in questions if not question.is_accepted(goal.accept))
 
 
 def _restores_before_it_stops(goal: Goal, planned: Plan) -> bool:

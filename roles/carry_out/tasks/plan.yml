@@ -17,6 +17,7 @@
     ended: "{{ carry_out_goal.ended | default(false) }}"
     keep: "{{ carry_out_goal.keep | default(false) }}"
     replaced: "{{ carry_out_goal.replaced | default(false) }}"
+    asks_gate: "{{ __dsm_asks_gate | default(false) }}"
     if_served: "{{ __dsm_only_if_served | default(false) }}"
     tries: "{{ 'dsm_tries' | kmsops.fortanix_dsm._setting | default(0, true) }}"
     production: "{{ __carry_out_production }}"

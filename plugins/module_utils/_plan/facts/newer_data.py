@@ -84,6 +84,9 @@ def warn_of_newer_data(goal: Goal, site: Site) -> str:
     for offer in refusal.remedy.offers:
         command = format_command("fail_over", dsm_confirm=goal.host, **dict(offer.variables))
         advice = advice.replace(offer.text, f"{offer.text}: {command}")
+    if refusal.is_accepted(goal.accept):
+        # The summary says what is accepted, and by whom.
+        return f"NEWER DATA EXISTS. To lose less: {advice}" if loss.newer and loss.newer.left_to_try else ""
     headline = "NEWER DATA EXISTS" if loss.newer else "THE DATA IS OLD"
     return f"{headline}: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
 

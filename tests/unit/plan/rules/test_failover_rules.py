@@ -410,6 +410,28 @@ def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() 
     assert refused(OPEN, lost(*site.backups, on_dr=RECOVERED, target_data_loss=7200)) == {"NEWER_BACKUP": True}
 
 
+@pytest.mark.parametrize(
+    "site",
+    [
+        lost(backup(1), backup(9, verified=False), on_dr=RECOVERED, target_data_loss=7200),
+        lost(on_dr=RECOVERED, now=backup(1).taken.earliest + 20 * 86400),
+        lost(on_dr=RECOVERED)._replace(store=None),
+    ],
+)
+def test_the_step_before_an_approval_asks_what_the_gate_will(site: Site) -> None:
+    asking = FAIL_OVER._replace(asks_gate=True, only_checks=True)
+    (question,) = build_plan(asking, site).refusals
+    assert question.token in [refusal.token for refusal in build_plan(OPEN, site).refusals]
+    accepted = build_plan(accepting(asking, question.token), site)
+    assert not accepted.refusals and "if you accept" not in accepted.warning
+
+
+def test_the_old_production_may_run_until_the_approval() -> None:
+    site = with_production(lost(on_dr=RECOVERED))
+    assert "NOT_FENCED" in refused(OPEN, site)
+    assert refused(FAIL_OVER._replace(asks_gate=True), site) == {}
+
+
 def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> None:
     late = {"now": backup(1).taken.earliest + 20 * 86400, "unread": ("the store s1", "the delivery host h")}
     question = "20 days old (target: 3 days). This run cannot read the store s1 or the delivery host h"
