@@ -57,6 +57,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import (
     awx,
+    awx_jobs,
     config_selection,
     host_key_files,
     pruning_timer,
@@ -249,6 +250,8 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_audit_told_apart": backup_config_rules.list_codes_to_accept,
     "_automatic_steps": site_task_files.select_automatic_steps,
     "_awx_roles": awx.list_role_holders,
+    "_explain_unread_steps": awx_jobs.explain_unread_steps,
+    "_explain_failed_import": awx_jobs.explain_failed_import,
     "_by_variable": role_options.key_values_by_variable,
     "_clock_hosts": source_clocks.list_clock_hosts,
     "_clock_skews": source_clocks.compute_clock_skews,
@@ -310,7 +313,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_awx_notification": awx.build_notification_fields,
     "dsm_awx_objects": build_awx_objects,
     "dsm_awx_problems": check_awx_setup,
-    "dsm_awx_steps": awx.format_workflow_steps,
+    "dsm_awx_steps": awx_jobs.format_workflow_steps,
     "dsm_backup_choice": _legacy_filters.list_restorable_backups,
     "dsm_backup_size": backup_size.estimate_backup_size,
     "dsm_clean_plan": source_cleanup.build_cleanup_summary,
