@@ -8,8 +8,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
+import sys
 import typing as t
 
 from ansible import constants
@@ -53,6 +55,18 @@ def shows_only_steps(playbook: t.Any) -> bool:
 def print_message(text: str) -> None:
     """Print text for people. It goes to standard error if a program may read the output, for example as JSON."""
     Display().display(text, stderr="default" not in _list_stdout_callbacks())
+
+
+def attach_artefacts(artefacts: t.Mapping[str, t.Any]) -> t.ContextManager[t.Any]:
+    """Return a context in which the events of printed text give AWX the artefacts of the job.
+
+    ``set_stats`` cannot do that: no task runs after a failure, and ansible-runner sends the statistics before
+    another callback gets them. AWX keeps the ``artifact_data`` of the last event that has any.
+    """
+    callback = callback_loader.get(constants.DEFAULT_STDOUT_CALLBACK, class_only=True)
+    events = getattr(sys.modules.get(callback.__module__), "event_context", None)
+    add_to_events = getattr(events, "set_local", None)
+    return add_to_events(artifact_data=artefacts) if add_to_events else contextlib.nullcontext()
 
 
 def read_wrap_width() -> int:

@@ -20,7 +20,7 @@ from ansible.parsing.splitter import parse_kv
 from ...module_utils._base.output import terminal
 from ...module_utils._base.output.rerun_offers import read_offers
 from ...module_utils._base.output.run_notes import MessageKey, MessagePart, PlanDigest, RunNotes, SiteOutlook
-from . import stdout_owner, summary
+from . import awx_summary, stdout_owner, summary
 from .sign_of_life import SignOfLife
 from .task_results import DEBUG, SHOW, read_failure_message, read_result_attribute, read_shown_messages, read_task_host
 
@@ -96,7 +96,7 @@ class Summarizer:
         given = play.get_variable_manager().extra_vars
         self._run.check = bool(play.check_mode)
         self._run.template = str(given.get("awx_job_template_name") or "")
-        self._run.goes_on = "awx_workflow_job_id" in given
+        self._run.is_in_workflow = "awx_workflow_job_id" in given
         self._run.inventory = " -i ".join(map(_quote_for_shell, _read_cli_option("inventory"))) or "inventory"
         self._run.options, self._run.own_options = _format_cli_options(REPEATED), _format_cli_options(OWN)
         if not self._began:
@@ -178,7 +178,17 @@ class Summarizer:
         """The end of the run."""
         self._sign_of_life.end()
         failed = [host for host in sorted(stats.processed) if stats.failures.get(host) or stats.dark.get(host)]
-        self._print_summary(failed)
+        if self._run.template:
+            self._end_awx_job(failed, stats.custom.get("_run", {}))
+        else:
+            self._print_summary(failed)
+
+    def _end_awx_job(self, failed: t.Collection[str], of_tasks: t.Mapping[str, t.Any]) -> None:
+        """Print the summary as one event. ``of_tasks``: the artefacts of ``set_stats``, which it would replace."""
+        told = awx_summary.build_job_summary(self._run, failed)
+        lines = [*summary.format_changed_tasks(self._run), "", summary.BANNER, *told.lines]
+        with stdout_owner.attach_artefacts({**of_tasks, **awx_summary.build_job_artefacts(self._run, told)}):
+            stdout_owner.print_message("\n".join(lines))
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
         for line in (

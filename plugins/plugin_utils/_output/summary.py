@@ -14,7 +14,7 @@ from dataclasses import replace
 from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.command_lines import AnsibleCommand, Piece, drop_unsafe_variables, split_at_commands
 from ...module_utils._base.output.line_wrapping import wrap_summary_lines
-from ...module_utils._base.output.pasteable_commands import merge_variables
+from ...module_utils._base.output.pasteable_commands import format_pasteable_command, merge_variables
 from ...module_utils._base.output.playbook_commands import (
     THIS_RUN,
     format_command,
@@ -42,6 +42,7 @@ _STARTED_OVER = (
     f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {format_command(THIS_RUN)}"
 )
 _RESUMES = f"When that is repaired, this run goes on where it stopped: {format_command(THIS_RUN)}"
+_LAUNCH_AGAIN = f"When that is corrected: {format_command(THIS_RUN)}"
 #: Parts of SSH's error messages, and their meaning
 _SSH = (
     ("connection refused", "SSH refused"),
@@ -60,6 +61,17 @@ _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to
 _MODULE_OPTION = re.compile(r" \([^()]+ of a module\)")
 #: How Ansible came to the filter that refuses a duration
 _BEFORE_A_DURATION = re.compile(r"(?s)^.*(?:\._seconds' failed|original message): (?=VARIABLE_TYPE: )")
+
+
+class RunSummary(t.NamedTuple):
+    """A summary, and the parts of it that AWX gets by themselves."""
+
+    lines: list[str]
+    verdict: str
+    #: the sentences with a command. A failure without one has its remedy beside the cause.
+    next_step: list[str]
+    #: all that follows the headline of a failure
+    failure: list[str]
 
 
 def describe_ssh_failure(text: str) -> str:
@@ -97,8 +109,21 @@ def format_run_summary(run: RunNotes, failed: t.Collection[str]) -> list[str]:
 
     :param failed: hosts on which the run has failed
     """
-    run = _explain_closed_vault(run, failed)
-    return wrap_summary_lines(run, _build_summary(run, failed).lines, run.columns)
+    return build_run_summary(run, failed).lines
+
+
+def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
+    """Return the summary with its parts."""
+    run = replace(_explain_closed_vault(run, failed), has_failed=bool(failed))
+    told = _build_summary(run, failed)
+    failure = told.lines[told.failure_begins :] if failed else []
+    with_commands = [line for line in told.lines if _list_commands(line)]
+    return RunSummary(
+        lines=wrap_summary_lines(run, told.lines, run.columns),
+        verdict=_choose_verdict(run, failed),
+        next_step=wrap_summary_lines(run, with_commands or failure, run.columns),
+        failure=wrap_summary_lines(run, failure, run.columns),
+    )
 
 
 def list_summarised_lines(run: RunNotes, failed: t.Collection[str]) -> set[str]:
@@ -123,12 +148,36 @@ def _build_summary(run: RunNotes, failed: t.Collection[str]) -> _SummaryBuilder:
         _add_ending(run, told)
     else:
         _add_success(run, told)
+    if run.is_in_workflow and not failed:
+        told.add([run.last_plan.data_loss])
     told.add([f"Report: {page}" for page in dict.fromkeys(run.pages)], list(dict.fromkeys(run.copies)))
     told.add(list(_format_unreachable_hosts(run, failed)))
     told.add(_format_resume_advice(run, failed) if failed else _choose_next_command(run))
-    if failed and not run.goes_on:
+    if failed and not run.is_in_workflow:
         told.add(run.last_plan.after_failure)
+    if run.awx_job.stops_workflow and not _launches_a_workflow(run, told.lines[told.failure_begins :]):
+        told.add([_LAUNCH_AGAIN])
     return told
+
+
+def _list_commands(line: Line) -> list[AnsibleCommand]:
+    return [piece for piece in line if isinstance(piece, AnsibleCommand)]
+
+
+def _launches_a_workflow(run: RunNotes, lines: t.Iterable[Line]) -> bool:
+    launches = (format_pasteable_command(run, command) for line in lines for command in _list_commands(line))
+    return any(launch.startswith(awx_launch.LAUNCH_WORKFLOW) for launch in launches)
+
+
+def _choose_verdict(run: RunNotes, failed: t.Collection[str]) -> str:
+    """Return the first line of the result, or else the headline."""
+    if failed:
+        return _format_failure_headline(run, failed)
+    if run.check:
+        return f"{_format_headline(run, 'succeeded')} {run.last_plan.data_loss}".strip()
+    results = [_find_ending(run), *run.answers(MessagePart.OUTCOME, MessagePart.ANSWER)]
+    first = next((lines[0] for lines in results if lines), _format_headline(run, "succeeded"))
+    return " ".join(line.strip() for line in wrap_summary_lines(run, [split_at_commands(first)], run.columns))
 
 
 def format_interruption(run: RunNotes, task: str) -> list[str]:
@@ -146,6 +195,8 @@ class _SummaryBuilder:
         self.said: set[str] = set()
         #: The lines of the site's next step. Later messages that have one as their remedy refer to it.
         self.next_step: t.Sequence[str] = ()
+        #: The number of lines up to the headline of a failure, with it
+        self.failure_begins = 0
 
     def add(self, *messages: t.Sequence[str], offers: t.Sequence[Offer] = ()) -> None:
         for message in messages:
@@ -165,10 +216,9 @@ class _SummaryBuilder:
 
 
 def _add_failure(run: RunNotes, failed: t.Collection[str], told: _SummaryBuilder) -> None:
-    headline = (
-        _format_waiting_headline(run) if waits_for_manual_redirect(run, failed) else _format_headline(run, "failed")
-    )
-    told.add([headline, run.last_plan.alarm], [run.last_plan.warning])
+    told.add([_format_failure_headline(run, failed)])
+    told.failure_begins = len(told.lines)
+    told.add([run.last_plan.alarm], [run.last_plan.warning])
     causes = list(_format_failure_causes(run, failed))
     new_lines: list[str] = []
     for cause in causes:
@@ -214,7 +264,7 @@ def _choose_site_state(run: RunNotes) -> t.Sequence[str]:
 
 def _list_warnings(run: RunNotes) -> list[t.Sequence[str]]:
     losses = [[planned.loss] for _host, planned in run.plans]
-    return [[run.last_plan.warning], *losses, *run.messages(MessagePart.WARNING)]
+    return [[run.last_plan.accepted_loss, run.last_plan.warning], *losses, *run.messages(MessagePart.WARNING)]
 
 
 def _list_planned_steps(run: RunNotes) -> list[t.Sequence[str]]:
@@ -237,7 +287,7 @@ def _find_ending(run: RunNotes) -> t.Sequence[str]:
 
 def _choose_next_command(run: RunNotes) -> t.Sequence[str]:
     """Return the lines with the operator's next command, if there is one."""
-    if run.goes_on:
+    if run.is_in_workflow:
         return []
     following = next((planned.following for _host, planned in reversed(run.plans) if planned.following), ())
     has_changed = bool(run.changes) and not run.check
@@ -251,7 +301,9 @@ def _format_headline(run: RunNotes, end: str) -> str:
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
 
 
-def _format_waiting_headline(run: RunNotes) -> str:
+def _format_failure_headline(run: RunNotes, failed: t.Collection[str]) -> str:
+    if not waits_for_manual_redirect(run, failed):
+        return _format_headline(run, "failed")
     restored = "Restored. " if run.playbook == "fail_over" else ""
     return f"{restored}Waiting for you to redirect clients."
 

@@ -85,7 +85,7 @@ def test_only_a_warning_comes_before_the_answer() -> None:
     assert told[:3] == ["Two clusters.", "Done.", "a note"]
     assert summary.format_changed_tasks(run) == ["Changed on a, b: Join"]
     assert told[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
-    run.goes_on = True
+    run.is_in_workflow = True
     assert summary.format_run_summary(run, []) == told[:3]
 
 

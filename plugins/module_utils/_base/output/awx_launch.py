@@ -13,12 +13,21 @@ import json
 import typing as t
 
 from ..parsers.host_keys import CHANGED
+from ..reasons import parse_accepted_codes
 from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, format_command, format_value
 
 Values = t.Mapping[str, t.Any]
 
 #: The variable of job templates with the values that they all have, so that no launch repeats them
 PRESET = "__dsm_awx_preset"
+#: The variable of steps whose failure does not decide how their workflow goes on
+ANYWAY = "__dsm_goes_on_anyway"
+#: These stand in place of a launch that nobody has to make.
+IN_A_LATER_STEP = "this workflow does that in a later step"
+NOT_NOW = "nothing to launch while this workflow runs"
+LAUNCH_WORKFLOW = "launch the workflow"
+#: Playbooks that need a DR node to themselves
+_ON_A_DR_NODE = ("prepare_dr_node", "rehearse", "test_dr_node")
 _NAMED_AS_THEIR_PLAYBOOKS = """
     abort_recovery build_recovery_kit check_appliance check_setup check_templates clean_sources cluster_status
     configure_backup declare_production discover escrow_parts expand_cluster label_datacenters list_backups
@@ -32,7 +41,7 @@ TEMPLATES = {
     "fail_over": "restore on the DR node",
 }
 #: Job templates that only workflows launch
-LAST_STEPS = ("finish fail back",)
+ONLY_STEPS = ("finish fail back", "ship last backups")
 _USUAL_PREFIX = "DSM "
 _OF_BOTH_SURVEYS = ("dsm_accept", "dsm_control_host", "dsm_store_group")
 
@@ -48,6 +57,8 @@ class AwxWorkflow(t.NamedTuple):
     optional: tuple[str, ...]
     #: the variables that it gives to that playbook itself
     sets: tuple[str, ...]
+    #: the playbooks of its steps before the report, in their order
+    runs: tuple[str, ...]
 
 
 WORKFLOWS = (
@@ -57,6 +68,7 @@ WORKFLOWS = (
         required={"dsm_accepted_by": YOUR_NAME},
         optional=("dsm_backup_id", "dsm_disaster_at", *_OF_BOTH_SURVEYS),
         sets=("dsm_confirm", "dsm_open_service"),
+        runs=("cluster_status", "ship_backups", "report_readiness", "fail_over", "expand_cluster"),
     ),
     AwxWorkflow(
         name="fail back",
@@ -64,6 +76,7 @@ WORKFLOWS = (
         required={"dsm_attested_by": YOUR_NAME, "dsm_confirm": HOST},
         optional=_OF_BOTH_SURVEYS,
         sets=("dsm_accepted_by", "dsm_open_service"),
+        runs=("cluster_status", "report_readiness", "fail_back"),
     ),
 )
 
@@ -75,11 +88,24 @@ class AwxJob(t.NamedTuple):
     playbook: str
     #: all of its extra variables
     variables: Values
+    #: those of them that a launch may repeat
+    shown: Values
+    has_failed: bool
+
+    @property
+    def may_fail(self) -> bool:
+        """Whether the same step of its workflow follows, however it ends."""
+        return bool(self.variables.get(ANYWAY))
+
+    @property
+    def stops_workflow(self) -> bool:
+        """Whether it is a step after which people have to launch their workflow again."""
+        return bool(self.workflow) and self.has_failed and not self.may_fail
 
     @property
     def prefix(self) -> str:
         """What all names begin with. A template of the team may not show that."""
-        names = (*LAST_STEPS, TEMPLATES.get(self.playbook, self.playbook.replace("_", " ")))
+        names = (*ONLY_STEPS, TEMPLATES.get(self.playbook, self.playbook.replace("_", " ")))
         return next((self.template[: -len(name)] for name in names if self.template.endswith(name)), _USUAL_PREFIX)
 
     @property
@@ -100,12 +126,15 @@ def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool)
     :param playbook: :data:`THIS_RUN` for what this job does
     :param values: the variables of the launch, none of which is secret
     """
-    preset = job.variables.get(PRESET) or {}
-    values = {name: value for name, value in values.items() if name not in preset or preset[name] != value}
+    if _is_a_later_step(job, playbook, values):
+        return IN_A_LATER_STEP
+    if job.may_fail and playbook in _ON_A_DR_NODE:
+        return NOT_NOW
     workflow = _find_workflow(job, playbook, check)
     if workflow and _accepts_variables(workflow, job, values):
-        answers = _build_survey_answers(workflow, job, values)
-        return f'launch the workflow "{job.prefix}{workflow.name}"{_format_extra_vars(answers)}'
+        answers = _drop_preset_values(job, _build_survey_answers(workflow, job, values))
+        return f'{LAUNCH_WORKFLOW} "{job.prefix}{workflow.name}"{_format_extra_vars(answers)}'
+    values = _drop_preset_values(job, values)
     name = job.template if playbook == THIS_RUN else job.prefix + TEMPLATES[playbook]
     mode = " with the job type Check" if check else ""
     # Whoever reads this in a workflow may have no role for anything else.
@@ -122,6 +151,23 @@ def format_host_key_remedy(hosts: t.Iterable[str]) -> str:
     )
 
 
+def _drop_preset_values(job: AwxJob, values: Values) -> Values:
+    preset = job.variables.get(PRESET) or {}
+    return {name: value for name, value in values.items() if name not in preset or preset[name] != value}
+
+
+def _is_a_later_step(job: AwxJob, playbook: str, values: Values) -> bool:
+    """Return whether the workflow of a job is going to run a playbook with these variables."""
+    workflow = job.workflow
+    if not workflow or job.stops_workflow or job.playbook not in workflow.runs:
+        return False
+    comes_later = playbook in workflow.runs[workflow.runs.index(job.playbook) + 1 :]
+    is_last_stage = all(job.variables.get(name) for name in workflow.sets)
+    comes_again = playbook == job.playbook == workflow.playbook and not is_last_stage
+    has_same_answers = _build_survey_answers(workflow, job, values) == _build_survey_answers(workflow, job, {})
+    return (comes_later or comes_again) and has_same_answers and _accepts_variables(workflow, job, values)
+
+
 def _find_workflow(job: AwxJob, playbook: str, check: bool) -> AwxWorkflow | None:
     """Return the workflow that runs a playbook. It has no check mode, but its step that plans is repeated with it."""
     if playbook == THIS_RUN:
@@ -136,19 +182,25 @@ def _accepts_variables(workflow: AwxWorkflow, job: AwxJob, values: Values) -> bo
     known = (*workflow.required, *workflow.optional, *workflow.sets)
     # What a step has got without a question, it gets again.
     of_the_step = job.variables if job.workflow == workflow else {}
-    return all(name in known or of_the_step.get(name) == value for name, value in values.items())
+    hosts = {format_value(given.get("dsm_confirm")) for given in (values, of_the_step)} - {""}
+    is_for_another_dr_node = "dsm_confirm" in workflow.sets and len(hosts) > 1
+    if is_for_another_dr_node:
+        return False
+    needed = _drop_preset_values(job, values)
+    return all(name in known or of_the_step.get(name) == value for name, value in needed.items())
 
 
 def _build_survey_answers(workflow: AwxWorkflow, job: AwxJob, values: Values) -> dict[str, str]:
     """Return the answers to the questions of a workflow, which are texts. Within it, earlier answers stay."""
-    earlier = job.variables if job.workflow == workflow else {}
+    earlier = job.shown if job.workflow == workflow else {}
     answers = {}
-    for name in (*workflow.required, *workflow.optional):
-        given = [_format_answer(values.get(name))]
-        if name in workflow.required:
-            given.append(_format_answer(earlier.get(name)))
-        named = [text for text in given if text not in ("", YOUR_NAME)]
-        answers[name] = named[0] if named else workflow.required.get(name, "")
+    for name, placeholder in workflow.required.items():
+        given = (_format_answer(values.get(name)), _format_answer(earlier.get(name)))
+        answers[name] = next((text for text in given if text not in ("", YOUR_NAME)), placeholder)
+    for name in workflow.optional:
+        answers[name] = _format_answer(values.get(name, earlier.get(name)))
+    accepted = [*parse_accepted_codes(earlier.get("dsm_accept")), *parse_accepted_codes(values.get("dsm_accept"))]
+    answers["dsm_accept"] = ",".join(dict.fromkeys(accepted))
     return {name: answer for name, answer in answers.items() if answer}
 
 

@@ -66,6 +66,16 @@ def split_at_commands(text: str) -> list[Piece]:
     return [*found, rest]
 
 
+def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) -> str:
+    """Return a text in which each row of options that set variables of the collection is written in another way."""
+
+    def replace(options: t.Match[str]) -> str:
+        variables = _parse_extra_vars(options[0])
+        return write(variables) if any(name.startswith("dsm_") for name in variables) else options[0]
+
+    return re.sub(rf"(?<!\S){OPTION}(?: {OPTION})*", replace, text)
+
+
 def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return variables without those that a shell or Ansible would run. A host may have written them."""
     return {

@@ -10,15 +10,17 @@ import re
 import textwrap
 import typing as t
 
-from .command_lines import OPTION, AnsibleCommand, Piece
+from . import awx_launch
+from .command_lines import OPTION, AnsibleCommand, Piece, replace_options
 from .pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
-from .playbook_commands import THIS_RUN
+from .playbook_commands import THIS_RUN, format_value
 
 #: Width of a line, unless the terminal is narrower. Commands and addresses are never broken.
 COLUMNS = 100
 #: Other text that people copy, which must stay on one line
 _COPIED = re.compile(
     rf"(?<!\S){OPTION}|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){{3}}|kubectl [^;]* --overwrite"
+    r'|\{"dsm_[^{}]*\}'
 )
 #: A full stop that people would copy with the address or the option before it
 _COPIED_STOP = re.compile(r"(https://\S+|-e \S+)\.$")
@@ -47,10 +49,12 @@ class _LineWrapper:
         indent = ""
         for piece in line:
             if isinstance(piece, str):
-                words += piece
+                words += replace_options(piece, format_value) if self._start.template else piece
                 continue
             whole = format_pasteable_command(self._start, piece)
-            if self._is_new(whole):
+            if whole in (awx_launch.IN_A_LATER_STEP, awx_launch.NOT_NOW):
+                words += f"{whole}{piece.end or '.'}"
+            elif self._is_new(whole):
                 self.lines += [*_wrap_text(words, indent, self._columns), f"    {whole}"]
                 words = ""
                 indent = "  "
@@ -65,6 +69,8 @@ class _LineWrapper:
         return is_new
 
     def _name(self, command: AnsibleCommand) -> str:
+        if self._start.template and command.playbook == THIS_RUN:
+            return "the launch"
         return self._start.playbook if command.playbook == THIS_RUN else command.playbook or "ansible"
 
 

@@ -10,6 +10,7 @@ and only goes to a repetition of this run. A value that may be secret goes nowhe
 
 from __future__ import annotations
 
+import datetime
 import re
 import shlex
 import typing as t
@@ -56,6 +57,14 @@ class RunInvocation:
     dr_node: str = HOST
     #: whether this run has created a cluster
     created: bool = False
+    #: whether it has ended with a failure
+    has_failed: bool = False
+
+    @property
+    def awx_job(self) -> awx_launch.AwxJob:
+        """The run as AWX has started it."""
+        shown = _select_showable_variables(self)
+        return awx_launch.AwxJob(self.template, self.playbook, self.typed, shown, self.has_failed)
 
     @property
     def has_started_over(self) -> bool:
@@ -65,12 +74,18 @@ class RunInvocation:
 
     def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
         """Note the next ``-e`` option. As in Ansible, it wins over earlier ones."""
+        given = {name: _restore_typed_time(value) for name, value in given.items()}
         if file:
             self.files.append(file)
             self.from_files.update(given)
             self.typed = {name: value for name, value in self.typed.items() if name not in given}
         else:
             self.typed.update(given)
+
+
+def _restore_typed_time(value: t.Any) -> t.Any:
+    """Return a time as text. YAML makes an object of it, in the file of AWX even if it stands in quotes."""
+    return value.isoformat().replace("+00:00", "Z") if isinstance(value, datetime.date) else value
 
 
 def _find_repeat_rule(name: str) -> RepeatRule:
@@ -129,8 +144,8 @@ def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> s
     values = _build_rerun_variables(start, named) if again else _build_next_run_variables(start, playbook, named)
     check = " --check" if command.check or (again and start.check) else ""
     if start.template and awx_launch.has_job_template(playbook):
-        job = awx_launch.AwxJob(start.template, start.playbook, start.typed)
-        return awx_launch.describe_awx_launch(job, playbook, _drop_unanswered_questions(start, values), bool(check))
+        answered = _drop_unanswered_questions(start, values)
+        return awx_launch.describe_awx_launch(start.awx_job, playbook, answered, bool(check))
     begin = _format_playbook_call(start, inventory, playbook)
     # The files come first, so that the options after them win.
     options = "".join(f" {format_extra_var(name, value)}" for name, value in values.items())

@@ -35,6 +35,12 @@ def escape_command_lookalikes(text: str) -> str:
     return _COMMAND.sub(lambda found: found[0].replace(" ", "\\x20"), text)
 
 
+def format_person(name: t.Any) -> str:
+    """Return a name that somebody has typed, on one line, and so that no summary takes it for a command."""
+    printable = "".join(letter if letter.isprintable() else " " for letter in str(name or ""))
+    return escape_command_lookalikes(" ".join(printable.split()))
+
+
 def format_value(value: t.Any) -> str:
     """Return a value as people type it."""
     if value is None:

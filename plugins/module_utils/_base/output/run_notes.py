@@ -59,6 +59,10 @@ class PlanDigest(t.NamedTuple):
     after_failure: t.Sequence[str] = ()
     #: Whether a step comes next
     goes_on: bool = False
+    #: For those who approve a failover in AWX: which backup clients get, and how old it is
+    data_loss: str = ""
+    #: What the gate would ask, if a run that only restores has accepted it
+    accepted_loss: str = ""
 
 
 class SiteOutlook(t.NamedTuple):
@@ -74,8 +78,8 @@ class RunNotes(RunInvocation):
 
     #: the width of the terminal
     columns: int = COLUMNS
-    #: whether a workflow in AWX goes on by itself
-    goes_on: bool = False
+    #: whether it is a step of a workflow in AWX
+    is_in_workflow: bool = False
     #: whether any task has changed something, also one that ``changes`` omits
     touched: bool = False
     #: whether the last plan has a step, and nothing has refused it

@@ -6,15 +6,16 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import format_command
+from ..._base.output.playbook_commands import format_command, format_person
 from ..._base.output.run_notes import PlanDigest
-from ..client_gate import list_newer_backups
+from ..client_gate import list_newer_backups, measure_backup_gap, measure_data_age
 from ..execution.run_facts import ObservedRun
 from ..facts.goal_facts import find_move_sides
-from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
+from ..facts.newer_data import check_data_loss, omits_noted_choice, warn_of_newer_data
 from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import find_current_recovery, list_guests, production_works, serves_clients
 from ..plan_types import Goal, Plan
+from ..planner import predict_site
 from ..site import Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
@@ -27,6 +28,7 @@ from .active_cluster import (
     format_host_names,
     list_failover_authors,
 )
+from .loss_wording import describe_age, format_gap
 from .remedies import Remedy, RemedyAction
 
 #: The goals of a disaster or a move
@@ -48,6 +50,9 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     past = [] if run.given.check_mode or planned.refusals else plan_notes.list_join_notes(planned.steps)
     left_out = (*plan_notes.describe_silent_hosts(site), *planned.restore_notes, *past)
     said_elsewhere = " ".join([planned.warning, *(refusal.why for refusal in planned.refusals)])
+    restored = predict_site(planned.steps, site) if _only_restores(goal, planned) and run.given.check_mode else site
+    # The many steps of a move stand above the summary.
+    omits_steps = goal.kind == "move" or goal.asks_gate
     return PlanDigest(
         standing=_format_present_state(run),
         standing_meanwhile=_format_state_during_step(goal, planned),
@@ -55,8 +60,9 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         or plan_notes.warn_before_first_backup(goal, planned),
         warning=planned.warning,
         loss="" if planned.refusals else plan_notes.warn_of_unsaved_recovery(goal, planned, site),
-        # The many steps of a move stand above the summary.
-        steps=[] if goal.kind == "move" else plan_wording.format_numbered_steps(planned, site) or ["Nothing to do."],
+        data_loss=_describe_data_loss(goal, restored) if goal.is_failover else "",
+        accepted_loss=_describe_accepted_loss(run, restored) if _only_restores(goal, planned) else "",
+        steps=[] if omits_steps else plan_wording.format_numbered_steps(planned, site) or ["Nothing to do."],
         notes=[note for note in planned.notes if note not in left_out],
         restore_notes=[note for note in planned.restore_notes if note.rstrip(".") not in said_elsewhere],
         ending=(answer or _format_goal_result(goal, site)) if is_a_result and is_about_clients else [],
@@ -85,6 +91,42 @@ def _format_state_during_step(goal: Goal, planned: Plan) -> list[str]:
     if goal.kind == "prepare" and step in (JOIN_AS_GUEST, REMOVE):
         return [f"{goal.host} may be a member of production, and count towards the quorum."]
     return []
+
+
+# -- what clients lose -------------------------------------------------------------------------------------------------
+
+
+def _only_restores(goal: Goal, planned: Plan) -> bool:
+    return goal.kind == "fail_over" and not planned.refusals
+
+
+def _describe_data_loss(goal: Goal, site: Site) -> str:
+    """Return which backup a recovery has, how old that is, and how much newer data is known."""
+    recovery = site.cluster_on(goal.host)
+    if not recovery or not recovery.restored:
+        return ""
+    origin = site.find_origin_backup(recovery)
+    sentences = [f"Data loss: all that was written after {describe_origin_backup(recovery, site)}"]
+    if age := measure_data_age(origin, site):
+        sentences.append(f"That backup {describe_age(age, site)}")
+    if gaps := [measure_backup_gap(origin, backup) for backup in list_newer_backups(recovery, site)]:
+        sentences.append(f"Against the newest known backup, it lacks {format_gap(max(gaps))}")
+    if recovery.chosen:
+        sentences.append(f"It was chosen as {recovery.chosen}")
+    return f"{'. '.join(sentences)}."
+
+
+def _describe_accepted_loss(run: ObservedRun, site: Site) -> str:
+    """Return the question of the gate that this run has answered in advance, and who has done that."""
+    recovery = site.cluster_on(run.goal.host)
+    if not recovery or not recovery.restored or serves_clients(recovery, site):
+        return ""
+    question = check_data_loss(run.goal, run.goal.host, recovery, site)
+    if not question or not question.is_accepted(run.goal.accept):
+        return ""
+    person = format_person(run.given.accepted_by)
+    who = f"by {person}" if person else "in this command"
+    return f"THIS LOSS IS ACCEPTED {who}: {question.why}. Redirecting clients makes it final."
 
 
 # -- the result --------------------------------------------------------------------------------------------------------

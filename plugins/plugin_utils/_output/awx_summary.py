@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a job in AWX ends with: its summary, and the artefacts for its details, its mail and later steps. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ...module_utils._base.output.command_lines import split_at_commands
+from ...module_utils._base.output.line_wrapping import wrap_summary_lines
+from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command, format_person
+from ...module_utils._base.output.run_notes import MessagePart, RunNotes
+from .summary import RunSummary, build_run_summary, strip_ansible_prefixes
+
+#: Artefacts for the report of a workflow. Each stays until a later step sets it again.
+_FAILURE = "__dsm_failure"
+_DATA_LOSS = "__dsm_data_loss"
+_ACCEPTED_LOSS = "__dsm_accepted_loss"
+#: The first character of what begins a Jinja template
+_TEMPLATE_BRACE = re.compile(r"\{(?=[{%#])")
+_LAUNCH_AGAIN = f"With the same answers: {format_command(THIS_RUN)}"
+_WHAT_IS_LEFT = f"Next: see what is left until production is protected again: {format_command('report_readiness')}"
+
+
+def build_job_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
+    """Return the summary of a job. That of a report is about its whole workflow."""
+    if run.playbook == "report_failover" and run.awx_job.workflow and run.messages(MessagePart.OUTCOME):
+        return _build_workflow_report(run, failed)
+    summary = build_run_summary(run, failed)
+    if run.awx_job.workflow and run.last_plan.data_loss and not failed:
+        return summary._replace(lines=[*summary.lines, *_wrap_texts(run, [_describe_launcher(run)])])
+    return summary
+
+
+def build_job_artefacts(run: RunNotes, summary: RunSummary) -> dict[str, str]:
+    """Return the artefacts of a job. They become extra variables of later jobs, so none has a template."""
+    artefacts = {
+        "kmsops_verdict": summary.verdict,
+        "kmsops_summary": "\n".join(summary.lines),
+        "kmsops_next_step": "\n".join(summary.next_step),
+    }
+    if run.awx_job.workflow:
+        artefacts.update(_build_report_artefacts(run, summary))
+    return {name: _TEMPLATE_BRACE.sub("{ ", text) for name, text in artefacts.items()}
+
+
+def _build_report_artefacts(run: RunNotes, summary: RunSummary) -> dict[str, str]:
+    """Return what a step tells the report. A backup that is only planned may not be the one that is restored."""
+    artefacts = {}
+    if summary.failure and not run.awx_job.may_fail:
+        artefacts[_FAILURE] = "\n".join(summary.failure)
+    is_only_planned = run.check and run.last_plan.goes_on
+    if run.playbook == "fail_over" and not is_only_planned:
+        artefacts[_DATA_LOSS] = run.last_plan.data_loss
+        # Once clients are served, the gate has no question any more.
+        if not run.typed.get("dsm_open_service"):
+            artefacts[_ACCEPTED_LOSS] = run.last_plan.accepted_loss
+    return artefacts
+
+
+def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
+    """Return how a workflow has ended. The status knows nothing of the workflow, so its advice is left out."""
+    ending, *record = run.messages(MessagePart.OUTCOME)[0]
+    standing = next(iter(run.messages(MessagePart.STANDING)), [])
+    if failed:
+        next_step = _read_artefact(run, _FAILURE) or _wrap_texts(run, [_LAUNCH_AGAIN])
+        causes = [strip_ansible_prefixes(run.failures.get(host, "")) for host in failed]
+        findings = [line for cause in dict.fromkeys(causes) for line in cause.split("\n") if line != ending]
+    else:
+        next_step = _wrap_texts(run, [_WHAT_IS_LEFT])
+        findings = [line for warning in run.messages(MessagePart.WARNING) for line in warning]
+    # A wrong variable fails the report as it has failed the step.
+    news = [text for text in findings if not set(_wrap_texts(run, [text])) <= set(next_step)]
+    losses = [*_read_artefact(run, _DATA_LOSS), *_read_artefact(run, _ACCEPTED_LOSS)]
+    lines = [
+        *_wrap_texts(run, [*standing, ending, *news]),
+        *next_step,
+        *_wrap_texts(run, [*losses, _describe_launcher(run), *record]),
+    ]
+    return RunSummary(lines, verdict=ending, next_step=next_step, failure=[])
+
+
+def _describe_launcher(run: RunNotes) -> str:
+    """Return who has launched the workflow. Anybody can write any name into its survey."""
+    user = format_person(run.typed.get("awx_user_name"))
+    named = format_person(run.typed.get("dsm_attested_by") or run.typed.get("dsm_accepted_by"))
+    launcher = f"The AWX user {user}" if user else "No AWX user"
+    return f"{launcher} has launched this workflow, with {f'the name {named}' if named else 'no name'} in its survey."
+
+
+def _read_artefact(run: RunNotes, name: str) -> list[str]:
+    return str(run.typed.get(name) or "").splitlines()
+
+
+def _wrap_texts(run: RunNotes, texts: t.Iterable[str]) -> list[str]:
+    return wrap_summary_lines(run, map(split_at_commands, texts), run.columns)
