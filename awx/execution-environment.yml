@@ -6,7 +6,7 @@
 version: 3
 images:
   base_image:
-    # A tag can be moved. To pin the content, add the digest that your registry shows: NAME@sha256:...
+    # No digest, because none has been tested: this project does not build the image. Add the one that you have reviewed: NAME@sha256:...
     name: docker.io/rockylinux/rockylinux:9.6
 dependencies:
   python_interpreter:
@@ -32,6 +32,10 @@ dependencies:
   exclude:
     python:
       - paramiko
+additional_build_steps:
+  append_final:
+    # AWX has no such setting for a job template, and lets no credential set it.
+    - ENV ANSIBLE_DISPLAY_SKIPPED_HOSTS=false
 additional_build_files:
   - src: kmsops-fortanix_dsm-0.4.0.tar.gz
     dest: collections

@@ -20,11 +20,12 @@
 
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:
-        msg: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time + __dsm_steps }}"
+        outcome: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time + __dsm_steps + __dsm_unread }}"
       vars: &unknown
         # The step that has redirected the clients passes it on.
         __dsm_time: "{{ [__dsm_time_to_serve | default('')] | select | list }}"
-        __dsm_steps: "{{ (__dsm_answer.json | default({}, true)).results | default([], true) | kmsops.fortanix_dsm.dsm_awx_steps }}"
+        __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm.dsm_awx_steps(__dsm_awx_approvals.results | default([])) }}"
+        __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if awx_workflow_job_id is defined else [] }}"
         __dsm_no_step: >-
           STEP_MISSING: this playbook is the last step of a workflow in AWX, and does not know with which step that ended. What to do: see the state:
           ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
@@ -43,7 +44,7 @@
   tasks:
     - name: Fail unless clients were redirected
       ansible.builtin.fail:
-        msg: "{{ (['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_steps) | join('\n') }}"
+        msg: "{{ 'dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true) }}"
       when: not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting | bool)
       vars: *unknown
 

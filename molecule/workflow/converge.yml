@@ -31,3 +31,11 @@
       changed_when: true
       register: followed
       failed_when: followed.stdout_lines | select('search', '^' ~ item.ends ~ '$') | length == 0
+
+    - name: Check that the last report has got the artefacts of the steps
+      ansible.builtin.assert:
+        that:
+          - "'Data loss' in report"
+          - "'Clients were served after' in report"
+      vars:
+        report: "{{ followed.results[-1].stdout.split('SUMMARY ') | last }}"

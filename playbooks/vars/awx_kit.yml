@@ -65,10 +65,17 @@ credentials:
   buckets: {name: bucket keys, own_type: buckets}
   vault: {name: vault, type: Vault}
   git: {name: Git, type: Source Control, for: project}
-  # Tells the report of a failover what became of each approval.
-  awx: {name: AWX, type: Red Hat Ansible Automation Platform, for: report_failover}
+  # Tells the report of a failover what became of each approval. Without verify_ssl, AWX lets it trust any certificate.
+  awx: {name: AWX, type: Red Hat Ansible Automation Platform, for: report_failover, switches: {verify_ssl: true}}
+
+# AWX renders it. Workflows, updates and jobs that were killed have no summary.
+failure_mail: !unsafe |-
+  {{ job.name }}: {{ url }}
+
+  {{ (job.artifacts | default({})).kmsops_summary | default(job_metadata) }}
 
 # By playbook, of which project/ has a wrapper each. The name is that of the playbook, unless it is given.
+# quiet: its failure is expected, and sends no notification.
 # Summaries name them, too, from the tables in plugins/module_utils/_base/output/awx_launch.py.
 job_templates:
   abort_recovery: {description: Cancels a recovery after a false alarm}
@@ -104,6 +111,10 @@ job_templates:
   report_readiness: {description: Reports whether you could recover right now}
   save_former_production: {description: Takes and pins a last backup of the production that a failover has replaced}
   ship_backups: {description: Pulls new backups into the store and verifies them}
+  ship_last_backups:
+    playbook: ship_backups
+    description: A step of the workflow that fails over, when the delivery host may be lost
+    quiet: true
   simulate_quorum: {description: Shows which failures the layout of production survives}
   test_dr_node: {description: Creates and wipes a cluster on the isolated DR node; needs dsm_confirm}
   verify_backups: {description: Verifies every byte of the stored backups}
@@ -123,7 +134,8 @@ schedules:
 
 # The steps run in this order. A step that fails ends in a report, and so does an approval that is denied or
 # not answered in time. After a step with anyway the next one follows in any case: what it tells helps to decide, no more.
-# confirms: the variable that gets the name of the DR node, in this step alone. ended: what the report says, and what to do.
+# confirms: the variable that gets the name of the DR node, in this step alone. ended: what the report says. It adds the
+# summary of a job that has failed, and the launch that goes on.
 # on_failure: a step between the failure and the report.
 # complete: what it says after the last step. In both, $key stands for the name of that job template.
 # Who may launch a workflow may not launch a job template, so these texts leave that to an administrator.
@@ -132,15 +144,13 @@ workflows:
     description: Recovers production on the DR node. People approve the restore and the redirection of clients.
     steps:
       - {step: status, template: cluster_status, anyway: true}
-      - {step: last backups, template: ship_backups, anyway: true}
+      - {step: last backups, template: ship_last_backups, anyway: true}
       - {step: readiness, template: report_readiness, anyway: true, variables: {dsm_fail_when: never}}
       - step: plan
         template: fail_over
         job_type: check
         confirms: dsm_confirm
-        ended: &refused >-
-          The plan was refused, and nothing was changed. What to do: read the summary of the step "plan", correct what it names, and
-          launch the workflow again.
+        ended: &refused Nothing was changed.
       - step: approve the restore
         approval: >-
           Is production lost, or will it not return in time? Read the summary of the step "plan" first. The restore changes neither
@@ -150,13 +160,18 @@ workflows:
       - step: restore
         template: fail_over
         confirms: dsm_confirm
-        ended: >-
-          The restore failed, and no client was redirected. What to do: read the summary of the step "restore", correct what it names,
-          and launch the workflow again. It continues where it stopped.
+        ended: This launch has redirected no client.
+      - step: data loss
+        template: fail_over
+        job_type: check
+        confirms: dsm_confirm
+        variables: {__dsm_asks_gate: true}
+        ended: The backup is restored. This launch has redirected no client.
       - step: approve the redirection of clients
         approval: >-
-          Is the old production switched off? From now on clients write to the recovered cluster, and there is no way back without
-          losing what they write.
+          Read the summary of the step "data loss" first, in its details: which backup clients get, how old it is, what is given up, and who
+          has accepted that. Is the old production switched off? From now on clients write to the recovered cluster, and there is no way
+          back without losing what they write.
         ended: >-
           The recovered cluster stays isolated, and no client was redirected. What to do: launch the workflow again to redirect clients.
           After a false alarm, have an administrator launch $abort_recovery with dsm_confirm and dsm_attested_by.
@@ -166,14 +181,12 @@ workflows:
         variables: {dsm_open_service: true}
         # Clients may be served by one node although this step fails, as at the first backup.
         on_failure: {step: expand if clients are served, template: expand_cluster, variables: {__dsm_only_if_served: true}}
-        ended: >-
-          Clients may not reach the recovered cluster. What to do: read the summary of the step "redirect clients", correct what it names,
-          and launch the workflow again. It continues where it stopped.
+        ended: The failover is not complete.
       - step: expand
         template: expand_cluster
         ended: >-
-          Clients use the recovered cluster, but it may not survive the loss of a node. What to do: read the summary of the step "expand"
-          at once, correct what it names, and launch the workflow again, or have an administrator launch $expand_cluster.
+          Clients use the recovered cluster, but it may not survive the loss of a node. Act at once. An administrator can also launch
+          $expand_cluster, which needs no approval.
     report: report_failover
     complete: Production has moved to the recovered cluster, and clients use it.
     survey:
@@ -233,9 +246,7 @@ workflows:
           Nothing was changed. What to do: launch the workflow again when the hosts at home are ready.
       - step: nodes join
         template: fail_back
-        ended: >-
-          No client was redirected. What to do: read the summary of the step "nodes join", correct what it names, and launch the
-          workflow again. It continues where it stopped.
+        ended: No client was redirected.
       - step: approve the redirection of clients
         approval: May clients use the nodes at home? Home gets the majority of the members. This can still be undone.
         ended: >-
@@ -244,8 +255,7 @@ workflows:
         template: fail_back
         variables: {dsm_open_service: true}
         ended: >-
-          Both sites may have as many members now, so that the loss of either stops writes. What to do: read the summary of the step
-          "clients follow" at once, correct what it names, and launch the workflow again.
+          Both sites may have as many members now, so that the loss of either stops writes. Act at once.
       - step: approve the removal
         approval: Do clients work at home? The other nodes leave production, are wiped, and stand by as DR nodes.
         ended: >-
@@ -254,8 +264,7 @@ workflows:
       - step: the others leave
         template: finish_fail_back
         ended: >-
-          Clients use the nodes at home, but not all others stand by as DR nodes. What to do: read the summary of the step "the others
-          leave", correct what it names, and launch the workflow again. It continues where it stopped.
+          Clients use the nodes at home, but not all others stand by as DR nodes.
     report: report_failover
     complete: Production is at home, and clients use it. Change the inventory in Git as the step "the others leave" says.
     survey:

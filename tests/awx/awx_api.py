@@ -19,6 +19,9 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
+import jinja2
+from jinja2.sandbox import ImmutableSandboxedEnvironment
+
 ROOT = Path(__file__).resolve().parents[2]
 RECORDED = json.loads((Path(__file__).parent / "fixtures" / "awx-24.6.1-fields.json").read_text("utf-8"))
 #: These fields come from the source code of AWX, because the recording lacks them.
@@ -86,6 +89,10 @@ class Awx:
         #: the hosts of the inventory in Git, and whether Git responds
         self.hosts_in_git = ["oor-store", "oor-dsm1"]
         self.git_responds = True
+        #: what an import of the inventory prints, if it fails
+        self.import_error = ""
+        #: the user who has answered each approval, by its ID
+        self.approvers: dict[int, str] = {}
         #: steps that each workflow job reports
         self.ran: list[Record] = []
         #: workflow -> numbers of steps that would have started at once, after each request
@@ -116,8 +123,13 @@ class Awx:
         if len(parts) == 1:
             return (200, self.page(parts[0], query)) if method == "GET" else (201, self.create(parts[0], data))
         endpoint, number = parts[0], int(parts[1])
+        if endpoint == "inventory_updates" and parts[2:] == ["stdout"] and query == {"format": "json"}:
+            return 200, {"content": self.import_error}
+        if endpoint == "workflow_approvals":
+            user = {"approved_or_denied_by": {"username": self.approvers[number]}} if number in self.approvers else {}
+            return 200, {"id": number, "summary_fields": user}
         if endpoint in ("project_updates", "inventory_updates"):
-            failed = endpoint == "project_updates" and not self.git_responds
+            failed = not self.git_responds if endpoint == "project_updates" else bool(self.import_error)
             status = "failed" if failed else "successful"
             return 200, {"id": number, "status": status, "failed": failed, "finished": "now", "scm_revision": "1"}
         if endpoint == "workflow_jobs" and parts[2:] == ["workflow_nodes"]:
@@ -167,6 +179,13 @@ class Awx:
         others = endpoint if name in LINKS else others
         found = [self.shown(others, self.objects[others][one]) for one in linked]
         return 200, {"count": len(found), "next": None, "results": found}
+
+    def list_alarms(self, template: str) -> list[Record]:
+        """Return the notifications of a job that fails: those of its template, its project and its organization."""
+        job = self.objects["job_templates"][self.named("job_templates")[template]["id"]]
+        owners = (job, self.objects["projects"][job["project"]], self.objects["organizations"][job["organization"]])
+        numbers = {number for owner in owners for number in owner["linked"].get("notification_templates_error", [])}
+        return [self.objects["notification_templates"][number] for number in numbers]
 
     def read_hosts(self, inventory: int) -> None:
         """Replace the hosts of an inventory with those in Git."""
@@ -236,6 +255,12 @@ class Awx:
             fields["organization"] = self.objects["inventories"][fields["inventory"]]["organization"]
         if endpoint in ("schedules", "workflow_job_template_nodes") and not wrong:
             wrong = self.prompts({**(now or {}), **fields})
+        if endpoint == "credentials" and now and "inputs" in fields:
+            kept = {name: now["inputs"][name] for name, value in fields["inputs"].items() if value == "$encrypted$"}
+            fields["inputs"] = {**fields["inputs"], **kept}
+        if fields.get("messages"):
+            # AWX tries a text on a job without artefacts before it saves it.
+            render_mail(fields["messages"]["error"]["body"], artifacts={})
         if "rrule" in fields:
             wrong.update(rule_errors(fields["rrule"]))
         if wrong:
@@ -383,6 +408,12 @@ class Awx:
                 node for node in nodes if node["workflow_job_template"] == one["id"] and node["id"] not in followers
             ]
             self.beginnings.setdefault(one["name"], set()).add(len(first))
+
+
+def render_mail(body: str, **job: Any) -> str:
+    """Return the text of a notification. Only jobs of job templates have the field ``artifacts``."""
+    template = ImmutableSandboxedEnvironment(undefined=jinja2.StrictUndefined).from_string(body)
+    return template.render(job={"name": "a job", **job}, url="https://awx.example.com/7", job_metadata="its fields")
 
 
 def rule_errors(rule: str) -> dict[str, list[str]]:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import datetime
 import json
 import re
 from pathlib import Path
@@ -18,8 +19,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
     THIS_RUN,
     format_command,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
+    MessageKey,
+    MessagePart,
+    PlanDigest,
+    RunNotes,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import awx_summary, summary
 
 MADE = objects("dr1", "store1", prefix="Acme KMS", variables={"dsm_service_name": "dsm.example.com"})
 TEMPLATES = {one["name"]: one for one in MADE["job_templates"]}
@@ -43,15 +49,14 @@ def job(template: str, check: bool = False, **variables: Any) -> RunNotes:
     return run
 
 
-def step(workflow: str, node: dict[str, Any], **answers: str) -> RunNotes:
+def step(workflow: str, node: dict[str, Any], **answers: Any) -> RunNotes:
     variables = {**node["extra_data"], **ANSWERS[workflow], **answers, "awx_workflow_job_name": workflow}
     return job(node["unified_job_template"]["name"], node.get("job_type") == "check", **variables)
 
 
 def advice(run: RunNotes, whole: str) -> str:
     run.failures = {"dr1": f"A: a. What to do: {whole}"}
-    (line,) = [line.strip() for line in summary.format_run_summary(run, ["dr1"]) if line.startswith("    ")]
-    return line
+    return next(line.strip() for line in summary.format_run_summary(run, ["dr1"]) if line.startswith("    "))
 
 
 def launched(line: str) -> tuple[str, dict[str, Any]]:
@@ -73,13 +78,16 @@ def launched(line: str) -> tuple[str, dict[str, Any]]:
 def test_the_tables_are_those_of_the_kit() -> None:
     names = {key: one.get("name") or key.replace("_", " ") for key, one in KIT["job_templates"].items()}
     last_steps = tuple(names.pop(key) for key, one in KIT["job_templates"].items() if "playbook" in one)
-    assert (names, last_steps) == (awx_launch.TEMPLATES, awx_launch.LAST_STEPS)
+    assert (names, last_steps) == (awx_launch.TEMPLATES, awx_launch.ONLY_STEPS)
     for workflow, given in zip(awx_launch.WORKFLOWS, KIT["workflows"], strict=True):
         questions = {one["variable"]: one["required"] for one in given["survey"]["spec"]}
         assert workflow.name == given["name"]
         assert {**dict.fromkeys(workflow.required, True), **dict.fromkeys(workflow.optional, False)} == questions
         jobs = [step(name, node) for name, node in STEPS if name.endswith(workflow.name)]
         variables = {name for run in jobs if run.playbook == workflow.playbook for name in run.typed}
+        variables.discard("__dsm_asks_gate")
+        playbooks = [run.playbook for run in jobs if run.playbook != "report_failover"]
+        assert workflow.runs == tuple(dict.fromkeys(playbooks))
         assert set(workflow.sets) == variables - {*questions, *job("Acme KMS discover").typed, "awx_workflow_job_name"}
 
 
@@ -87,6 +95,8 @@ def test_the_tables_are_those_of_the_kit() -> None:
 def test_each_job_can_name_each_playbook(options: tuple[str, ...]) -> None:
     for run in [*map(job, TEMPLATES), *(step(*one) for one in STEPS)]:
         for playbook in (*awx_launch.TEMPLATES, THIS_RUN):
+            if run.awx_job.may_fail and playbook in ("prepare_dr_node", "rehearse", "test_dr_node"):
+                continue
             _name, variables = launched(advice(run, format_command(playbook, *options, dsm_accept="A")))
             assert variables.keys().isdisjoint({"dsm_control_host", "dsm_service_name"})
 
@@ -130,3 +140,97 @@ def test_a_host_with_another_key_can_be_trusted_for_one_launch() -> None:
     told = summary.format_run_summary(run, [])
     assert "No response from dr1: the SSH host key has changed" in told
     assert launched(told[-1])[1]["dsm_accept"] == "A,HOST_KEY_CHANGED:dr1"
+
+
+def failover_step(name: str, **variables: Any) -> RunNotes:
+    return step(*next(one for one in STEPS if one[1]["identifier"] == name), **variables)
+
+
+@pytest.mark.parametrize("playbook", [THIS_RUN, "fail_over"])
+def test_a_launch_has_all_answers_of_the_survey(playbook: str) -> None:
+    answers = {
+        "dsm_accepted_by": "Ada L.",
+        "dsm_backup_id": "before:2030-01-01T03:00:00Z",
+        "dsm_disaster_at": datetime.datetime(2030, 1, 1, 4, tzinfo=datetime.timezone.utc),
+        "dsm_accept": "A:dr1",
+        "dsm_control_host": "store1",
+        "dsm_store_group": "dsm_second_store",
+    }
+    expected = {**answers, "dsm_disaster_at": "2030-01-01T04:00:00Z", "dsm_accept": "A:dr1,B"}
+    for name in ("status", "data loss", "expand", "report: redirect clients"):
+        _name, printed = launched(advice(failover_step(name, **answers), format_command(playbook, dsm_accept="B")))
+        assert {"dsm_control_host": "store1", **printed} == expected
+
+
+def test_a_remedy_can_take_an_answer_back() -> None:
+    run = failover_step("restore", dsm_control_host="dr2", dsm_backup_id="7")
+    line = advice(run, format_command(THIS_RUN, dsm_control_host="store1", dsm_backup_id=""))
+    assert launched(line)[1] == {"dsm_accepted_by": "Ada L."}
+
+
+def test_the_workflow_is_not_named_for_another_dr_node() -> None:
+    line = advice(failover_step("plan"), format_command("fail_over", dsm_confirm="dr2"))
+    assert launched(line)[1]["dsm_confirm"] == "dr2"
+
+
+@pytest.mark.parametrize("name", ["status", "last backups", "readiness"])
+def test_nobody_is_told_to_launch_what_comes_next(name: str) -> None:
+    run = failover_step(name)
+    run.failures = {"dr1": f"Plan it: {format_command('fail_over', '--check', dsm_confirm='dr1')}"}
+    assert summary.format_run_summary(run, ["dr1"])[1:] == [f"Plan it: {awx_launch.IN_A_LATER_STEP}."]
+
+
+def test_nobody_is_told_to_rehearse_on_the_node_that_is_about_to_be_restored() -> None:
+    told = fail_job(failover_step("readiness"), f"Prove it: {format_command('rehearse', dsm_rehearsal_host='dr1')}")
+    assert told["kmsops_next_step"] == f"Prove it: {awx_launch.NOT_NOW}."
+
+
+@pytest.mark.parametrize("is_restored", [True, False])
+def test_the_report_has_no_data_loss_that_was_only_planned(is_restored: bool) -> None:
+    run = failover_step("plan")
+    run.note_plan("dr1", PlanDigest(data_loss="4 hours.", accepted_loss="By Ada.", goes_on=not is_restored))
+    passed_on = awx_summary.build_job_artefacts(run, awx_summary.build_job_summary(run, []))
+    assert "4 hours." in passed_on["kmsops_verdict"] and "By Ada." in passed_on["kmsops_summary"]
+    assert ("4 hours.\nBy Ada." in fail_report(**passed_on)["kmsops_summary"]) is is_restored
+
+
+def test_options_are_written_as_variables() -> None:
+    run = job("Acme KMS rehearse")
+    run.failures = {"dr1": """test -e a=b has failed. Add -e dsm_accept=A -e "dsm_attested_by='Ada L.'"."""}
+    expected = 'test -e a=b has failed. Add {"dsm_accept": "A", "dsm_attested_by": "Ada L."}.'
+    assert summary.format_run_summary(run, ["dr1"])[1:] == [expected]
+
+
+def fail_job(run: RunNotes, cause: str) -> dict[str, str]:
+    run.failures = {"dr1": cause}
+    return awx_summary.build_job_artefacts(run, awx_summary.build_job_summary(run, ["dr1"]))
+
+
+def fail_report(**variables: Any) -> dict[str, str]:
+    run = failover_step("report: redirect clients", **variables)
+    run.shown[MessageKey(MessagePart.OUTCOME, "")] = {"localhost": ["It has ended."]}
+    return fail_job(run, "It has ended.")
+
+
+def test_the_report_repeats_the_step_that_has_stopped_the_workflow() -> None:
+    passed_on: dict[str, str] = {}
+    for name in ("last backups", "redirect clients", "expand if clients are served"):
+        passed_on.update(fail_job(failover_step(name, **passed_on), f"A: {name}."))
+    assert fail_report(**passed_on, awx_user_name="bob")["kmsops_summary"].splitlines() == [
+        "It has ended.",
+        "A: redirect clients.",
+        "When that is corrected:",
+        '    launch the workflow "Acme KMS fail over" with {"dsm_accepted_by": "Ada L.", "dsm_backup_id": "latest"}',
+        "The AWX user bob has launched this workflow, with the name Ada L. in its survey.",
+    ]
+
+
+def test_the_report_has_a_launch_after_a_job_that_was_killed() -> None:
+    assert launched(fail_report(dsm_accept="A")["kmsops_next_step"])[1]["dsm_accept"] == "A"
+
+
+def test_artefacts_have_no_secret_and_no_template_or_command_of_a_user() -> None:
+    given = {"dsm_accepted_by": f"{{{{{{ 6 * 7 }}}}\n{format_command('abort_recovery')}", "dsm_api_key": "canary"}
+    of_step = fail_job(failover_step("restore", **given), "A: a file is named {% if x %} {# y")
+    for text in (*of_step.values(), *fail_report(**given, **of_step).values()):
+        assert not re.search(r"\{[{%#]|canary|abort recovery", text)

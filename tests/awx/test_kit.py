@@ -15,7 +15,7 @@ import yaml
 from walker import KIT, objects
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import value_checks
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import awx
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import awx, awx_jobs
 
 ROOT = Path(__file__).resolve().parents[2]
 NOTHING: dict[str, list[Any]] = {endpoint: [] for endpoint in [*awx.ENDPOINTS, "notified"]}
@@ -98,9 +98,11 @@ def test_the_report_tells_a_denied_approval_from_one_that_nobody_answered() -> N
         node(3, "plan", type="job", status="failed"),
         node(0, "never ran"),
     ]
-    assert awx.format_workflow_steps(found) == [
+    given = {"id": 5, "summary_fields": {"approved_or_denied_by": {"username": "bob"}}}
+    approvals = [{"json": given}, {"skipped": True}, {"json": {"detail": "Not found."}}]
+    assert awx_jobs.format_workflow_steps(found, approvals) == [
         "plan: failed",
-        "given: approved",
+        "given: approved by the AWX user bob",
         "first: denied",
         "second: not answered in time",
     ]
@@ -114,7 +116,8 @@ def test_every_way_through_the_workflow_passes_both_approvals_before_clients_are
             before[to["identifier"]].append(name)
     assert before["restore"] == ["approve the restore"]
     assert before["redirect clients"] == ["approve the redirection of clients"]
-    for step in ("restore", "redirect clients"):
+    assert before["approve the redirection of clients"] == ["data loss"]
+    for step in ("restore", "approve the redirection of clients", "redirect clients"):
         assert {"identifier": step} in nodes[before[step][0]]["success_nodes"]
     assert [name for name, ways in before.items() if not ways] == ["status"]
 
@@ -123,7 +126,9 @@ def test_every_way_through_the_workflow_passes_both_approvals_before_clients_are
 def test_each_approval_of_a_failback_allows_one_more_stage(approvals: int) -> None:
     answers = [walker.APPROVED] * approvals + [walker.DENIED]
     survey = {"dsm_attested_by": "Ada", "dsm_confirm": "dr1"}
-    _status, steps = walker.walk(objects("dr1", "store1"), lambda _job: True, answers, survey, "DSM fail back")
+    _status, steps = walker.walk(
+        objects("dr1", "store1"), lambda _job: walker.JobResult(0), answers, survey, "DSM fail back"
+    )
     jobs = [step.job for step in steps if step.job]
     stages = [set(), {"dsm_open_service"}, {"dsm_open_service", "dsm_accepted_by"}]
     ran = [job.variables.keys() & stages[-1] for job in jobs if job.playbook == "fail_back" and not job.check]
@@ -262,3 +267,65 @@ def test_no_answer_to_a_survey_can_name_another_group_as_the_store() -> None:
     for workflow in objects("dr1", "store1")["workflows"]:
         (question,) = [one for one in workflow["survey"]["spec"] if one["variable"] == "dsm_store_group"]
         assert (question["type"], question["choices"]) == ("multiplechoice", ["dsm_store", "dsm_second_store"])
+
+
+@pytest.mark.parametrize(
+    ("saved", "given", "sent"),
+    [
+        ({}, {}, True),
+        # The form in AWX saves a box that nobody has ticked.
+        ({"verify_ssl": False}, {}, True),
+        ({"verify_ssl": True}, {"verify_ssl": None}, None),
+        ({"verify_ssl": True}, {"verify_ssl": False}, False),
+        ({"verify_ssl": False}, {"verify_ssl": False}, None),
+    ],
+)
+def test_the_certificate_of_awx_is_checked_unless_the_user_says_otherwise(
+    saved: dict[str, Any], given: dict[str, Any], sent: bool | None
+) -> None:
+    found = {**NOTHING, "credentials": [{"name": "DSM AWX", "inputs": {"oauth_token": awx.HIDDEN, **saved}}]}
+    wish = {"credentials": {"awx": {"oauth_token": "canary-token", **given}}}
+    made = awx.plan_awx_objects(KIT, wish, keyed([]), found)
+    assert made["credentials"][0]["repair"] == ({} if sent is None else {"oauth_token": awx.HIDDEN, "verify_ssl": sent})
+    assert "canary-token" not in str(made)
+
+
+def test_a_mail_has_the_summary_or_else_what_awx_knows() -> None:
+    body = objects("dr1", "store1", notification={"type": "email"})["notification"]["messages"]["error"]["body"]
+    assert awx_api.render_mail(body, artifacts={"kmsops_summary": "A: {{ a }}"}).endswith("/7\n\nA: {{ a }}")
+    for job in ({}, {"artifacts": {}}, {"artifacts": "hidden"}):
+        assert awx_api.render_mail(body, **job).endswith("its fields")
+
+
+@pytest.mark.parametrize(("kind", "saved"), [("email", {"error": {"body": "ours"}}), ("webhook", None)])
+def test_own_mails_and_messages_for_programs_stay(kind: str, saved: dict[str, Any] | None) -> None:
+    found = {**NOTHING, "notification_templates": [{"name": "DSM failures", "messages": saved}]}
+    assert not awx.plan_awx_objects(KIT, {"notification": {"type": kind}}, keyed([]), found)["notification"]["messages"]
+
+
+@pytest.mark.parametrize(
+    ("result", "cause"),
+    [
+        ({"skipped": True}, "no credential"),
+        ({"status": -1, "msg": "[SSL: CERTIFICATE_VERIFY_FAILED]"}, "does not trust the certificate"),
+        ({"status": 401, "json": {"detail": "no"}}, "HTTP 401"),
+        ({"status": -1, "msg": "Invalid header value b'Bearer canary'"}, "does not respond"),
+    ],
+)
+def test_the_report_says_why_it_names_no_approver(result: dict[str, Any], cause: str) -> None:
+    (line,) = awx_jobs.explain_unread_steps(result)
+    assert cause in line and "canary" not in line
+
+
+@pytest.mark.parametrize(
+    ("printed", "explanation", "cause"),
+    [
+        ("\x1b[0;31m[ERROR]: No vault secret.\x1b[0m\r\n3 key: canary\n", "", " No vault secret."),
+        ("[WARNING]:  * Unable to parse x\nERROR! No inventory\n", "", " Unable to parse x. No inventory."),
+        ("", "The image is missing", " The image is missing."),
+        ("", "", ""),
+    ],
+)
+def test_a_failed_import_names_its_cause(printed: str, explanation: str, cause: str) -> None:
+    result = {"id": 7, "status": "failed", "msg": "{'id': 3}", "job_data": {"job_explanation": explanation}}
+    assert awx_jobs.explain_failed_import(result, [{"content": printed}]) == f"job 7 has the status failed.{cause}"

@@ -24,12 +24,19 @@ def test_the_report_has_the_status_of_each_approval(tmp_path: Path, answers: boo
     awx = awx_api.Awx(set())
     job = {"id": 7, "type": "workflow_approval", "status": "failed", "timed_out": True}
     awx.ran = [{"identifier": "approve the restore", "summary_fields": {"job": job}}]
+    given = {"id": 5, "type": "workflow_approval", "status": "successful"}
+    awx.ran += [
+        {"identifier": "first", "summary_fields": {"job": given}},
+        {"identifier": "not run", "summary_fields": {}},
+    ]
+    awx.approvers = {5: "bob"}
     (tmp_path / "ansible_collections" / "kmsops").mkdir(parents=True)
     (tmp_path / "ansible_collections" / "kmsops" / "fortanix_dsm").symlink_to(ROOT)
     groups = {"dsm_dr_nodes": {"hosts": {"dr1": NOWHERE}}, "dsm_store": {"hosts": {"store1": NOWHERE}}}
     inventory = {"vars": {"ansible_become": True, "ansible_connection": "ssh"}, "children": groups}
     (tmp_path / "inventory.json").write_text(json.dumps({"all": inventory}))
     variables = {"dsm_failover_ended": "Nothing was changed.", "awx_workflow_job_id": 12}
+    variables.update(awx_job_template_name="DSM report failover", awx_workflow_job_name="DSM fail over")
     argv = [str(Path(sys.executable).parent / "ansible-playbook"), "-i", "inventory.json", "-vvv"]
     done = subprocess.run(
         [*argv, "--extra-vars", json.dumps(variables), "kmsops.fortanix_dsm.report_failover"],
@@ -50,4 +57,6 @@ def test_the_report_has_the_status_of_each_approval(tmp_path: Path, answers: boo
     awx.close()
     assert done.returncode != 0 and "SUMMARY" in done.stdout, done.stdout
     assert "Nothing was changed." in done.stdout and awx.token not in done.stdout
-    assert ("approve the restore: not answered in time" in done.stdout) is answers, done.stdout
+    told = " ".join(done.stdout.partition("\nSUMMARY ")[2].split())
+    steps = "first: approved by the AWX user bob approve the restore: not answered in time"
+    assert (steps if answers else "with HTTP 401") in told, done.stdout

@@ -172,6 +172,9 @@ def test_awx_has_what_the_kit_says_and_a_second_run_changes_nothing(applied: Awx
     if applied.simulated:
         schedules_have_their_times(applied)
     only_steps_that_wipe_a_host_get_its_name(applied)
+    if applied.simulated:
+        only_unexpected_failures_send_their_summary(applied.simulated, applied.prefix)
+    assert applied.objects("credentials")[f"{applied.prefix} AWX"]["inputs"]["verify_ssl"] is True
     before = list(applied.simulated.written) if applied.simulated else []
     done = run(place, applied)
     assert done.returncode == 0 and " changed=0 " in done.stdout, done.stdout
@@ -183,6 +186,33 @@ def test_awx_has_what_the_kit_says_and_a_second_run_changes_nothing(applied: Awx
         (source,) = applied.objects("inventory_sources").values()
         updates = [*(f"projects/{number}/update" for number in updated), f"inventory_sources/{source['id']}/update"]
         assert applied.simulated.written[len(before) :] == [("POST", path) for path in updates]
+
+
+def only_unexpected_failures_send_their_summary(simulated: awx_api.Awx, prefix: str) -> None:
+    quiet = [name for name in simulated.named("job_templates") if not simulated.list_alarms(name)]
+    assert quiet == [f"{prefix} ship last backups"]
+    (alarm,) = simulated.list_alarms(f"{prefix} ship backups")
+    assert alarm["messages"]["error"]["body"] == KIT["failure_mail"]
+
+
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
+def test_what_an_earlier_release_has_set_up_is_repaired(applied: Awx, place: Path) -> None:
+    simulated = applied.simulated
+    if not simulated:
+        pytest.skip("it would have to read a secret")
+
+    def find(endpoint: str, name: str) -> awx_api.Record:
+        return simulated.objects[endpoint][applied.objects(endpoint)[f"{applied.prefix} {name}"]["id"]]
+
+    notification = find("notification_templates", "failures")
+    notification["messages"] = None
+    find("projects", "project")["linked"]["notification_templates_error"] = [notification["id"]]
+    saved = {"host": applied.url, "oauth_token": "a token that was changed in AWX"}
+    find("credentials", "AWX")["inputs"] = saved
+    done = run(place, applied)
+    assert done.returncode == 0, done.stdout
+    assert find("credentials", "AWX")["inputs"] == {**saved, "verify_ssl": True}
+    only_unexpected_failures_send_their_summary(simulated, applied.prefix)
 
 
 def templates_prompt_for_what_a_launch_may_set(applied: Awx) -> None:
@@ -214,8 +244,8 @@ def only_steps_that_wipe_a_host_get_its_name(applied: Awx) -> None:
     name = f"{applied.prefix} fail over"
     nodes = applied.objects("workflow_job_template_nodes", workflow_job_template__name=name)
     confirmed = {step for step, one in nodes.items() if "dsm_confirm" in (one["extra_data"] or {})}
-    assert confirmed == {"plan", "restore", "redirect clients"}
-    assert nodes["plan"]["job_type"] == "check"
+    assert confirmed == {"plan", "restore", "data loss", "redirect clients"}
+    assert nodes["plan"]["job_type"] == nodes["data loss"]["job_type"] == "check"
     workflows = applied.objects("workflow_job_templates")
     assert workflows.keys() == {name, f"{applied.prefix} fail back"}
     assert all(one["survey_enabled"] and not one["ask_variables_on_launch"] for one in workflows.values())
@@ -274,9 +304,15 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
 @pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 @pytest.mark.parametrize(
     ("fault", "told"),
-    [({"hosts_in_git": []}, "in Git has no host"), ({"git_responds": False}, 'of the inventory" was not updated')],
+    [
+        ({"hosts_in_git": []}, "in Git has no host"),
+        ({"git_responds": False}, 'of the inventory" was not updated'),
+        (
+            {"import_error": f"ERROR! No {{{{ vault }}}} secret\n  key: {SECRETS[0]}\n"},
+            "failed. No {{ vault }} secret. What",
+        ),
+    ],
 )
-@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 def test_it_does_not_succeed_without_git_or_without_hosts(
     applied: Awx, place: Path, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any], told: str
 ) -> None:

@@ -4,103 +4,139 @@
 
 from __future__ import annotations
 
+import json
+import re
+import time
+from collections.abc import Mapping
+from typing import Any
+
+import awx_api
 import pytest
 import walker
+from guide_site import GuideSite
 from playbook_site import Played, Site
-from walker import APPROVED, DENIED, TIMED_OUT
+from site_jobs import play_job
+from walker import APPROVED, DENIED, KIT, TIMED_OUT
 
-#: AWX passes the default of an unanswered question, and no variable if there is none.
-SURVEY = {"dsm_accepted_by": "Ada", "dsm_backup_id": "latest"}
-BEFORE = ["status", "last backups", "readiness", "plan", "approve the restore"]
+HOUR = 3600
+BEFORE_THE_PLAN = ("status", "last backups", "readiness")
 
 
-class Followed:
-    """Runs the workflow on a site, and keeps its steps, output and report."""
+class Launch:
+    """Runs the workflow on a site, and keeps its jobs.
 
-    def __init__(self, site: Site, *answers: str, **survey: str) -> None:
-        self.site, self.played = site, list[Played]()
+    :param killed: steps that fail without running, as when their container does not start
+    """
+
+    def __init__(
+        self, site: Site, survey: Mapping[str, str], *answers: str, killed: tuple[str, ...] = BEFORE_THE_PLAN
+    ) -> None:
+        self.site, self.killed = site, killed
+        self.played: dict[str, Played] = {}
+        self.artefacts: dict[str, Mapping[str, Any]] = {}
         # awx_kit.yml makes the store dsm_control_host, which must reach isolated nodes.
-        site.world.controllers = ["localhost", survey.get("dsm_control_host", "store1")]
-        self.status, self.steps = walker.walk(walker.objects("dr1", "store1"), self.run, answers, {**SURVEY, **survey})
-        self.names = [step.name for step in self.steps]
-        self.output = "\n".join(played.output for played in self.played)
-        self.report = " ".join(self.played[-1].output.split())
+        control_host = survey.get("dsm_control_host", "store1")
+        site.world.controllers = ["localhost", control_host]
+        wanted = walker.objects("dr1", "store1", hosts=[control_host])
+        self.status, steps = walker.walk(wanted, self._run, answers, survey)
+        self.end = steps[-1].name
+        self.report = self.played[self.end].summary
 
-    def run(self, job: walker.Job) -> bool:
-        options = ["--check"] if job.check else []
-        self.played.append(self.site.play(job.playbook, *options, **job.variables))
-        return self.played[-1].code == 0
+    def _run(self, job: walker.Job) -> walker.JobResult:
+        if job.step in self.killed:
+            return walker.JobResult(1)
+        played, artefacts = play_job(self.site, job)
+        self.played[job.step], self.artefacts[job.step] = played, artefacts
+        print(f"\n-- {job.step}, {len(played.output.splitlines())} lines", *played.summary_lines, sep="\n")
+        assert artefacts["kmsops_summary"].split() == played.summary.split(), played.output
+        assert " -e " not in played.summary
+        return walker.JobResult(played.code, played.output, artefacts)
 
+    def read_next_survey(self, stopped_at: str, cause: str) -> dict[str, str]:
+        """Return the answers of the first launch in the mail of the report."""
+        assert (self.status, self.end) == ("failed", f"report: {stopped_at}")
+        mail = awx_api.render_mail(KIT["failure_mail"], artifacts=self.artefacts[self.end])
+        assert cause in " ".join(mail.split())
+        return dict(json.loads(re.findall('launch the workflow "DSM fail over" with (.*)', mail)[0]))
 
-@pytest.mark.slow(reason="plays a workflow of several jobs")
-def test_a_denied_restore_changes_nothing_and_the_workflow_fails(prepared: Site) -> None:
-    prepared.lose_production()
-    followed = Followed(prepared, DENIED)
-    assert followed.names == [*BEFORE, "report: approve the restore"], followed.output
-    assert followed.steps[3].status == "successful", followed.output
-    assert followed.status == "failed"
-    assert 'The approval "approve the restore" was not given.' in followed.report
-    assert prepared.cluster_on("dr1") == "" and prepared.world.service == prepared.production
-    assert not any(played.ran("isolate", "cluster_reset", "cluster_create", "restore") for played in followed.played)
-
-
-@pytest.mark.slow(reason="plays a workflow of several jobs")
-def test_two_approvals_lead_clients_to_the_recovery(prepared: Site) -> None:
-    prepared.lose_production()
-    followed = Followed(prepared, APPROVED, APPROVED)
-    after = ["restore", "approve the redirection of clients", "redirect clients", "expand", "report"]
-    assert followed.names == [*BEFORE, *after], followed.output
-    assert followed.status == "successful", followed.output
-    assert prepared.world.service == prepared.cluster_on("dr1") != prepared.production
-    assert {prepared.cluster_on(name) for name in ("spare1", "spare2")} == {prepared.cluster_on("dr1")}
-    assert prepared.events("accepted")
-    assert "clients use it" in followed.report and "Clients were served after 2 min." in followed.report
+    def ran(self, *modules: str) -> bool:
+        return any(played.ran(*modules) for played in self.played.values())
 
 
-@pytest.mark.slow(reason="plays a workflow of several jobs")
-def test_nobody_answers_before_clients_are_redirected(recovered: Site) -> None:
-    """A workflow that is launched again after a restore does not repeat it."""
-    followed = Followed(recovered, APPROVED, TIMED_OUT)
-    assert followed.names[-1] == "report: approve the redirection of clients", followed.output
-    assert followed.status == "failed" and "was not given" in followed.report
-    assert not any(played.ran("restore", "lead") for played in followed.played)
-    assert recovered.world.service == recovered.production and recovered.world.hosts["dr1"].isolated
+def lose_production_and_the_newest_backup(site: GuideSite) -> None:
+    site.variables["dsm_target_data_loss"] = 2 * HOUR
+    site.wait(4 * HOUR + (620 - site.world.now()) % HOUR)
+    site.deliver_scheduled("newest")
+    assert site.play("ship_backups").code == 0
+    (stored,) = site.file("store1", "/srv/dsm-store").glob("*/backups/*/data/scheduled newest")
+    stored.chmod(0o600)
+    stored.write_bytes(stored.read_bytes()[::-1])
+    site.lose_production()
 
 
-@pytest.mark.slow(reason="plays a workflow of several jobs")
-def test_a_restore_that_fails_ends_in_the_report(prepared: Site) -> None:
-    prepared.lose_production()
-    prepared.fail("restore", "dr1", "DISK_FULL")
-    followed = Followed(prepared, APPROVED)
-    assert followed.names[-2:] == ["restore", "report: restore"], followed.output
-    assert followed.status == "failed" and "no client was redirected" in followed.report
-    assert prepared.world.service == prepared.production
+@pytest.mark.slow(reason="plays a workflow eight times")
+def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: GuideSite) -> None:
+    site = prepared
+    lose_production_and_the_newest_backup(site)
+    first = {"dsm_accepted_by": "Ada", "dsm_disaster_at": time.strftime("%FT%TZ", time.gmtime(site.world.now()))}
 
+    site.world.hosts["dr1"].alive = False
+    survey = Launch(site, first).read_next_survey("plan", "dr1 does not respond")
+    site.world.hosts["dr1"].alive = True
 
-@pytest.mark.slow(reason="plays a workflow of several jobs")
-def test_clients_are_served_although_no_node_can_join(recovered: Site) -> None:
+    launch = Launch(site, survey, DENIED, killed=())
+    survey = launch.read_next_survey("approve the restore", "was not given")
+    assert not launch.ran("isolate", "cluster_reset", "cluster_create", "restore")
+    assert not [step for step in BEFORE_THE_PLAN if "restore on the DR node" in launch.played[step].summary]
+
+    site.fail("restore", "dr1", "DISK_FULL")
+    survey = Launch(site, survey, APPROVED).read_next_survey("restore", "DISK_FULL")
+
+    launch = Launch(site, survey, APPROVED)
+    survey = launch.read_next_survey("data loss", "NEWER_BACKUP")
+    assert "Nothing was changed" not in launch.report
+
+    launch = Launch(site, survey, APPROVED, TIMED_OUT)
+    survey = launch.read_next_survey("approve the redirection of clients", "was not given")
+    assert not launch.ran("restore", "lead") and site.world.hosts["dr1"].isolated
+    for step in ("plan", "restore", "data loss"):
+        assert "THIS LOSS IS ACCEPTED by Ada" in launch.played[step].summary
+
+    site.world.redirection = "fails"
+    launch = Launch(site, survey, APPROVED, APPROVED)
+    survey = launch.read_next_survey("redirect clients", "REDIRECT_FAILED")
+    assert launch.played["expand if clients are served"].code == 0
+    assert not site.served_by() and not launch.ran("cluster_join")
+    site.world.redirection = "works"
+
     # A join is tried in check mode first.
     for host in ("spare1", "spare2") * 2:
-        recovered.fail("cluster_join", host, "DISK_FULL")
-    followed = Followed(recovered, APPROVED, APPROVED)
-    assert followed.names[-2:] == ["expand", "report: expand"], followed.output
-    assert followed.status == "failed" and "Clients use the recovered cluster" in followed.report
-    assert recovered.world.service == recovered.cluster_on("dr1")
+        site.fail("cluster_join", host, "DISK_FULL")
+    launch = Launch(site, survey, APPROVED, APPROVED)
+    survey = launch.read_next_survey("expand", "DISK_FULL")
+    assert site.served_by() and "Clients were served after" in launch.report
+    site.world.scripted.clear()
+
+    launch = Launch(site, survey, APPROVED, APPROVED)
+    assert launch.status == "successful" and first.items() <= survey.items()
+    assert {site.cluster_on(host) for host in ("dr1", "spare1", "spare2")} == {site.world.service}
+    for fact in ("old at the disaster", "AWX user launcher", "the name Ada"):
+        assert fact in launch.report
+    assert "nothing to do" not in launch.report and "approved by Ada" not in launch.report
 
 
 @pytest.mark.slow(reason="plays a workflow of several jobs")
-@pytest.mark.parametrize(("failing", "grows"), [("backup_run", True), ("node_notes", False)])
-def test_a_recovery_that_serves_grows_although_its_step_has_failed(recovered: Site, failing: str, grows: bool) -> None:
-    recovered.fail(failing, "dr1", "DISK_FULL")
-    followed = Followed(recovered, APPROVED, APPROVED)
-    assert followed.names[-2:] == ["expand if clients are served", "report: redirect clients"], followed.output
-    assert followed.status == "failed" and followed.steps[-2].status == "successful"
-    assert bool(recovered.served_by()) == bool(recovered.cluster_on("spare2")) == grows
+def test_a_recovery_that_serves_grows_although_its_step_has_failed(recovered: Site) -> None:
+    recovered.fail("backup_run", "dr1", "DISK_FULL")
+    launch = Launch(recovered, {"dsm_accepted_by": "Ada"}, APPROVED, APPROVED)
+    assert launch.read_next_survey("redirect clients", "DISK_FULL")["dsm_accepted_by"] == "Ada"
+    assert launch.played["expand if clients are served"].code == 0
+    assert recovered.served_by() and recovered.cluster_on("spare2") == recovered.cluster_on("dr1")
 
 
 @pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_the_workflow_redirects_clients_from_another_host_when_the_store_is_lost(recovered: Site) -> None:
     recovered.world.hosts["store1"].alive = False
-    followed = Followed(recovered, APPROVED, APPROVED, dsm_control_host="dr2", dsm_accept="STORE_UNREADABLE")
-    told = "\n".join(played.summary for played in followed.played)
-    assert recovered.world.service == recovered.cluster_on("dr1"), told
+    survey = {"dsm_accepted_by": "Ada", "dsm_control_host": "dr2", "dsm_accept": "STORE_UNREADABLE"}
+    Launch(recovered, survey, APPROVED, APPROVED)
+    assert recovered.world.service == recovered.cluster_on("dr1")

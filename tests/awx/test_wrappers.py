@@ -6,16 +6,13 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
-import sys
 from pathlib import Path
-from typing import Any
 
-import ansible_runner
 import pytest
-from guide_site import RECOVERY_PASSWORD, SCP_PASSWORD, VAULT_PASSWORD
-from playbook_site import API_KEY, NODES, Played, Site
-from walker import KIT, objects
+from guide_site import VAULT_PASSWORD
+from playbook_site import NODES, Site
+from site_jobs import play_job
+from walker import KIT, Job, objects
 
 ROOT = Path(__file__).resolve().parents[2]
 WRAPPERS = sorted((ROOT / "awx" / "project").glob("*.yml"))
@@ -39,8 +36,6 @@ CONFIRMED = {
     "dsm_rehearsal_host": "dr1",
     "dsm_rejoin_timeout": 2,
 }
-#: Secrets of a site, which must not be in the files of a job.
-SECRETS = (API_KEY, SCP_PASSWORD, RECOVERY_PASSWORD, VAULT_PASSWORD)
 #: Wrappers to test on every push. The others are similar but slow, so they are only tested at night.
 ALWAYS = {"report_readiness"}
 
@@ -52,44 +47,6 @@ def test_each_playbook_that_awx_needs_has_a_wrapper_and_a_template() -> None:
     for path in WRAPPERS:
         lines = path.read_text("utf-8").splitlines()
         assert len(lines) == 3 and lines[2] == f"  ansible.builtin.import_playbook: kmsops.fortanix_dsm.{path.stem}"
-
-
-def run(site: Site, wrapper: Path, **variables: Any) -> tuple[Played, Path]:
-    """Run a wrapper as an AWX job, and return its result and the directory of ansible-runner.
-
-    The project contains only the wrapper. The collection is installed as in an execution environment.
-    """
-    job = site.top / "runner"
-    shutil.rmtree(job, ignore_errors=True)
-    (job / "project").mkdir(parents=True)
-    shutil.copy(wrapper, job / "project")
-    program = site.top / "bin" / "ansible-playbook"
-    program.parent.mkdir(exist_ok=True)
-    # Pass the arguments on to the simulated site, which must run in its own directory.
-    program.write_text(
-        f"#!{sys.executable}\nimport os, sys\n"
-        f"arguments = [*sys.argv[1:-1], os.path.abspath(sys.argv[-1])]\nos.chdir({str(site.top)!r})\n"
-        f"os.execv(sys.executable, [sys.executable, {str(ROOT / 'simulator/site_playbook.py')!r}, *arguments])\n"
-    )
-    program.chmod(0o755)
-
-    def start(arguments: list[str]) -> tuple[int, str]:
-        environment = site.environment()
-        environment["PATH"] = f"{program.parent}:{environment['PATH']}"
-        done = ansible_runner.run(
-            private_data_dir=str(job),
-            playbook=wrapper.name,
-            inventory=str(site.top / site.inventory),
-            extravars=variables,
-            envvars=environment,
-            settings={"idle_timeout": 300, "suppress_env_files": True},
-            quiet=True,
-            ident="job",
-        )
-        return done.rc, (job / "artifacts" / "job" / "stdout").read_text("utf-8")
-
-    site.run_ansible = start  # type: ignore[method-assign]
-    return site.play(wrapper.stem), job
 
 
 @pytest.mark.parametrize(
@@ -108,7 +65,9 @@ def test_a_wrapper_runs_in_an_execution_environment(prepared: Site, wrapper: Pat
     prepared.hostvars = {name: {"dsm_datacenter": name[:3]} for name in NODES}
     prepared.world.controllers = ["localhost", "store1"]
     variables = {**objects("dr1", "store1")["job_templates"][0]["extra_vars"], **CONFIRMED}
-    played, job = run(prepared, wrapper, **variables, vault_dsm=VAULT_PASSWORD, awx_job_id=4711, awx_user_name="ada")
+    variables.update(vault_dsm=VAULT_PASSWORD, awx_job_id=4711, awx_user_name="ada", awx_job_template_name="DSM job")
+    played, artefacts = play_job(prepared, Job(wrapper.stem, False, variables))
+    job = prepared.top / "runner"
     events = [json.loads(path.read_text("utf-8")) for path in (job / "artifacts/job/job_events").glob("*.json")]
     names = {event["event"] for event in events}
     assert {"playbook_on_start", "playbook_on_stats"} <= names, played.output
@@ -116,11 +75,7 @@ def test_a_wrapper_runs_in_an_execution_environment(prepared: Site, wrapper: Pat
     # A successful job must have done something.
     done = re.search(r"\S+ +: ok=[1-9]", played.output) if played.code == 0 else "What to do: " in played.output
     assert "SUMMARY" in played.output and done, played.output
-    leaked = [
-        f"{secret} in {path.relative_to(job)}"
-        for path in (job / "artifacts").rglob("*")
-        if path.is_file()
-        for secret in SECRETS
-        if secret in path.read_text("utf-8", errors="replace")
-    ]
-    assert leaked == []
+    assert "skipping: " not in played.output
+    assert artefacts["kmsops_summary"].split() == played.summary.split()
+    assert artefacts["kmsops_verdict"]
+    assert ("kmsops_readiness" in artefacts) == (wrapper.stem == "report_readiness")

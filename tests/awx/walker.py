@@ -13,13 +13,14 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
-import subprocess
 import sys
+import tempfile
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import ansible_runner
+import awx_api
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import awx
@@ -27,12 +28,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import 
 ROOT = Path(__file__).resolve().parents[2]
 APPROVED, DENIED, TIMED_OUT = "approved", "denied", "timed out"
 
-
-#: Variables that playbooks pass on to all later steps with set_stats, with a possible value
-PASSED_ON = {
-    "report_readiness": {"kmsops_readiness": "at_risk"},
-    "fail_over": {"__dsm_time_to_serve": "Clients were served after 2 min."},
-}
+LAUNCHER = "launcher"
+_IMAGE = yaml.safe_load((ROOT / "awx/execution-environment.yml").read_text("utf-8"))
+_IMAGE_ENVIRONMENT = dict(
+    line.removeprefix("ENV ").split("=") for line in _IMAGE["additional_build_steps"]["append_final"]
+)
 
 
 class Kit(yaml.SafeLoader):
@@ -49,6 +49,17 @@ class Job(NamedTuple):
     playbook: str
     check: bool
     variables: dict[str, Any]
+    step: str = ""
+    #: the variables that come from its template. AWX lets Ansible render no others.
+    trusted: frozenset[str] = frozenset()
+
+
+class JobResult(NamedTuple):
+    """What AWX keeps of a job."""
+
+    code: int
+    output: str = ""
+    artefacts: Mapping[str, Any] = {}
 
 
 class Step(NamedTuple):
@@ -59,22 +70,22 @@ class Step(NamedTuple):
     job: Job | None
 
 
-def objects(dr_node: str, store: str, **wish: Any) -> dict[str, Any]:
+def objects(dr_node: str, store: str, hosts: Sequence[str] = (), **wish: Any) -> dict[str, Any]:
     """Return the objects that ``awx_setup`` creates in an empty AWX."""
-    site = awx.InventoryValues([dr_node], store)
+    site = awx.InventoryValues([dr_node], store, hosts=hosts)
     return awx.plan_awx_objects(KIT, wish, site, {endpoint: [] for endpoint in [*awx.ENDPOINTS, "notified"]})
 
 
 def walk(
     wanted: Mapping[str, Any],
-    run: Callable[[Job], bool],
+    run: Callable[[Job], JobResult],
     answers: Iterable[str],
     answered: Mapping[str, Any],
     name: str = "DSM fail over",
 ) -> tuple[str, list[Step]]:
     """Follow the workflow, and return its status and steps.
 
-    :param run: runs a job, and returns whether it succeeded
+    :param run: runs a job. Later ones get its artefacts as variables, also if it has failed.
     :param answers: the answer to each approval, in order
     :param answered: variables from the survey. Every job gets them, and they override variables of the step.
     """
@@ -82,7 +93,9 @@ def walk(
     nodes = {one["identifier"]: one for one in workflow["nodes"]}
     templates = {one["name"]: one for one in wanted["job_templates"]}
     followers = {to["identifier"] for one in nodes.values() for ends in one["related"].values() for to in ends}
-    unknown = set(answered) - {one["variable"] for one in workflow["survey"]["spec"]}
+    questions = {one["variable"]: one for one in workflow["survey"]["spec"]}
+    answered = awx_api.Awx.answered(questions, dict(answered))
+    unknown = answered.keys() - questions.keys()
     assert not unknown, f"AWX ignores {unknown}, because the survey does not ask for it"
     remaining, steps, unhandled = iter(answers), [], False
     passed_on: dict[str, Any] = {}
@@ -94,9 +107,13 @@ def walk(
         else:
             template = templates[node["unified_job_template"]["name"]]
             variables = {**template["extra_vars"], **node["extra_data"], **passed_on, **answered}
-            job = Job(Path(template["playbook"]).stem, node.get("job_type") == "check", variables)
-            succeeded = run(job)
-            passed_on.update(PASSED_ON.get(job.playbook, {}))
+            variables.update(awx_job_template_name=template["name"], awx_job_id=len(steps) + 2, awx_user_name=LAUNCHER)
+            variables.update(awx_workflow_job_name=name, awx_workflow_job_id=1)
+            trusted = frozenset(key for key, value in template["extra_vars"].items() if variables[key] == value)
+            job = Job(Path(template["playbook"]).stem, node.get("job_type") == "check", variables, following, trusted)
+            result = run(job)
+            succeeded = result.code == 0
+            passed_on.update(result.artefacts)
         steps.append(Step(following, "successful" if succeeded else "failed", job))
         links = node["related"]
         ends = [*links.get("success_nodes" if succeeded else "failure_nodes", []), *links.get("always_nodes", [])]
@@ -107,14 +124,38 @@ def walk(
     return "failed" if unhandled else "successful", steps
 
 
-def play(inventory: str, environment: Mapping[str, str], job: Job) -> bool:
-    """Run a wrapper with ``ansible-playbook`` on a real site."""
-    argv = ["ansible-playbook", "--inventory", inventory, "--extra-vars", json.dumps(job.variables)]
-    argv += ["--check"] if job.check else []
-    argv.append(str(ROOT / "awx" / "project" / f"{job.playbook}.yml"))
-    return (
-        subprocess.run(argv, check=False, stdin=subprocess.DEVNULL, env={**os.environ, **environment}).returncode == 0
+def run_job(job: Job, directory: Path, inventory: str, environment: Mapping[str, str]) -> JobResult:
+    """Run a wrapper with ansible-runner, in a project that has nothing else."""
+    wrapper = f"{job.playbook}.yml"
+    (directory / "project").mkdir(parents=True)
+    (directory / "project" / wrapper).write_bytes((ROOT / "awx" / "project" / wrapper).read_bytes())
+    (directory / "env").mkdir()
+    with open(directory / "env" / "extravars", "w", encoding="utf-8") as file:
+        for name, value in job.variables.items():
+            tag = "!unsafe " if isinstance(value, str) and name not in job.trusted else ""
+            file.write(f"{name}: {tag}{json.dumps(value)}\n")
+    done = ansible_runner.run(
+        private_data_dir=str(directory),
+        playbook=wrapper,
+        inventory=inventory,
+        cmdline="--check" if job.check else None,
+        envvars={**_IMAGE_ENVIRONMENT, **environment},
+        settings={"idle_timeout": 900, "pexpect_timeout": 0.2},
+        quiet=True,
+        ident="job",
     )
+    artefacts: Mapping[str, Any] = {}
+    for event in done.events:
+        artefacts = event.get("event_data", {}).get("artifact_data") or artefacts
+    return JobResult(done.rc, (directory / "artifacts/job/stdout").read_text("utf-8"), artefacts)
+
+
+def play(inventory: str, environment: Mapping[str, str], job: Job) -> JobResult:
+    """Run a job on a real site, and print its output."""
+    with tempfile.TemporaryDirectory() as directory:
+        result = run_job(job, Path(directory), str(Path(inventory).resolve()), environment)
+    print(result.output, flush=True)
+    return result
 
 
 def pairs(given: Sequence[str]) -> dict[str, str]:

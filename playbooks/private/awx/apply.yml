@@ -74,10 +74,19 @@
         name: "{{ __dsm_awx_item.name }}"
         organization: "{{ __dsm_awx_wish.organization }}"
         credential_type: "{{ __dsm_awx_item.credential_type }}"
-        inputs: "{{ __dsm_awx_wish.credentials[__dsm_awx_item.key] | kmsops.fortanix_dsm._trimmed }}"
+        inputs: "{{ __dsm_awx_wish.credentials[__dsm_awx_item.key] | kmsops.fortanix_dsm._trimmed | combine(__dsm_awx_item.switches) }}"
       loop: "{{ __dsm_awx.credentials | rejectattr('exists') }}"
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.credentials or not ansible_check_mode
+
+    - name: Set whether the report checks the certificate of AWX
+      awx.awx.credential:
+        name: "{{ __dsm_awx_item.name }}"
+        organization: "{{ __dsm_awx_wish.organization }}"
+        credential_type: "{{ __dsm_awx_item.credential_type }}"
+        inputs: "{{ __dsm_awx_item.repair }}"
+      loop: "{{ __dsm_awx.credentials | selectattr('repair') }}"
+      loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
 
     - name: Create the execution environment
       awx.awx.execution_environment:
@@ -98,6 +107,7 @@
             organization: "{{ __dsm_awx_wish.organization }}"
             notification_type: "{{ __dsm_awx.notification.type }}"
             notification_configuration: "{{ __dsm_awx_wish.notification | kmsops.fortanix_dsm.dsm_awx_notification }}"
+            messages: "{{ __dsm_awx.notification.messages | default(omit, true) }}"
           no_log: true
       rescue:
         - name: Fail if AWX refuses it
@@ -114,6 +124,7 @@
       when: __dsm_awx.ready.projects or not ansible_check_mode
       vars: &notify
         __dsm_awx_notify: "{{ [__dsm_awx.notification.name] if __dsm_awx.notification | length > 0 else omit }}"
+        __dsm_awx_notify_nobody: "{{ [] if __dsm_awx.notification | length > 0 else omit }}"
 
     # Earlier releases updated the playbooks every hour, which ended all launches when Git was gone.
     - name: Remove the schedule that updated the playbooks
@@ -180,8 +191,13 @@
         - name: Fail if AWX has no hosts
           ansible.builtin.fail:
             msg: >-
-              AWX_REFUSES: the hosts were not read: {{ ansible_failed_result.msg }} What to do: read the output of "{{ __dsm_awx.inventory_source }}"
-              in AWX, correct the inventory in Git or dsm_awx_inventory_path, and run this playbook again.
+              AWX_REFUSES: the hosts were not read: {{ ansible_failed_result | kmsops.fortanix_dsm._explain_failed_import(__dsm_awx_output) }}
+              What to do: read the output of "{{ __dsm_awx.inventory_source }}" in AWX, correct the inventory in Git or dsm_awx_inventory_path,
+              and run this playbook again.
+          vars:
+            __dsm_awx_output: >-
+              {{ query('awx.awx.controller_api', 'inventory_updates/' ~ ansible_failed_result.id ~ '/stdout', query_params={'format': 'json'},
+                       request_timeout=60, errors='ignore') if ansible_failed_result.id is defined else [] }}
 
     - name: Create the job templates
       awx.awx.job_template:
@@ -200,7 +216,7 @@
         ask_limit_on_launch: "{{ __dsm_awx_item.ask_limit_on_launch }}"
         ask_variables_on_launch: "{{ __dsm_awx_item.ask_variables_on_launch }}"
         allow_simultaneous: "{{ __dsm_awx_item.allow_simultaneous }}"
-        notification_templates_error: "{{ __dsm_awx_notify }}"
+        notification_templates_error: "{{ omit if __dsm_awx_item.name in __dsm_awx.quiet_templates else __dsm_awx_notify }}"
       loop: "{{ __dsm_awx.job_templates | rejectattr('same') }}"
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.job_templates or not ansible_check_mode

@@ -10,7 +10,8 @@
         scm_type: git
         scm_url: "{{ __dsm_awx_wish.project_url }}"
         credential: "{{ __dsm_awx.git | first | default(omit) }}"
-        notification_templates_error: "{{ __dsm_awx_notify }}"
+        # Every job inherits those of the project of its playbook, also one that is expected to fail.
+        notification_templates_error: "{{ __dsm_awx_notify_nobody if __dsm_awx_project == __dsm_awx.project else __dsm_awx_notify }}"
 
     - name: Read the newest commit from Git
       awx.awx.project_update:

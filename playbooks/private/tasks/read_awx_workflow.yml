@@ -3,8 +3,8 @@
 ---
 # Denied and expired approvals look the same in a workflow, but not in the API. Skipped without the credential.
 - name: Ask AWX what became of each step
-  ansible.builtin.uri:
-    url: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST') }}{{ __dsm_awx_api }}v2/workflow_jobs/{{ awx_workflow_job_id }}/workflow_nodes/?page_size=100"
+  ansible.builtin.uri: &request
+    url: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST') }}{{ __dsm_awx_api }}v2/{{ __dsm_awx_path }}"
     headers: {Authorization: "Bearer {{ lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') }}"}
     http_agent: kmsops.fortanix_dsm
     validate_certs: "{{ lookup('ansible.builtin.env', 'CONTROLLER_VERIFY_SSL') | default('true', true) | bool }}"
@@ -16,5 +16,20 @@
   no_log: true
   vars:
     # The modules of AWX read it, too: Automation Platform has the API of AWX below /api/controller/.
-    __dsm_awx_api: "{{ lookup('ansible.builtin.env', 'CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX') | default('/api/', true) }}"
-  register: __dsm_answer
+    __dsm_awx_api: &api "{{ lookup('ansible.builtin.env', 'CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX') | default('/api/', true) }}"
+    __dsm_awx_path: workflow_jobs/{{ awx_workflow_job_id }}/workflow_nodes/?page_size=100
+  register: __dsm_awx_nodes
+
+- name: Ask AWX who has answered each approval
+  ansible.builtin.uri: *request
+  loop: "{{ __dsm_awx_nodes.json.results | default([]) }}"
+  loop_control:
+    loop_var: __dsm_awx_node
+  when: __dsm_awx_node.summary_fields.job.type | default('') == 'workflow_approval'
+  check_mode: false
+  failed_when: false
+  no_log: true
+  vars:
+    __dsm_awx_api: *api
+    __dsm_awx_path: workflow_approvals/{{ __dsm_awx_node.summary_fields.job.id }}/
+  register: __dsm_awx_approvals

@@ -276,8 +276,11 @@ def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) 
         "inventory_project": _build_object_name(wish, kit["projects"]["inventory"]["name"]),
         "inventory": _build_object_name(wish, "inventory"),
         "inventory_source": _build_object_name(wish, "inventory from Git"),
-        "notification": _plan_notification(wish, _build_object_name(wish, "failures"), existing),
+        "notification": _plan_notification(kit, wish, _build_object_name(wish, "failures"), existing),
         "workflows": [_build_workflow(workflow, wish, site, templates) for workflow in kit["workflows"]],
+        "quiet_templates": [
+            templates[key]["name"] for key, entry in kit["job_templates"].items() if entry.get("quiet")
+        ],
         "warnings": _list_host_key_warnings(wish, site),
         "roles_in_organization": _read_role_ids(existing["organizations"], organization),
     }
@@ -291,7 +294,9 @@ def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) 
     if wanted["notification"]:
         # A template that does not notify yet has to be written again.
         notifying = {job["id"] for job in existing["notified"]}
-        finished_jobs = [job for job in finished_jobs if job["id"] in notifying]
+        finished_jobs = [
+            job for job in finished_jobs if job["id"] in notifying or job["name"] in wanted["quiet_templates"]
+        ]
     jobs = _build_job_templates(templates, variables, wanted)
     wanted["job_templates"] = _mark_unchanged(jobs, finished_jobs)
     wanted["schedules"] = _mark_unchanged(_build_schedules(kit, wish, site, templates, wanted), existing["schedules"])
@@ -311,16 +316,41 @@ def _build_object_name(wish: Data, name_in_kit: str) -> str:
 
 def _plan_credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
     """Return the credentials of the kit that AWX has already, or for which the user has given values."""
-    existing_names = {credential["name"] for credential in existing}
+    saved_inputs = {credential["name"]: credential.get("inputs") or {} for credential in existing}
     given = wish.get("credentials") or {}
     credentials = []
     for key, entry in kit["credentials"].items():
         name = _build_object_name(wish, entry["name"])
-        exists = name in existing_names
+        exists = name in saved_inputs
         if exists or given.get(key):
             kind = entry.get("type") or _build_object_name(wish, kit["credential_types"][entry["own_type"]]["name"])
-            credentials.append({"key": key, "name": name, "credential_type": kind, "exists": exists})
+            switches = _choose_switches(entry, given.get(key))
+            repair = _plan_credential_repair(saved_inputs[name], switches) if exists else {}
+            credentials.append(
+                {
+                    "key": key,
+                    "name": name,
+                    "credential_type": kind,
+                    "exists": exists,
+                    "switches": switches,
+                    "repair": repair,
+                }
+            )
     return credentials
+
+
+def _choose_switches(credential: Data, given: t.Any) -> dict[str, t.Any]:
+    """Return the fields of a credential that the kit sets unless the user does."""
+    switches = dict(credential.get("switches", {}))
+    if isinstance(given, t.Mapping):
+        switches.update({name: given[name] for name in switches if given.get(name) not in (None, "")})
+    return switches
+
+
+def _plan_credential_repair(saved: Data, switches: Data) -> Data:
+    """Return all fields of a credential if a switch differs. AWX keeps a secret that is sent as it shows it."""
+    wanted = {**saved, **switches}
+    return {} if wanted == saved else wanted
 
 
 def _select_credentials(kit: Data, credentials: t.Iterable[Data], purpose: str) -> list[str]:
@@ -490,7 +520,7 @@ def build_notification_fields(given: Data) -> dict[str, t.Any]:
     return {**MAIL, **fields} if given.get("type") == "email" else fields
 
 
-def _plan_notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
+def _plan_notification(kit: Data, wish: Data, name: str, found: Data) -> dict[str, t.Any]:
     """Return the notification for failures, without secrets. ``same``: AWX already has it, as far as it shows."""
     given: Data = wish.get("notification") or {}
     if not given:
@@ -500,7 +530,10 @@ def _plan_notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
     shown = now.get("notification_configuration") or {}
     same = now.get("notification_type") == given["type"] and shown.keys() == fields.keys()
     same = same and all(shown[key] in (value, HIDDEN) for key, value in fields.items())
-    return {"name": name, "type": given["type"], "same": same}
+    # A text that the team has written in AWX stays.
+    has_body = ((now.get("messages") or {}).get("error") or {}).get("body")
+    messages = {"error": {"body": kit["failure_mail"]}} if given["type"] == "email" and not has_body else {}
+    return {"name": name, "type": given["type"], "messages": messages, "same": same and not messages}
 
 
 def _build_schedules(
@@ -546,7 +579,7 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
         return {
             "identifier": step["step"],
             "unified_job_template": job(step["template"]),
-            "extra_data": dict(step["variables"]),
+            "extra_data": {**step["variables"], awx_launch.ANYWAY: True},
             "related": {"always_nodes": [{"identifier": ending}]},
         }
 
@@ -567,6 +600,7 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
             if "confirms" in step:
                 node["extra_data"][step["confirms"]] = site.dr_nodes[0]
         if step.get("anyway"):
+            node["extra_data"][awx_launch.ANYWAY] = True
             node["related"]["always_nodes"] = [{"identifier": after}]
         else:
             ending = f"report: {step['step']}"
@@ -591,24 +625,6 @@ def _describe_early_end(step: Data) -> str:
     if "approval" not in step:
         return f'The step "{step["step"]}" failed. {step["ended"]}'
     return f'The approval "{step["step"]}" was not given. {step["ended"]}'
-
-
-def format_workflow_steps(found: t.Iterable[Data]) -> list[str]:
-    """Return the status of each step of a workflow that ran, in the order of their start. AWX calls them nodes.
-
-    An approval that was denied or timed out has the status of a failed job in AWX.
-    """
-    ran = [(node["summary_fields"]["job"], node["identifier"]) for node in found if node["summary_fields"].get("job")]
-    lines = []
-    for job, name in sorted(ran, key=lambda pair: int(pair[0]["id"])):
-        status = str(job["status"])
-        if status == "running":
-            continue  # the report itself
-        if job.get("type") == "workflow_approval":
-            refused = "not answered in time" if job.get("timed_out") else "denied"
-            status = {"successful": "approved", "failed": refused}.get(status, status)
-        lines.append(f"{name}: {status}")
-    return lines
 
 
 def is_workflow_complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
