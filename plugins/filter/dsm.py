@@ -58,6 +58,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import (
     awx,
+    awx_jobs,
     config_selection,
     host_key_files,
     pruning_timer,
@@ -247,6 +248,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     appliance_check.build_appliance_report,
     appliance_check.build_test_report,
     awx.list_role_holders,
+    awx_jobs.explain_failed_import,
+    awx_jobs.explain_unread_steps,
     backup_config_rules.list_codes_to_accept,
     bandwidth.parse_bandwidth_limit,
     check_retention_variables,
@@ -317,7 +320,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_awx_notification": awx.build_notification_fields,
     "dsm_awx_objects": build_awx_objects,
     "dsm_awx_problems": check_awx_setup,
-    "dsm_awx_steps": awx.format_workflow_steps,
+    "dsm_awx_steps": awx_jobs.format_workflow_steps,
     "dsm_backup_choice": _legacy_filters.list_restorable_backups,
     "dsm_backup_size": backup_size.estimate_backup_size,
     "dsm_clean_plan": source_cleanup.build_cleanup_summary,
