@@ -16,7 +16,7 @@ author:
 description:
   - For the playbooks of this collection, it prints the plan, a line for each step with its time, warnings, messages of
     M(ansible.builtin.debug), differences with C(--diff), failures in full, and the summary.
-  - While a step takes long, a line every minute names its task. For a transfer, it also says how far that is.
+  - While a step takes long, a line every minute names it. For a transfer, it also says how far that is.
   - With C(-v), and for all other playbooks, the output is that of P(ansible.builtin.default#callback). The options only
     apply to that.
 notes:

@@ -70,6 +70,7 @@ def test_two_names_for_one_group_are_refused(site: Site) -> None:
     [
         ("fail_over -e dsm_dr_host=oor-*", "HOST_UNKNOWN"),
         ("fail_over -e dsm_dr_host=dsm_second_store", "HOST_UNKNOWN"),
+        ("fail_over --start-at-task restore", "TAGS_LEAVE_NOTHING"),
         ("simulate_quorum --limit dr1", "HOST_NOT_IN_LIMIT"),
         ("report_failover --limit dr1", "HOST_NOT_IN_LIMIT"),
     ],

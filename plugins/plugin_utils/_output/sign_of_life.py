@@ -26,19 +26,12 @@ class SignOfLife:
         self._minute = minute
         #: names of the tasks that begin; None ends the thread
         self._tasks: queue.SimpleQueue[str | None] = queue.SimpleQueue()
-        #: the task that runs now, if it shares its minutes with those before it
-        self._later_task = ""
         self._thread = threading.Thread(target=self._follow, daemon=True)
         self._thread.start()
 
     def begin(self, task: str) -> None:
         """Note that the next task begins."""
-        self._later_task = ""
         self._tasks.put(task)
-
-    def go_on(self, task: str) -> None:
-        """Note that the next task begins, and that the minutes so far count for it."""
-        self._later_task = task
 
     def end(self) -> None:
         """Print nothing from now on."""
@@ -58,5 +51,5 @@ class SignOfLife:
                 return self._tasks.get(timeout=self._minute)
             except queue.Empty:
                 minutes += 1
-                doing = filter(None, (self._later_task or task, transfer_progress.read_progress_line()))
+                doing = filter(None, (task, transfer_progress.read_progress_line()))
                 self._display(f"Still running after {minutes} min: {'. '.join(doing)}")

@@ -57,6 +57,11 @@ def print_message(text: str) -> None:
     Display().display(text, stderr="default" not in _list_stdout_callbacks())
 
 
+def log_message(text: str) -> None:
+    """Write text to the file of ``log_path`` alone."""
+    Display().display(text, log_only=True)
+
+
 def attach_artefacts(artefacts: t.Mapping[str, t.Any]) -> t.ContextManager[t.Any]:
     """Return a context in which the events of printed text give AWX the artefacts of the job.
 

@@ -108,7 +108,7 @@ class StepView(Summarizer):
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """Somebody who watches should not wait for the time-outs of lost hosts before an empty screen."""
         super().v2_playbook_on_start(playbook)
-        self._sign_of_life.begin(self._task)
+        self._sign_of_life.begin(self._run.playbook)
         if self._has_placeholder:
             self._display.display(f"{_PLACEHOLDER}\r", newline=False, screen_only=True)
             sys.stdout.flush()
@@ -120,9 +120,8 @@ class StepView(Summarizer):
         super().v2_playbook_on_play_start(play)
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
-        """The sign of life names the task, and goes on counting."""
+        """The sign of life goes on counting for the step, because this task has only just begun."""
         self._task = terminal.format_terminal_text(task.name or task.action)
-        self._sign_of_life.go_on(self._task)
         if task.action in PAUSE:
             self.make_room()
 
@@ -193,12 +192,13 @@ class StepView(Summarizer):
             step = RunningStep(terminal.format_terminal_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
             self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+            self._display.display(f"{step.title} ...", log_only=True)
             self._has_printed = True
             sys.stdout.flush()
-        self._sign_of_life.begin(self._task)
+        self._sign_of_life.begin(step.title)
 
     def _end_step(self, host: str, is_done: bool, why: str = "") -> None:
-        self._sign_of_life.begin(self._task)
+        self._sign_of_life.begin(self._run.playbook)
         with self._lock:
             step = self._steps.pop(host)
             took = format_seconds(max(1.0, time.monotonic() - step.began))

@@ -74,6 +74,10 @@ class Summarizer:
         self._run = RunNotes(name, kit="DSM_KIT" in os.environ, columns=stdout_owner.read_wrap_width())
         if not stdout_owner.is_collection_playbook(playbook):
             self._run.own_file = _quote_for_shell(file)
+        elif _read_cli_option("start_at_task"):
+            # That option would skip a task that refuses it, along with the checks before its own task.
+            stdout_owner.print_message("\n".join([f"\n{summary.BANNER}", *summary.format_late_start(self._run)]))
+            raise SystemExit(2)
         self._began = False
         self._task = "the start"
         self._sign_of_life = SignOfLife(self._say_alive)
@@ -85,7 +89,9 @@ class Summarizer:
             # Ansible calls no callback after Ctrl-C, and its workers inherit this handler. A second one ends the run.
             signal.signal(signal.SIGINT, signal.SIG_DFL)
             if os.getpid() == process:
-                os.write(2, "\n".join(["", *summary.format_interruption(self._run, self._task), ""]).encode())
+                told = "\n".join(summary.format_interruption(self._run, self._task))
+                os.write(2, f"\n{told}\n".encode())
+                stdout_owner.log_message(told)
             t.cast(t.Any, usual)(number, frame)
 
         if callable(usual):
@@ -162,6 +168,7 @@ class Summarizer:
             self._run.note_plan(host, PlanDigest(**found["summary"]))
         facts = found.get("ansible_facts", {})
         self._selection = facts.get("__dsm_selection", self._selection)
+        self._run.note_group_names(self._selection)
         if outlook := facts.get("__dsm_outlook"):
             self._run.outlook = SiteOutlook(
                 *(list(map(terminal.format_terminal_text, outlook[name])) for name in SiteOutlook._fields)
@@ -243,7 +250,8 @@ class Summarizer:
             self._run.note_deleted_copy(expired["host"], expired["path"])
         self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
         # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
-        if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and "{{" not in read_task_host(result):
+        is_ours = task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and not task.action.endswith("_command")
+        if is_ours and "{{" not in read_task_host(result):
             self._run.changes.setdefault(read_task_host(result), []).append(terminal.strip_time_limit(str(task.name)))
 
     def _note_response(self, result: t.Any) -> None:

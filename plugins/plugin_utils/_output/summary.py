@@ -187,6 +187,15 @@ def format_interruption(run: RunNotes, task: str) -> list[str]:
     return wrap_summary_lines(run, map(split_at_commands, told), run.columns)
 
 
+def format_late_start(run: RunNotes) -> list[str]:
+    """Return the refusal of ``--start-at-task``."""
+    refusal = (
+        "TAGS_LEAVE_NOTHING: --start-at-task would skip the checks and the plan. "
+        "What to do: run the same command without it, which goes on where the last run has stopped."
+    )
+    return wrap_summary_lines(run, [[_format_headline(run, "failed")], [refusal]], run.columns)
+
+
 class _SummaryBuilder:
     """A summary while it grows. No message repeats a line of an earlier one."""
 

@@ -51,6 +51,13 @@
     - backup_ship_cluster_id | length == 0
   register: __backup_ship_only
 
+- name: Fail if the role was not told which cluster it ships for
+  ansible.builtin.fail:
+    msg: >-
+      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was asked. What to do: give the role backup_ship_members and
+      backup_ship_sources, or run the playbook ship_backups, which takes them from the groups of the inventory.
+  when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0
+
 - name: Fail if the cluster of the backups is unknown
   ansible.builtin.fail:
     msg: >-

@@ -30,10 +30,15 @@ def wrap_summary_lines(start: RunInvocation, lines: t.Iterable[t.Sequence[Piece]
     """Return the lines wrapped. If they have commands, a note on the options that those omit follows."""
     screen = _LineWrapper(start, columns)
     for line in lines:
-        screen.add(line)
+        screen.add([_name_own_groups(piece, start) if isinstance(piece, str) else piece for piece in line])
     if screen.commands:
         screen.add([describe_omitted_options(start)])
     return screen.lines
+
+
+def _name_own_groups(text: str, start: RunInvocation) -> str:
+    """Return a text with the site's names of groups. Modules only know the usual ones."""
+    return re.sub(r"(?<![\w/=])dsm_\w+", lambda word: start.group_names.get(word[0], word[0]), text)
 
 
 class _LineWrapper:

@@ -55,6 +55,8 @@ class RunInvocation:
     #: the variables whose values come from other ``-e`` options
     typed: dict[str, t.Any] = field(default_factory=dict)
     dr_node: str = HOST
+    #: the names that this site has for groups, by their usual names
+    group_names: dict[str, str] = field(default_factory=dict)
     #: whether this run has created a cluster
     created: bool = False
     #: whether it has ended with a failure

@@ -146,6 +146,12 @@ class RunNotes(RunInvocation):
         verb = "Would delete" if self.check else "Deleted"
         self.copies.append(f"{verb} the expired copy of a database on {host}: {path}")
 
+    def note_group_names(self, selection: t.Mapping[str, t.Any]) -> None:
+        """Note the groups that advice names, if variables such as ``dsm_nodes_group`` give them other names."""
+        for usual in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_home_nodes", "dsm_backup_sources"):
+            if own := selection.get(f"{usual}_group"):
+                self.group_names[usual] = str(own)
+
     def note_response(self, host: str) -> None:
         """Note that a host has responded."""
         self.heard.add(host)

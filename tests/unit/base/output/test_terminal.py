@@ -32,17 +32,6 @@ def test_a_long_task_gives_a_sign_of_life_every_minute_and_the_next_one_counts_a
     sign.end()
 
 
-def test_the_tasks_of_a_step_share_their_minutes() -> None:
-    printed: queue.SimpleQueue[str] = queue.SimpleQueue()
-    sign = SignOfLife(printed.put, minute=0.001)
-    sign.begin("Copy")
-    assert printed.get() == "Still running after 1 min: Copy"
-    sign.go_on("Restore")
-    line = next(line for line in iter(printed.get, None) if "Copy" not in line)
-    assert line.endswith(" min: Restore") and " after 1 min" not in line
-    sign.end()
-
-
 def test_short_tasks_give_none() -> None:
     printed: list[str] = []
     sign = SignOfLife(printed.append)
