@@ -245,8 +245,8 @@ releases:
         - '``replicate_backups`` pins last backups in the other store, and fetches them again if they were pruned there.'
         - A bucket server that refuses ``If-Match`` is read, and a busy metadata service is asked again. Refusals name an
           endpoint that ends with the bucket, and a missing role in Azure.
-        - An isolated node hears VRRP, so it leaves the virtual address to a production of equal or higher priority. The nodes
-          of a recovery agree on theirs.
+        - An isolated node hears VRRP, so it leaves the virtual address to a production of higher priority. The nodes of a
+          recovery agree on theirs.
         - The login that confirms the isolation is a new one, whatever ``ControlPath`` is set. Lifting also removes rules
           that were saved in ``/etc``, and reading them takes no lock of iptables.
         - 'Task files may use ``include_tasks: file=NAME``, and a removed module is refused with a reason.'

@@ -537,7 +537,7 @@ Inventory and variables:
   RETENTION_UNCLEAR: An age for pruning or cleaning is valid, but may be meant to be longer.
   SEVERAL_CLUSTERS: The hosts that were named are members of different clusters.
   STORE_TOO_SMALL: The store has too little room for the backups that retention keeps.
-  TAGS_LEAVE_NOTHING: No task has the tag that was given, so nothing would be done.
+  TAGS_LEAVE_NOTHING: Tags or `--start-at-task` would leave out the work of the playbook.
   TEMPLATE_MISSING: A command, a setting or a file that the run needs is missing.
   TEMPLATE_PLACEHOLDER: The placeholders of a command do not fit the step that runs it.
   TIME_INVALID: A value is not a time with a time zone.
