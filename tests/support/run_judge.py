@@ -248,7 +248,11 @@ def check_nothing_changed(run: Run) -> Objections:
 
 
 def _check_empty(run: Run, host: str) -> Objections:
-    if run.after.hosts[host]["cluster"] or run.after.hosts[host]["isolated"]:
+    """No run can see an isolation that people have made by themselves."""
+    was_isolated_by_hand = (
+        run.before.hosts[host]["isolated"] and f"{host}/var/lib/kmsops/isolated" not in run.before.files
+    )
+    if run.after.hosts[host]["cluster"] or (run.after.hosts[host]["isolated"] and not was_isolated_by_hand):
         yield f"{host} has a cluster, or is isolated"
 
 
