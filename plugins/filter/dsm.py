@@ -198,6 +198,9 @@ def check_retention_variables(known: t.Mapping[str, t.Any]) -> dict[str, list[t.
     """Return the ``reasons`` not to delete anything with the variables of this host, and the ``warnings``."""
     given = host_variables.read_variables(known, (*retention_mistakes.AGES, retention_mistakes.HISTORY))
     found = retention_mistakes.check_retention_mistakes([str(name) for name in known], given)
+    # The module reads a text as a dictionary, too.
+    if not isinstance(history := given.get(retention_mistakes.HISTORY) or {}, (str, t.Mapping)):
+        found += value_checks.check_variable_value(retention_mistakes.HISTORY, history)
     return {
         "reasons": [reason.as_dict() for reason in found if reason.hard],
         "warnings": [reason_wording.format_reason(reason) for reason in found if not reason.hard],

@@ -13,6 +13,7 @@ import pytest
 import yaml
 from ansible.errors import AnsibleError, AnsibleFilterError
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import check_retention_variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import VARIABLES
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import planner_observations
@@ -67,6 +68,12 @@ def test_a_value_that_does_not_fit_is_refused_by_name_and_not_quoted(variable):
             settings(**{variable.name: value}).value(variable.name)
         message = refusal.value.as_result()["msg"]
         assert f"VARIABLE_TYPE: {variable.name} must be" in message and "s3cret" not in message
+
+
+@pytest.mark.parametrize("value", [[{"daily": 14}], 14, True])
+def test_a_history_that_is_no_dictionary_is_refused_by_name(value):
+    (reason,) = check_retention_variables({"dsm_keep_history": value})["reasons"]
+    assert reason["code"] == "VARIABLE_TYPE" and reason["message"].startswith("dsm_keep_history")
 
 
 def test_no_name_and_a_false_switch_accept_nothing(monkeypatch):

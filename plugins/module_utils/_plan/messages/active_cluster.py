@@ -73,6 +73,10 @@ def describe_origin_backup(recovery: Cluster, site: Site) -> str:
 def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> str:
     if len(used) > 1:
         return f"Clients reach two clusters: {', and '.join(format_host_names(cluster.up, site) for cluster in used)}."
+    if used and _may_still_be_isolated(used[0], site):
+        hosts = format_host_names(list_nodes_clients_reach(used[0], site), site)
+        status = _describe_production_status(used[0], site, log)
+        return f"Clients are sent to {hosts}{status}. That cluster works, but the store does not reach it."
     if used:
         reach = _describe_reached_nodes(list_nodes_clients_reach(used[0], site), site)
         return f"{reach}{_describe_production_status(used[0], site, log)}. That cluster works."
@@ -84,6 +88,13 @@ def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> s
     if production and production.serves_reads and not production.has_quorum and site.service & production.up:
         return "Clients can read at best."
     return "No cluster is seen to serve clients."
+
+
+def _may_still_be_isolated(cluster: Cluster, site: Site) -> bool:
+    """Return whether only the controller reaches an unfinished recovery. An isolation lets the controller pass."""
+    is_unfinished = bool(cluster.purpose) and not cluster.makes_backups
+    is_closed_to_store = site.store is not None and site.reached_by_store.isdisjoint(cluster.up)
+    return is_unfinished and is_closed_to_store and cluster.up <= site.api_responds
 
 
 def _describe_reached_nodes(nodes: frozenset[str], site: Site) -> str:
