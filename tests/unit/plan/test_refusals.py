@@ -322,7 +322,11 @@ TABLE = [
     Row("REPLACED_DATA", OLDER_DATA, "was replaced", OPEN, lost(recovery(), backups=[backup(of="old")])),
     Row("NEWER_BACKUP", OLDER_DATA, "backup-2", OPEN, lost(recovery(keys_proved=True), backups=TWO_BACKUPS)),
     Row(
-        "NEWER_BACKUP", OLDER_DATA, "old", FAIL_OVER._replace(asks_gate=True), lost(recovery(keys_proved=True), now=4e9)
+        "NEWER_BACKUP",
+        OLDER_DATA,
+        "unknown age",
+        FAIL_OVER._replace(asks_gate=True),
+        lost(recovery(keys_proved=True), now=4e9),
     ),
     Row("STORE_UNREADABLE", OLDER_DATA, "may have a newer backup", OPEN, lost(recovery(), store=None)),
     Row("NEWER_RECOVERY", OLDER_DATA, "newer data", OPEN, lost(recovery(), recovery("n1", "second", restored="b2"))),
