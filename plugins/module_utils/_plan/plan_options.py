@@ -32,9 +32,10 @@ def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
         if is_name_placeholder(name):
             remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
             found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
-    if not isinstance(people.fence_attested, t.Mapping):
+    fence: object = people.fence_attested
+    if not isinstance(fence, t.Mapping):
         found.append(Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "give it by and reason"))
-    elif is_name_placeholder(fenced_by := str(people.fence_attested.get("by") or "")):
+    elif is_name_placeholder(fenced_by := str(fence.get("by") or "")):
         why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
         found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
     return found

@@ -217,7 +217,7 @@ class EventLogState:
             self.move = move.copy() if move.get("hosts") else None
 
     def _note_replacement(self, event: Event) -> None:
-        replacement: ReplacementRecord = event.data.get("replacement") or {}
+        replacement: ReplacementRecord = event.data.get("replacement") or ReplacementRecord()
         if replacement.get("broken") and replacement.get("new"):
             self.replacement = {**replacement, "sequence": event.sequence}
 
