@@ -44,7 +44,7 @@
 
 # --limit says where a playbook acts. What it reports and decides is about the whole site.
 - name: Gather the state of the hosts outside of the limit
-  hosts: "{{ (ansible_limit is defined and not __dsm_nodes_only | default(false)) | ternary('localhost:all', 'all:!all') }}"
+  hosts: "{{ (ansible_limit is defined) | ternary('localhost:all', 'localhost') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -54,4 +54,7 @@
         name: kmsops.fortanix_dsm.carry_out
         tasks_from: ask_whole_site.yml
         rolespec_validate: false
-      when: inventory_hostname == ansible_play_hosts | last
+      when:
+        - ansible_limit is defined
+        - not (__dsm_nodes_only | default(false))
+        - inventory_hostname == ansible_play_hosts | last
