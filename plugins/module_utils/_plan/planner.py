@@ -81,7 +81,7 @@ def predict_site(steps: t.Iterable[Step], site: Site) -> Site:
 
 def _ask_gate(goal: Goal, site: Site) -> tuple[Refusal, ...]:
     """Return what the gate has against a redirection. No other rule is asked: the old production may still run."""
-    questions = no_backup_is_newer(goal._replace(kind="open"), Step(REDIRECT, goal.host), site)
+    questions = list(no_backup_is_newer(goal._replace(kind="open"), Step(REDIRECT, goal.host), site))
     return tuple(question for question in questions if not question.is_accepted(goal.accept))
 
 
