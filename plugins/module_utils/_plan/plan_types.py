@@ -78,7 +78,7 @@ class Goal(t.NamedTuple):
     accepted_by_person: bool = True  # dsm_accepted_by has a name
     wanted_size: int = 3  # members that a cluster needs to survive the loss of one
     grows_only_if_served: bool = False  # no person has asked for more nodes, so a recovery without clients gets none
-    asks_gate: bool = False  # an approval follows this run, and nobody should give one that the gate overrules
+    asks_gate: bool = False  # check the gate now, so that nobody approves a redirection that it would refuse
     minimum_size: int = 0  # members that production must have besides a node that is being prepared
     dead_nodes: frozenset[str] = NONE  # they never come back, so that no step waits for them
     move_to: str = ""  # the value of dsm_move_to, empty on the way home

@@ -97,7 +97,7 @@ class Settings:
         return None
 
     def list_hosts(self, group_variable: str) -> list[str]:
-        """Return the hosts of a group, whatever name it has in this inventory."""
+        """Return the hosts of the group that a variable names."""
         return [str(host) for host in self._task_vars["groups"].get(str(self.value(group_variable))) or ()]
 
     def has_option(self, name: str) -> bool:

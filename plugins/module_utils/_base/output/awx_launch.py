@@ -22,7 +22,7 @@ Values = t.Mapping[str, t.Any]
 PRESET = "__dsm_awx_preset"
 #: The variable of steps whose failure does not decide how their workflow goes on
 ANYWAY = "__dsm_goes_on_anyway"
-#: These stand in place of a launch that nobody has to make.
+#: Printed instead of a launch that is not needed
 IN_A_LATER_STEP = "this workflow does that in a later step"
 NOT_NOW = "nothing to launch while this workflow runs"
 LAUNCH_WORKFLOW = "launch the workflow"

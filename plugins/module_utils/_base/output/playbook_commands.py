@@ -36,7 +36,7 @@ def escape_command_lookalikes(text: str) -> str:
 
 
 def format_person(name: t.Any) -> str:
-    """Return a name that somebody has typed, on one line, and so that no summary takes it for a command."""
+    """Return a person's name on one line, escaped so that it cannot look like a command."""
     printable = "".join(letter if letter.isprintable() else " " for letter in str(name or ""))
     return escape_command_lookalikes(" ".join(printable.split()))
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells what each host is to production, whatever group lists it. Pure."""
+"""Classifies hosts by their observed membership of production. Pure."""
 
 from __future__ import annotations
 
