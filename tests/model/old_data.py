@@ -34,6 +34,9 @@ def find_old_data(goal: Goal, step: Step, world: World, store: str) -> Iterator[
     here = world.clusters[host.cluster]
     if not here.restored or world.used() == host.cluster:
         return
+    is_open = bool(here.generation) and not world.hosts[world.inventory[goal.host]].isolated
+    if step.kind.name == "lift_isolation" and step.host != goal.host and is_open:
+        return  # The approval and the end of the first isolation were judged, and clients can write since.
     if not goal.choice.is_given and world.now - DAY - here.as_of > world.target_data_loss:
         yield Finding(
             TOO_OLD, f"{step.kind.name} {host.name} gives clients data beyond the target, and nobody was asked"

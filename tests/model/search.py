@@ -246,12 +246,18 @@ class Search:
     """Keeps the shortest story for each kind of finding."""
 
     def __init__(self, seed: int) -> None:
-        self.random = random.Random(seed)
+        self.seeds = random.Random(seed)
+        self.random = random.Random()
         self.found: dict[str, tuple[Finding, Story]] = {}
         self.stories = 0
         self.seen: set[int] = set()
         self.depth = 0
         self.until = 0.0
+
+    def _start_part(self, seconds: float) -> None:
+        """Give a part its own random numbers. A longer search then plays every story that a shorter one plays."""
+        self.until = time.monotonic() + seconds
+        self.random.seed(self.seeds.random())
 
     def going(self) -> bool:
         return time.monotonic() < self.until
@@ -316,7 +322,7 @@ class Search:
 
     def long_stories(self, seconds: float) -> None:
         """Play random long stories."""
-        self.until = time.monotonic() + seconds
+        self._start_part(seconds)
         names, events = list(COMMANDS), [*EVENTS, *DISASTERS]
         while self.going():
             world, story = self._begin()
@@ -347,7 +353,7 @@ class Search:
     def with_random_choice(self, seconds: float) -> None:
         """Play long stories in which a failover restores any backup. The gate has to keep its promise even then."""
         found, self.found = self.found, {}
-        for salt in self.random.sample(range(1000), CHOICES):
+        for salt in self.seeds.sample(range(1000), CHOICES):
             with choosing_at_random(salt):
                 self.long_stories(seconds / CHOICES)
             for one, story in self.found.values():
@@ -357,7 +363,7 @@ class Search:
 
     def with_hidden_records(self, seconds: float) -> None:
         """Let time pass, hide records and stores at random, and fail over. The age of the data is checked even then."""
-        self.until = time.monotonic() + seconds
+        self._start_part(seconds)
         while self.going():
             steps = self.random.choice(DOCUMENTED).split("; ")
             beginning_of_it = steps[: self.random.randrange(len(steps))]

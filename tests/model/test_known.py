@@ -17,7 +17,7 @@ from model import events, shipping, story
 from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.protection import unprotected
-from model.search import choosing_at_random
+from model.search import choosing_at_random, insist
 from model.story import forget, tell
 from model.world import (
     BALANCER,
@@ -1079,6 +1079,17 @@ def test_the_gate_holds_whichever_backup_is_chosen(newest: str) -> None:
             assert not [one for one in wrong(known) if "nobody was asked" in one]
             breaches += wrong_before(known._replace(old=without(service_rules.no_backup_is_newer)))
     assert any("nobody was asked" in one for one in breaches)
+
+
+def test_an_accepted_loss_counts_for_all_members_of_the_recovery() -> None:
+    restored = f"no command to redirect clients; {BOTH}; fail_over d1; expand d2 with d1; {SAVED}; power lost at A"
+    world = beginning()
+    for text in restored.split("; "):
+        world = tell(world, text).world
+    world = world._replace(service=frozenset({"a1", "d2"}))
+    assert "NEWER_BACKUP" in [one.code for one in tell(world, OPEN).outcome.refusals]
+    outcome = insist(world, "open d1")
+    assert (outcome.result, outcome.findings) == ("done", ())
 
 
 def test_a_cluster_is_declared_once_while_the_node_of_the_service_name_restarts() -> None:
