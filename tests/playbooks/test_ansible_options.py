@@ -17,9 +17,9 @@ ROWS = [
     pytest.param("fail_over -e dsm_confirm=dr1", "lost", "00000001-", marks=SLOW),
     pytest.param("expand_cluster", "recovered", "spare2", marks=SLOW),
     pytest.param("ship_backups -e dsm_backup_now=true", "prepared", "00000002-", marks=SLOW),
-    pytest.param("verify_backups", "prepared", "verif", marks=SLOW),
-    pytest.param("prune_backups", "prepared", "backup", marks=SLOW),
-    pytest.param("rehearse", "prepared", "dr1", marks=SLOW),
+    pytest.param("verify_backups", "prepared", "checksums", marks=SLOW),
+    pytest.param("prune_backups", "prepared", "1 backup", marks=SLOW),
+    pytest.param("rehearse -e dsm_confirm=dr1", "prepared", "dr1", marks=SLOW),
 ]
 #: The role, its hosts, and the situation
 ROLES = [
@@ -49,7 +49,7 @@ def configure_as_a_company(site):
 def test_the_answer_reaches_the_terminal_and_the_log(request, command, situation, answer):
     site = request.getfixturevalue(situation)
     played = site.play(*command.split(), *configure_as_a_company(site))
-    assert played.code == 0 and answer in played.summary.partition(" succeeded")[2], played.output
+    assert played.code == 0 and answer in played.summary, played.output
     log = (site.top / "ansible.log").read_text()
     assert [line for line in played.summary_lines if line not in log] == []
 

@@ -21,6 +21,7 @@ DEBUG = ("ansible.builtin.debug", "ansible.legacy.debug", "debug")
 _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skipped", "unreachable", "warnings")
 #: Keys of a failure that say the same as its message
 _IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "censored", "failed_when_result")
+_HIDDEN = "no_log hides what the task has said. If ansible.cfg sets it, repeat the run with ANSIBLE_NO_LOG=false."
 
 
 def read_result_attribute(result: t.Any, name: str) -> t.Any:
@@ -37,7 +38,7 @@ def read_failure_message(found: Data) -> str:
     """Return what a failed result says, in a loop what its items say."""
     if items := _list_failed_items(found):
         return "\n".join(dict.fromkeys(read_failure_message(one) for one in items))
-    silence = "no_log hides what the task has said" if "censored" in found else "failed without a message"
+    silence = _HIDDEN if "censored" in found else "failed without a message"
     message = found.get("msg") or found.get("stderr") or silence
     text = terminal.format_terminal_text(message)
     remedy = terminal.format_terminal_text(found.get("remedy") or "")
