@@ -22,7 +22,7 @@ from . import names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .parsers import secret_trimming
 from .process.runner import DetachedOperations, ProcessSettings, Runner
-from .process.site_commands import HIDDEN
+from .process.site_commands import HIDDEN, redact_texts
 from .reasons import Reason, Reasons, parse_accepted_codes
 from .settings import appliance
 
@@ -256,9 +256,13 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
         finally:
             self.params = given
 
+    def _hide_secrets(self, returned: t.Any) -> t.Any:
+        """Since 2.22, Ansible only masks what it prints. Later tasks write results to records and reports."""
+        return redact_texts(returned, self.no_log_values) if self.no_log_values else returned
+
     def exit_json(self, **result: t.Any) -> None:
         with self._logging_arguments():
-            super().exit_json(**result)
+            super().exit_json(**self._hide_secrets(result))
 
     def fail_json(self, msg: str, **result: t.Any) -> None:
         if "error_code" not in result:
@@ -271,7 +275,7 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
             msg = refusal.pop("msg")
             result.update(refusal, changed=False, actions=[])
         with self._logging_arguments():
-            super().fail_json(msg, **result)
+            super().fail_json(self._hide_secrets(msg), **self._hide_secrets(result))
 
 
 def _choose_argument_remedy(text: str) -> str:

@@ -209,3 +209,18 @@ def test_modules_import_nothing_that_a_node_lacks():
     )
     done = subprocess.run([sys.executable, "-c", probe], capture_output=True, text=True, check=True)
     assert done.stdout.strip() == "[]"
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_a_result_has_no_secret_even_if_ansible_leaves_it_there(monkeypatch, fails):
+    monkeypatch.setattr("ansible.module_utils.basic.remove_values", lambda value, _secrets: value, raising=False)
+
+    def body(shell):
+        said = f"the server rejects {shell.params['secret']}"
+        if fails:
+            raise Refused(said, "BAD_ARGUMENTS", answers=[said])
+        return ModuleOutcome(False, answers=[{"said": (said,)}])
+
+    result, _text = played(body, {"secret": {"type": "str", "no_log": True}}, secret="hunter22\n")
+    result.pop("invocation", None)
+    assert "rejects ********" in str(result) and "hunter22" not in str(result)

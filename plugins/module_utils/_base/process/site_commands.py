@@ -117,6 +117,15 @@ def redact_secrets(text: str, secrets: t.Iterable[str]) -> str:
     return text
 
 
+def redact_texts(value: t.Any, secrets: t.Collection[str]) -> t.Any:
+    """Replace every secret in all texts of a result, but not in its keys."""
+    if isinstance(value, dict):
+        return {key: redact_texts(entry, secrets) for key, entry in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [redact_texts(entry, secrets) for entry in value]
+    return redact_secrets(value, secrets) if isinstance(value, str) else value
+
+
 def redact_program(word: str) -> str:
     """Return the first word of a command, but not the arguments if a whole command line was written there."""
     program, *rest = word.split() or [""]
