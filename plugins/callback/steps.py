@@ -33,6 +33,7 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_diff
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
@@ -76,6 +77,11 @@ class CallbackModule(UsualOutput):
         changed = [one for one in found.get("results") or [found] if one.get("diff") and one.get("changed")]
         if differences := "".join(self._get_diff(one["diff"]) for one in changed):
             self._view.print_differences(result, differences)
+
+    def _get_diff(self, difflist: t.Any) -> str:
+        """Spell out control characters in the files of hosts, before Ansible adds its colours."""
+        differences = difflist if isinstance(difflist, list) else [difflist]
+        return str(super()._get_diff([format_terminal_diff(one) for one in differences]))
 
     def _pass_on(self, event: str, *arguments: t.Any, **options: t.Any) -> None:
         if not self._view:

@@ -22,6 +22,11 @@ def format_terminal_text(message: t.Any) -> str:
     return _CONTROL.sub(lambda found: f"\\x{ord(found[0]):02x}", text)
 
 
+def format_terminal_diff(diff: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the ``diff`` of a task with control characters spelled out. Ansible escapes those in a mapping itself."""
+    return {key: format_terminal_text(value) if isinstance(value, str) else value for key, value in diff.items()}
+
+
 def strip_time_limit(task: str) -> str:
     """Return the name of a task without the time limit at its end."""
     return _TIME_LIMIT.sub("", task)
