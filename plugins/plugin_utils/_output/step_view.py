@@ -25,11 +25,13 @@ from ...module_utils._base.output.line_wrapping import wrap_summary_lines
 from ...module_utils._base.output.run_notes import MessagePart
 from ...module_utils._report.formatting import format_seconds
 from . import summary
+from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
 from .task_results import (
     format_failure_details,
     read_failure_message,
     read_result_attribute,
+    read_returned_values,
     read_shown_messages,
     read_task_host,
 )
@@ -121,7 +123,7 @@ class StepView(Summarizer):
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """The sign of life goes on counting for the step, because this task has only just begun."""
-        self._task = terminal.format_terminal_text(task.name or task.action)
+        self._task = terminal.format_terminal_text(mask_secrets(task.name or task.action))
         if task.action in PAUSE:
             self.make_room()
 
@@ -132,11 +134,11 @@ class StepView(Summarizer):
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
         """A step begins when its file is included."""
         super().v2_runner_item_on_ok(result)
-        found = read_result_attribute(result, "result")
-        host, variable = read_result_attribute(result, "host").name, found.get("ansible_loop_var")
-        if variable == ROUND_FILE and found[variable].startswith((STEP_FOLDER, COPY_FILE)):
+        found = read_returned_values(result)
+        host = read_result_attribute(result, "host").name
+        if _includes_file(found, ROUND_FILE, STEP_FOLDER, COPY_FILE):
             self._begin_step(host, self._plans[host]["round"]["title"])
-        elif variable == LATER_FILE and found[variable].startswith(STEP_FOLDER):
+        elif _includes_file(found, LATER_FILE, STEP_FOLDER):
             self._end_step(host, is_done=True)
             self._begin_step(host, self._plans[host]["round"]["then"]["title"])
 
@@ -144,7 +146,7 @@ class StepView(Summarizer):
         """A task succeeded."""
         super().v2_runner_on_ok(result)
         found, action, host = (
-            read_result_attribute(result, "result"),
+            read_returned_values(result),
             read_result_attribute(result, "task").action,
             read_result_attribute(result, "host").name,
         )
@@ -252,7 +254,7 @@ class StepView(Summarizer):
     # -- failures ------------------------------------------------------------------------------------------------------
 
     def _note_failure(self, result: t.Any) -> None:
-        found, host = read_result_attribute(result, "result"), read_result_attribute(result, "host").name
+        found, host = read_returned_values(result), read_result_attribute(result, "host").name
         message = summary.strip_ansible_prefixes(read_failure_message(found))
         # A role that answers an error of its own module with other words has said what that error means.
         self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
@@ -317,6 +319,12 @@ class StepView(Summarizer):
             self._has_printed = True
         # A pipe to tee would get the lines only at the end.
         sys.stdout.flush()
+
+
+def _includes_file(found: t.Mapping[str, t.Any], loop_variable: str, *beginnings: str) -> bool:
+    """Return whether a result is an item of this loop, and the name of its file has one of these beginnings."""
+    is_of_loop = found.get("ansible_loop_var") == mask_secrets(loop_variable)
+    return is_of_loop and found[loop_variable].startswith(tuple(map(mask_secrets, beginnings)))
 
 
 def _format_task_name(result: t.Any) -> str:

@@ -19,10 +19,20 @@ from ansible.parsing.splitter import parse_kv
 
 from ...module_utils._base.output import terminal
 from ...module_utils._base.output.rerun_offers import read_offers
-from ...module_utils._base.output.run_notes import MessageKey, MessagePart, PlanDigest, RunNotes, SiteOutlook
+from ...module_utils._base.output.run_notes import MessageKey, MessagePart, RunNotes, SiteOutlook
 from . import awx_summary, stdout_owner, summary
+from .masked_secrets import mask_secrets
 from .sign_of_life import SignOfLife
-from .task_results import DEBUG, SHOW, read_failure_message, read_result_attribute, read_shown_messages, read_task_host
+from .task_results import (
+    DEBUG,
+    SHOW,
+    read_failure_message,
+    read_plan_digest,
+    read_result_attribute,
+    read_returned_values,
+    read_shown_messages,
+    read_task_host,
+)
 
 #: Actions that do not contact the host.
 ON_CONTROLLER = (
@@ -117,19 +127,19 @@ class Summarizer:
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """A task begins."""
-        self._task = str(task.name)
+        self._task = mask_secrets(str(task.name))
         self._sign_of_life.begin(self._task)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """A host could not be reached, even if that is ignored."""
-        found = read_result_attribute(result, "result")
+        found = read_returned_values(result)
         if "{{" not in read_task_host(result):
             why = "SSH failed" if "censored" in found else summary.describe_ssh_failure(read_failure_message(found))
             self._run.silent[read_task_host(result)] = why
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
-        found = read_result_attribute(result, "result")
+        found = read_returned_values(result)
         self._run.failures[read_result_attribute(result, "host").name] = read_failure_message(found)
         for one in found.get("results") or [found]:
             if offers := read_offers(one):
@@ -146,14 +156,14 @@ class Summarizer:
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
         """Modules of this collection skip hosts that do not respond."""
-        found = read_result_attribute(result, "result")
+        found = read_returned_values(result)
         if found.get("no_response"):
             why = re.search(r"no response \((.*)\)", found["msg"])
             self._run.silent.setdefault(found["no_response"], why[1] if why else "")
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
-        found, host = read_result_attribute(result, "result"), read_task_host(result)
+        found, host = read_returned_values(result), read_task_host(result)
         task = read_result_attribute(result, "task")
         if task.action in (SHOW, *DEBUG):
             for kind, lines in read_shown_messages(result).items():
@@ -165,7 +175,7 @@ class Summarizer:
             self._run.touched = self._run.touched or bool(found.get("changed"))
             return
         if task.action.endswith(".plan") and found.get("summary"):
-            self._run.note_plan(host, PlanDigest(**found["summary"]))
+            self._run.note_plan(host, read_plan_digest(found["summary"]))
         facts = found.get("ansible_facts", {})
         self._selection = facts.get("__dsm_selection", self._selection)
         self._run.note_group_names(self._selection)
@@ -173,7 +183,7 @@ class Summarizer:
             self._run.outlook = SiteOutlook(
                 *(list(map(terminal.format_terminal_text, outlook[name])) for name in SiteOutlook._fields)
             )
-        if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
+        if (found.get("marker") or {}).get("purpose") == mask_secrets("recovery") and not self._run.changes:
             self._recoveries.add(host)
         self._note_change(result)
 
@@ -194,7 +204,8 @@ class Summarizer:
         """Print the summary as one event. ``of_tasks``: the artefacts of ``set_stats``, which it would replace."""
         told = awx_summary.build_job_summary(self._run, failed)
         lines = [*summary.format_changed_tasks(self._run), "", summary.BANNER, *told.lines]
-        with stdout_owner.attach_artefacts({**of_tasks, **awx_summary.build_job_artefacts(self._run, told)}):
+        own = {name: mask_secrets(text) for name, text in awx_summary.build_job_artefacts(self._run, told).items()}
+        with stdout_owner.attach_artefacts({**of_tasks, **own}):
             stdout_owner.print_message("\n".join(lines))
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
@@ -214,7 +225,7 @@ class Summarizer:
         place = str(task.get_path())
         if self._run.own_file or stdout_owner.is_collection_file(place):
             return
-        said = summary.strip_ansible_prefixes(read_failure_message(read_result_attribute(result, "result")))
+        said = summary.strip_ansible_prefixes(read_failure_message(read_returned_values(result)))
         warning = f"The task '{task.name or task.action}' has failed, and its file ignores that: {said}"
         self._run.shown.setdefault(MessageKey(MessagePart.WARNING, place), {})[read_task_host(result)] = warning.split(
             "\n"
@@ -236,17 +247,15 @@ class Summarizer:
 
     def _note_change(self, result: t.Any) -> None:
         task = read_result_attribute(result, "task")
-        if not read_result_attribute(result, "result").get("changed") or task.action.endswith(
-            (".ledger", *ON_CONTROLLER)
-        ):
+        if not read_returned_values(result).get("changed") or task.action.endswith((".ledger", *ON_CONTROLLER)):
             return
         self._run.touched = True
         if task.action.endswith(KEEP_COPIES):
             self._run.note_copies(
                 read_task_host(result),
-                read_result_attribute(result, "result").get("details") or read_result_attribute(result, "result"),
+                read_returned_values(result).get("details") or read_returned_values(result),
             )
-        if expired := read_result_attribute(result, "result").get(EXPIRED_COPY):
+        if expired := read_returned_values(result).get(EXPIRED_COPY):
             self._run.note_deleted_copy(expired["host"], expired["path"])
         self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
         # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.

@@ -12,7 +12,13 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output import awx_launch
-from ...module_utils._base.output.command_lines import AnsibleCommand, Piece, drop_unsafe_variables, split_at_commands
+from ...module_utils._base.output.command_lines import (
+    MASK,
+    AnsibleCommand,
+    Piece,
+    drop_unsafe_variables,
+    split_at_commands,
+)
 from ...module_utils._base.output.line_wrapping import wrap_summary_lines
 from ...module_utils._base.output.pasteable_commands import format_pasteable_command, merge_variables
 from ...module_utils._base.output.playbook_commands import (
@@ -43,6 +49,10 @@ _STARTED_OVER = (
 )
 _RESUMES = f"When that is repaired, this run goes on where it stopped: {format_command(THIS_RUN)}"
 _LAUNCH_AGAIN = f"When that is corrected: {format_command(THIS_RUN)}"
+_MASKED_WORDS = (
+    f"Ansible prints {MASK} for each value of a vault, so complete a command that has it before you run it. "
+    "If it hides ordinary words, encrypt only the secrets, one by one, with ansible-vault encrypt_string."
+)
 #: Parts of SSH's error messages, and their meaning
 _SSH = (
     ("connection refused", "SSH refused"),
@@ -157,6 +167,8 @@ def _build_summary(run: RunNotes, failed: t.Collection[str]) -> _SummaryBuilder:
         told.add(run.last_plan.after_failure)
     if run.awx_job.stops_workflow and not _launches_a_workflow(run, told.lines[told.failure_begins :]):
         told.add([_LAUNCH_AGAIN])
+    if any(MASK in text for text in told.said):
+        told.add([_MASKED_WORDS])
     return told
 
 

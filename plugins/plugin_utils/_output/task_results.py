@@ -12,7 +12,8 @@ import json
 import typing as t
 
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.run_notes import MessagePart
+from ...module_utils._base.output.run_notes import MessagePart, PlanDigest
+from .masked_secrets import allow_plain_keys
 
 Data = t.Mapping[str, t.Any]
 SHOW = "kmsops.fortanix_dsm.show"
@@ -26,6 +27,16 @@ _IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "censored", "failed_whe
 def read_result_attribute(result: t.Any, name: str) -> t.Any:
     """Return the ``host``, ``task`` or ``result`` of a task. Before ansible-core 2.19, they only have private names."""
     return getattr(result, name) if hasattr(result, name) else getattr(result, f"_{name}")
+
+
+def read_returned_values(result: t.Any) -> t.Any:
+    """Return what a task has returned. Look its keys up by name: in a loop over them, they may be masked."""
+    return allow_plain_keys(read_result_attribute(result, "result"))
+
+
+def read_plan_digest(summary: Data) -> PlanDigest:
+    """Return the result ``summary`` of module ``plan``."""
+    return PlanDigest(**{name: summary[name] for name in PlanDigest._fields if name in summary})
 
 
 def read_task_host(result: t.Any) -> str:
@@ -57,14 +68,15 @@ def format_failure_details(found: Data) -> list[str]:
 
 def read_shown_messages(result: t.Any) -> dict[MessagePart, list[str]]:
     """Return the lines that a task of ``show`` or ``debug`` has for people."""
-    found, action = read_result_attribute(result, "result"), read_result_attribute(result, "task").action
+    found, action = read_returned_values(result), read_result_attribute(result, "task").action
     shown: dict[MessagePart, list[str]] = {}
     for one in found.get("results") or [found] if action in (SHOW, *DEBUG) else ():
         if one.get("skipped") or "censored" in one:
             continue
         texts = one.get("parts", {}) if action == SHOW else {MessagePart.NOTE.value: _read_debug_output(one)}
-        for name, text in texts.items():
-            shown.setdefault(MessagePart(name), []).extend(terminal.format_terminal_text(text).split("\n"))
+        for part in MessagePart:
+            if part.value in texts:
+                shown.setdefault(part, []).extend(terminal.format_terminal_text(texts[part.value]).split("\n"))
     return shown
 
 

@@ -17,6 +17,8 @@ import typing as t
 
 from .playbook_commands import TEMPLATE, format_value
 
+#: What ansible-core puts in place of a secret since 2.22, also in the middle of a word
+MASK = "$REDACTED$"
 #: A text in single quotes, and one word for a shell, as ``shlex.quote`` writes them
 _QUOTED = r"""'[^']*'(?:"'"'[^']*')*"""
 _WORD = rf"(?:[\w@%+=:,./~-]*[\w/]|{_QUOTED})"
@@ -26,7 +28,7 @@ OPTION = rf"""-e (?:"(?:\\.|[^"\\])*"|{_QUOTED}|\S*[^\s.,;])"""
 _AD_HOC = rf"-m ping {_WORD}|\w+ -b -m kmsops\.fortanix_dsm\.\w+ -a {_QUOTED}"
 COMMAND = re.compile(
     rf"ansible(?:-playbook)? -i (?P<inventory>{_WORD}|\.+) "
-    rf"(?:kmsops\.fortanix_dsm\.(?P<playbook>\w+)|(?P<ad_hoc>{_AD_HOC}))"
+    rf"(?:kmsops\.fortanix_dsm\.(?P<playbook>(?:\w|{re.escape(MASK)})+)|(?P<ad_hoc>{_AD_HOC}))"
     rf"(?P<options>(?: {OPTION}| --check)*)(?P<end>[.,;]?)"
 )
 
@@ -77,11 +79,14 @@ def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) 
 
 
 def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return variables without those that a shell or Ansible would run. A host may have written them."""
+    """Return variables without those that a shell or Ansible would run. A host may have written them.
+
+    A masked name stays, because the command would look whole without it, and mean something else.
+    """
     return {
         name: value
         for name, value in variables.items()
-        if name.isidentifier() and not TEMPLATE.search(format_value(value))
+        if name.replace(MASK, "_").isidentifier() and not TEMPLATE.search(format_value(value))
     }
 
 

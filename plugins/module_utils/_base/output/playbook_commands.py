@@ -55,7 +55,7 @@ def format_extra_var(variable: str, value: t.Any) -> str:
     """
     text = format_value(value)
     is_name = variable.endswith("_by") and bool(text)
-    if isinstance(value, (list, dict)) or re.search(r'["\\$`!]', text):
+    if isinstance(value, (list, dict)) or re.search(r'["\\$`!]', variable + text):
         return f"-e {shlex.quote(format_value({variable: value}))}"
     if "'" in text:
         return f'-e "{variable}=\\"{text}\\""'

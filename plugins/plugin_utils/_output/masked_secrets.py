@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Deals with how ansible-core masks secrets since 2.22: in what it prints and gives to callbacks, and nowhere else.
+
+Each value of a file that is encrypted as a whole counts as a secret, also "restore" or 1, and is masked even in keys.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+try:
+    from ansible.module_utils.secrets import mask_secrets as _mask_registered
+except ImportError:
+    _mask_registered = None
+
+
+def mask_secrets(text: str) -> str:
+    """Return a text as Ansible would print it."""
+    return _mask_registered(text) if _mask_registered else text
+
+
+def allow_plain_keys(value: t.Any) -> t.Any:
+    """Return a result, or a part of one, in which masked keys are found by their plain names. Nothing is unmasked."""
+    if not _mask_registered:
+        return value
+    if isinstance(value, list):
+        return [allow_plain_keys(entry) for entry in value]
+    return _MaskedMapping(value) if isinstance(value, dict) else value
+
+
+class _MaskedMapping(t.Dict[str, t.Any]):
+    def __contains__(self, key: t.Any) -> bool:
+        return super().__contains__(self._spell(key))
+
+    def __getitem__(self, key: str) -> t.Any:
+        return allow_plain_keys(super().__getitem__(self._spell(key)))
+
+    def get(self, key: str, default: t.Any = None) -> t.Any:
+        return allow_plain_keys(super().get(self._spell(key), default))
+
+    def _spell(self, key: str) -> str:
+        return key if super().__contains__(key) else mask_secrets(key)
