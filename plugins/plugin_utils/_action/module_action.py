@@ -23,6 +23,7 @@ from ...module_utils._base.errors import Refused
 from ...module_utils._base.filesystem import text_encoding
 from ...module_utils._base.parsers import pem
 from .._output import summary, transfer_progress
+from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
 from . import controller_probe, observation_reuse
@@ -266,6 +267,8 @@ class ModuleAction(ActionBase):
     def _call(self, **more: t.Any) -> Data:
         """Return the result of running the module on its host."""
         arguments = {**self._task.args, **more}
+        if failure := arguments.get(self._handling.recorded_failure):
+            arguments[self._handling.recorded_failure] = mask_secrets(str(failure))
         if arguments.get("ca_path") or self._handling.gets_api_ca:
             given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
             path = controller_files.find_controller_file(given, self._vars.get("ansible_inventory_sources") or ())

@@ -53,6 +53,8 @@ class ModuleHandling(t.NamedTuple):
     vendor_seconds: str = ""
     #: It runs without the durations that are not understood, and gets the reasons in its option ``unclear``.
     reports_unclear_durations: bool = False
+    #: Its option that writes to a file what any failed task has said, in which Ansible may have left secrets
+    recorded_failure: str = ""
 
     @property
     def gets_api_ca(self) -> bool:
@@ -84,7 +86,7 @@ MODULES = {
     "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, vendor_seconds="elapsed"),
     "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
     "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "drill": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "drill": ModuleHandling(ModuleKind.CHANGES_STORE, recorded_failure="problem"),
     "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
     "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),

@@ -28,6 +28,7 @@ from ansible.plugins.loader import action_loader, module_loader
 from ...module_utils._base.process.site_commands import redact_secrets
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import site_task_files
+from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, entry_checks
 
 Data = t.Mapping[str, t.Any]
@@ -256,4 +257,6 @@ def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
         for setting in site_task_files.read_step_settings(step).items()
     ]
     secrets = [str(value).strip() for key, value in settings if _SECRET_NAME.search(str(key))]
-    return f"{where} says: {' '.join(redact_secrets(said, secrets).split()).rstrip('.') or 'nothing'}."
+    # Ansible would not find a secret any more once its lines are joined.
+    words = redact_secrets(mask_secrets(said), secrets).split()
+    return f"{where} says: {' '.join(words).rstrip('.') or 'nothing'}."
