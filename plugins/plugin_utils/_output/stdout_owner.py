@@ -18,7 +18,7 @@ from ansible import constants
 from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
-from ...module_utils._base.output.line_wrapping import COLUMNS
+from ...module_utils._base.output.line_wrapping import COLUMNS, break_command_line
 
 STEPS = "kmsops.fortanix_dsm.steps"
 #: The directory of the collection's playbooks
@@ -52,9 +52,28 @@ def shows_only_steps(playbook: t.Any) -> bool:
     return is_steps_callback_active() and is_collection_playbook(playbook) and not Display().verbosity
 
 
-def print_message(text: str) -> None:
+def print_message(text: str, color: str | None = None) -> None:
     """Print text for people. It goes to standard error if a program may read the output, for example as JSON."""
-    Display().display(text, stderr="default" not in _list_stdout_callbacks())
+    stderr = "default" not in _list_stdout_callbacks()
+    on_screen = break_long_commands(text, 2 if stderr else 1)
+    is_broken = on_screen != text
+    Display().display(on_screen, color=color, stderr=stderr, screen_only=is_broken)
+    if is_broken:
+        log_message(text)
+
+
+def break_long_commands(text: str, descriptor: int) -> str:
+    """Return a text whose commands fit into the terminal at this file descriptor. In a pipe, each stays one line."""
+    width = read_terminal_width(descriptor)
+    return "\n".join(row for line in text.split("\n") for row in break_command_line(line, width)) if width else text
+
+
+def read_terminal_width(descriptor: int = 1) -> int | None:
+    """Return the width of the terminal that a person reads. That of ansible-runner only feeds a log."""
+    if not os.isatty(descriptor) or "AWX_ISOLATED_DATA_DIR" in os.environ:
+        return None
+    width = os.get_terminal_size(descriptor).columns
+    return width if width >= _NARROWEST else None
 
 
 def log_message(text: str) -> None:

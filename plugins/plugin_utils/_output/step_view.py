@@ -24,7 +24,7 @@ from ...module_utils._base.output.command_lines import split_at_commands
 from ...module_utils._base.output.line_wrapping import wrap_summary_lines
 from ...module_utils._base.output.run_notes import MessagePart
 from ...module_utils._report.formatting import format_seconds
-from . import summary
+from . import stdout_owner, summary
 from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
 from .task_results import (
@@ -193,7 +193,7 @@ class StepView(Summarizer):
             position = self._plans[host]["round"]["after"]["position"]
             step = RunningStep(terminal.format_terminal_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
-            self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+            self._open_line(step)
             self._display.display(f"{step.title} ...", log_only=True)
             self._has_printed = True
             sys.stdout.flush()
@@ -208,7 +208,7 @@ class StepView(Summarizer):
             color = constants.COLOR_OK if is_done else constants.COLOR_CHANGED
             if self._open is not step:
                 self._end_line()
-                self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+                self._open_line(step)
             self._open = None
             self._display.display(f" {end}", color=color, screen_only=True)
             self._display.display(f"{step.title} ... {end}", log_only=True)
@@ -305,6 +305,16 @@ class StepView(Summarizer):
     def _wrapped(self, line: str) -> list[str]:
         return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)
 
+    def _open_line(self, step: RunningStep) -> None:
+        """Print the title of a step. A terminal would break a long one inside a word."""
+        rows = [step.title]
+        if width := stdout_owner.read_terminal_width():
+            room = width - len(" ... 9 min 59 s")
+            rows = textwrap.wrap(
+                step.title, room, subsequent_indent="  ", break_on_hyphens=False, break_long_words=False
+            )
+        self._display.display("\n".join(rows) + " ...", newline=False, screen_only=True)
+
     def _end_line(self) -> None:
         if self._has_placeholder:
             self._has_placeholder = False
@@ -315,7 +325,7 @@ class StepView(Summarizer):
 
     def _print(self, lines: t.Iterable[str], color: str | None = None) -> None:
         for line in lines:
-            self._display.display(line, color=color)
+            stdout_owner.print_message(line, color)
             self._has_printed = True
         # A pipe to tee would get the lines only at the end.
         sys.stdout.flush()

@@ -100,7 +100,7 @@ class Summarizer:
             signal.signal(signal.SIGINT, signal.SIG_DFL)
             if os.getpid() == process:
                 told = "\n".join(summary.format_interruption(self._run, self._task))
-                os.write(2, f"\n{told}\n".encode())
+                os.write(2, f"\n{stdout_owner.break_long_commands(told, 2)}\n".encode())
                 stdout_owner.log_message(told)
             t.cast(t.Any, usual)(number, frame)
 

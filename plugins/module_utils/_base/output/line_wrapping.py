@@ -15,7 +15,7 @@ from .command_lines import OPTION, AnsibleCommand, Piece, replace_options
 from .pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
 from .playbook_commands import THIS_RUN, format_value
 
-#: Width of a line, unless the terminal is narrower. Commands and addresses are never broken.
+#: Width of a line, unless the terminal is narrower. Commands and addresses are not wrapped.
 COLUMNS = 100
 #: Other text that people copy, which must stay on one line
 _COPIED = re.compile(
@@ -24,6 +24,12 @@ _COPIED = re.compile(
 )
 #: A full stop that people would copy with the address or the option before it
 _COPIED_STOP = re.compile(r"(https://\S+|-e \S+)\.$")
+#: The line of a command, and one word of it for a shell
+_COMMAND_LINE = re.compile(r"    (ansible(-playbook)? -i|\./recover\.sh) ")
+_SHELL_WORD = r"""(?:[^ '"\\]|\\.|'[^']*'|"(?:\\.|[^"\\])*")+"""
+#: An option with its value, or any other word
+_ARGUMENT = re.compile(rf"-{_SHELL_WORD} (?!-){_SHELL_WORD}|{_SHELL_WORD}")
+_CONTINUED = " \\"
 
 
 def wrap_summary_lines(start: RunInvocation, lines: t.Iterable[t.Sequence[Piece]], columns: int) -> list[str]:
@@ -34,6 +40,24 @@ def wrap_summary_lines(start: RunInvocation, lines: t.Iterable[t.Sequence[Piece]
     if screen.commands:
         screen.add([describe_omitted_options(start)])
     return screen.lines
+
+
+def break_command_line(line: str, columns: int) -> list[str]:
+    """Return the line of a command in rows that a shell joins again. An option that is too long stays whole."""
+    if len(line) <= columns or not _COMMAND_LINE.match(line):
+        return [line]
+    program, *arguments = _ARGUMENT.findall(line)
+    has_open_quote = " ".join([program, *arguments]) != line.lstrip()
+    if has_open_quote:
+        return [line]
+    rows = [f"    {program}"]
+    for argument in arguments:
+        if len(f"{rows[-1]} {argument}{_CONTINUED}") <= columns:
+            rows[-1] += f" {argument}"
+        else:
+            rows[-1] += _CONTINUED
+            rows.append(f"      {argument}")
+    return rows
 
 
 def _name_own_groups(text: str, start: RunInvocation) -> str:
@@ -64,7 +88,7 @@ class _LineWrapper:
                 words = ""
                 indent = "  "
             else:
-                words = f"{words.rstrip()} (see {self._name(piece)} above){piece.end}"
+                words = f"{words.rstrip()} (use the {self._name(piece)} above){piece.end}"
         self.lines += _wrap_text(words, indent, self._columns)
 
     def _is_new(self, whole: str) -> bool:
@@ -75,8 +99,9 @@ class _LineWrapper:
 
     def _name(self, command: AnsibleCommand) -> str:
         if self._start.template and command.playbook == THIS_RUN:
-            return "the launch"
-        return self._start.playbook if command.playbook == THIS_RUN else command.playbook or "ansible"
+            return "launch"
+        name = self._start.playbook if command.playbook == THIS_RUN else command.playbook or "ansible"
+        return f"{name} command"
 
 
 def _wrap_text(words: str, indent: str, columns: int) -> list[str]:

@@ -271,7 +271,10 @@ def test_the_run_is_repeated_after_the_command_that_it_waits_for() -> None:
 def test_no_command_is_printed_twice() -> None:
     run = failed(*(f"{code}: a. What to do: {format_command('ship_backups')}. Then wait." for code in "AB"))
     assert commands(run) == ["ship_backups"]
-    assert summary.format_run_summary(run, ["dr1"])[-1] == "B: a. What to do: (see ship_backups above). Then wait."
+    assert (
+        summary.format_run_summary(run, ["dr1"])[-1]
+        == "B: a. What to do: (use the ship_backups command above). Then wait."
+    )
 
 
 @pytest.mark.parametrize(
