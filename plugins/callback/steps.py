@@ -9,13 +9,14 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: steps
 type: stdout
-short_description: Show the plan, the steps and the summary of a playbook
+short_description: Show the steps and the summary of a playbook
 version_added: 0.4.0
 author:
   - The kmsops.fortanix_dsm contributors (@kmsops)
 description:
-  - For the playbooks of this collection, it prints the plan, a line for each step with its time, warnings, messages of
+  - For the playbooks of this collection, it prints a line for each step with its time, warnings, messages of
     M(ansible.builtin.debug), differences with C(--diff), failures in full, and the summary.
+  - With C(--check), it prints the plan in place of the steps.
   - While a step takes long, a line every minute names it. For a transfer, it also says how far that is.
   - With C(-v), and for all other playbooks, the output is that of P(ansible.builtin.default#callback). The options only
     apply to that.

@@ -71,15 +71,17 @@ def plain(output: str) -> str:
 
 
 @pytest.mark.core
-def test_a_good_failover_has_50_lines_at_most_and_no_red(prepared: Site, steps: None) -> None:
+def test_a_good_failover_says_each_thing_once_in_40_lines_without_red(prepared: Site, steps: None) -> None:
     prepared.lose_production()
     played = prepared.play("fail_over", **OPEN, awx_user_name="Bob", dsm_report_directory=str(prepared.top / "reports"))
     output = plain(played.output)
-    assert played.code == 0 and len(output.splitlines()) <= 50, output
+    assert played.code == 0 and len(output.splitlines()) <= 40, output
     assert "\x1b[" in played.output and not RED.search(played.output)
     assert "\nStep 1 of 9: copy the backup to dr1 ... " in output
-    planned = re.findall(r"(?m)^\d+\. (.+)$", output)
-    assert len(planned) >= 8 and re.findall(r"(?m)^Step \d+ of \d+: (.+) \.\.\. \d+ (?:s|min)", output) == planned
+    assert re.findall(r"(?m)^Step (\d) of 9: .+ \.\.\. \d+ (?:s|min)", output) == list("123456789")
+    for words in ("redirect clients to dr1", "Restored on", "No response from", "cannot read the delivery host"):
+        assert output.count(words) == 1, output
+    assert output.index("cannot read the delivery host") < output.index("Step 1 ") and "Restored on" in played.summary
     assert output.count("SUMMARY") == 1 and "No response from dc1-n1, dc2-n1, dc3-n1" in played.summary
     status = prepared.play("cluster_status").summary
     assert "decided by Ada" in status and "The failover to dr1 was begun by Bob at 2" in status
@@ -141,11 +143,14 @@ def test_the_output_is_as_usual_with_v(site: Site, steps: None) -> None:
     assert tasks.splitlines().count(summary.splitlines()[1]) == 1
 
 
-def test_the_output_of_other_playbooks_is_as_usual(site: Site, steps: None) -> None:
+def test_the_output_of_other_playbooks_is_as_usual_without_escape_sequences_of_files(site: Site, steps: None) -> None:
     tasks = [{"kmsops.fortanix_dsm.show": {"answer": "Shown."}}, {"ansible.builtin.debug": {"msg": "Debugged."}}]
+    (site.top / "motd").write_text("\x1b[2Jwelcome\n")
+    tasks.append({"ansible.builtin.copy": {"content": "hello", "dest": str(site.top / "motd")}, "diff": True})
     (site.top / "own.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
     output = plain(site.play("own.yml").output)
     assert output.count("\nShown.\n") == 1 and '"msg": "Debugged."' in output and "PLAY RECAP" in output
+    assert "\n-\\x1b[2Jwelcome\n" in output and "\x1b" not in output, output
 
 
 def test_json_stays_json_and_people_read_standard_error(site: Site) -> None:

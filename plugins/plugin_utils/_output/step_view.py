@@ -89,6 +89,7 @@ class StepView(Summarizer):
     """Prints the steps of one playbook, and ends with its summary.
 
     A message waits until the run prints something else. If the run ends first, what the summary repeats is left out.
+    An outcome always waits for the summary, and the lines of the steps take the place of their list in the plan.
     """
 
     def __init__(self) -> None:
@@ -103,6 +104,9 @@ class StepView(Summarizer):
         self._waiting: list[PendingMessage] = []
         self._failures: list[TaskFailure] = []
         self._has_printed = False
+        self._has_begun_a_step = False
+        #: the lines of messages so far
+        self._printed: set[str] = set()
         self._has_placeholder = os.isatty(1)
 
     # -- events --------------------------------------------------------------------------------------------------------
@@ -189,7 +193,10 @@ class StepView(Summarizer):
             self._end_line()
             # The run goes on, perhaps with a long clean-up. People want to know why.
             self._print_failures(repeated=(), failed=())
+            is_first, self._has_begun_a_step = not self._has_begun_a_step, True
             self.make_room()
+            if is_first:
+                self._run.announced = set(self._printed)
             position = self._plans[host]["round"]["after"]["position"]
             step = RunningStep(terminal.format_terminal_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
@@ -231,7 +238,11 @@ class StepView(Summarizer):
         """Print the messages that wait, so that what comes next has a line of its own."""
         with self._lock:
             self._end_line()
-            self._print_messages(repeated=())
+            outcomes = [
+                shown for shown in self._waiting if shown.part is MessagePart.OUTCOME and self._has_begun_a_step
+            ]
+            self._print_messages([shown for shown in self._waiting if shown not in outcomes], repeated=())
+            self._waiting = outcomes
 
     def print_differences(self, result: t.Any, differences: str) -> None:
         """Print what a task has changed, for ``--diff``."""
@@ -239,12 +250,22 @@ class StepView(Summarizer):
             self.make_room()
             self._print([f"On {_find_task_host(result)}: {_format_task_name(result)}", differences.rstrip("\n")])
 
-    def _print_messages(self, repeated: t.Collection[str]) -> None:
-        for shown in self._waiting:
-            lines = [split_at_commands(line) for line in shown.lines if line not in repeated]
+    def _print_messages(self, messages: t.Iterable[PendingMessage], repeated: t.Collection[str]) -> None:
+        left_out = {*repeated, *self._list_reworded_lines()}
+        for shown in messages:
+            texts = [line for line in shown.lines if line not in left_out]
+            self._printed.update(texts)
+            lines = map(split_at_commands, texts)
             color = constants.COLOR_WARN if shown.part is MessagePart.WARNING else None
             self._print(wrap_summary_lines(self._run, lines, self._run.columns), color)
-        self._waiting = []
+
+    def _list_reworded_lines(self) -> t.Iterator[str]:
+        """Yield the lines of plans that the steps or the summary say in other words."""
+        for _host, planned in self._run.plans:
+            if self._has_begun_a_step:
+                yield from planned.steps
+            if self._run.silent:
+                yield from planned.silence
 
     def _say_alive(self, line: str) -> None:
         with self._lock:
@@ -295,7 +316,7 @@ class StepView(Summarizer):
             self._end_step(host, is_done=False, why=why)
         self._end_line()
         repeated = summary.list_summarised_lines(self._run, failed)
-        self._print_messages(repeated)
+        self._print_messages(self._waiting, repeated)
         self._print_failures(repeated, failed)
         if self._run.check or context.CLIARGS.get("diff"):
             self._print([row for line in summary.format_changed_tasks(self._run) for row in self._wrapped(line)])

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.command_lines import (
+    COMMAND,
     MASK,
     AnsibleCommand,
     Piece,
@@ -252,7 +253,7 @@ def _add_ending(run: RunNotes, told: _SummaryBuilder) -> None:
     """Tell the end of a disaster or a move. What its steps have said on the way stands above the summary."""
     told.add(*_list_warnings(run), *run.answers(MessagePart.OUTCOME))
     what_the_backup_lacks = _find_restore_notes(run)[1:]
-    told.add(what_the_backup_lacks, run.last_plan.notes, _find_ending(run))
+    told.add(*_drop_announced_notes(run, [what_the_backup_lacks, run.last_plan.notes]), _find_ending(run))
 
 
 def _add_success(run: RunNotes, told: _SummaryBuilder) -> None:
@@ -264,9 +265,20 @@ def _add_success(run: RunNotes, told: _SummaryBuilder) -> None:
     told.add(*_list_warnings(run), *answers)
     if not has_reached_goal:
         told.add(*_list_planned_steps(run), *run.messages(MessagePart.PLAN))
-    told.add(
-        _find_restore_notes(run), *(planned.notes for _host, planned in run.plans), *run.messages(MessagePart.NOTE)
-    )
+    notes = [
+        _find_restore_notes(run),
+        *(planned.notes for _host, planned in run.plans),
+        *run.messages(MessagePart.NOTE),
+    ]
+    told.add(*_drop_announced_notes(run, notes))
+
+
+def _drop_announced_notes(run: RunNotes, notes: t.Iterable[t.Sequence[str]]) -> list[list[str]]:
+    """Return notes without those that stand right above the steps, where people could still stop the run.
+
+    One with a command is repeated, because it is left to do.
+    """
+    return [[text for text in note if text not in run.announced or COMMAND.search(text)] for note in notes]
 
 
 # -- what plans and tasks have said ------------------------------------------------------------------------------------

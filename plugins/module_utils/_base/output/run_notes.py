@@ -63,6 +63,8 @@ class PlanDigest(t.NamedTuple):
     data_loss: str = ""
     #: What the gate would ask, if a run that only restores has accepted it
     accepted_loss: str = ""
+    #: The note about hosts that do not respond. The summary names them in its own words, with the reason.
+    silence: t.Sequence[str] = ()
 
 
 class SiteOutlook(t.NamedTuple):
@@ -104,6 +106,8 @@ class RunNotes(RunInvocation):
     pages: list[str] = field(default_factory=list)
     #: a line for each copy of a wiped database that was kept or deleted
     copies: list[str] = field(default_factory=list)
+    #: the lines that callback ``steps`` has printed before the first step
+    announced: set[str] = field(default_factory=set)
 
     @property
     def last_plan(self) -> PlanDigest:

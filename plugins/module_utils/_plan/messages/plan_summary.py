@@ -46,7 +46,8 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     is_a_result = is_reached and not run.given.check_mode
     # The plan announces these joins. By the time of the summary, they are over.
     past = [] if run.given.check_mode or planned.refusals else plan_notes.list_join_notes(planned.steps)
-    left_out = (*plan_notes.describe_silent_hosts(site), *planned.restore_notes, *past)
+    silence = plan_notes.describe_silent_hosts(site)
+    left_out = (*silence, *planned.restore_notes, *past)
     said_elsewhere = " ".join([planned.warning, *(refusal.why for refusal in planned.refusals)])
     restored = predict_site(planned.steps, site) if _only_restores(goal, planned) and run.given.check_mode else site
     # The many steps of a move stand above the summary.
@@ -68,6 +69,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         following=_suggest_next_command(goal, site, planned, bool(answer))
         if is_reached
         else _suggest_after_check_mode(run, planned),
+        silence=silence,
         goes_on=bool(planned.steps) and not planned.refusals,
     )
 
