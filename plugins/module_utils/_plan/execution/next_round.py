@@ -75,6 +75,8 @@ class StepPosition(t.NamedTuple):
 
     def title(self, *summaries: str) -> str:
         """Return the title of the steps that begin here, and are carried out together."""
+        if self.total == 1:
+            return f"Step: {summaries[0]}"
         last = self.last_of(len(summaries))
         numbers = f"Step {self.number}" if last == self else f"Steps {self.number} to {last.number}"
         return f"{numbers} of {self.total}: {', '.join(summaries)}"

@@ -47,3 +47,4 @@ def test_their_title_leaves_no_number_out() -> None:
     position = StepPosition(3, 7)
     assert position.title("take", "copy", "verify") == "Steps 3 to 5 of 7: take, copy, verify"
     assert position.last_of(3).following(2).title("remove") == "Step 6 of 7: remove"
+    assert StepPosition().following(1).title("join") == "Step: join"
