@@ -10,6 +10,8 @@ import posixpath
 import re
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
+from .._base.output import tables
+from .._base.output.time_spans import format_duration
 from .._base.parsers.json_documents import SHA256, DocumentProblem
 from .._store.backups import backup_time
 from .._store.backups.manifest import check_relative_path
@@ -47,12 +49,10 @@ def plan_source_cleanup(
         if backup.get("verified") is not True or backup.get("published") is not True:
             reasons.append(DocumentProblem("NOT_VERIFIED", "the store has not verified it"))
         if newer < options["keep"]:
-            reasons.append(DocumentProblem("NEWEST", f"one of the {options['keep']} newest from this source"))
+            reasons.append(DocumentProblem("NEWEST", f"one of the {options['keep']} newest on this delivery host"))
         age = now - max((file.mtime for file in files), default=now)
         if age <= options["older_than"]:
-            reasons.append(
-                DocumentProblem("TOO_YOUNG", f"it is {age:.0f} s old, {options['older_than']:.0f} s are required")
-            )
+            reasons.append(DocumentProblem("TOO_YOUNG", f"not older than {format_duration(options['older_than'])}"))
         if options["only"] is None or str(backup.get("id")) in options["only"]:
             yield {"id": str(backup.get("id")), "name": str(backup["source"].get("path"))}, files, reasons
 
@@ -110,11 +110,19 @@ def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence
     removed: set[str] = set()
     for result in results or ():
         removed.update(result.get("removed") or ())
-        for delivery in result.get("stays") or ():
-            why = "; ".join(reason["message"] for reason in delivery["reasons"])
-            stays.append(f"kept: {delivery['name']} ({why})")
+        stays += _format_kept_deliveries(result.get("stays") or ())
     return {
         "places": [{"name": str(name), "host": str(host), "root": root} for name, host, root in dict.fromkeys(places)],
         "removed": sorted(removed),
         "stays": stays,
     }
+
+
+def _format_kept_deliveries(deliveries: Iterable[Data]) -> Iterator[str]:
+    """Yield why deliveries stay. Many with the same reasons share a line."""
+    explained = (("; ".join(reason["message"] for reason in one["reasons"]), one["name"]) for one in deliveries)
+    for why, names in tables.group_by_key(explained).items():
+        if len(names) > tables.FEW:
+            yield f"kept: {names[0]} and {len(names) - 1} later ones ({why})"
+        else:
+            yield from (f"kept: {name} ({why})" for name in names)

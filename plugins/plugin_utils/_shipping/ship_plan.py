@@ -9,10 +9,12 @@ Several hosts may share an address, so one is named ``[address]:port`` if its po
 
 from __future__ import annotations
 
+import itertools
 import posixpath
 import typing as t
 
 from ...module_utils._base.names import format_known_hosts_name, normalise_names
+from ...module_utils._base.output import tables
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
@@ -324,8 +326,8 @@ def build_shipment_report(
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}"]
-    lines += [_format_backup_line(backup, release) for backup in new]
+    lines = [f"New among the delivered backups: {len(new)} of {len(backups)}{moved}"]
+    lines += _format_backup_lines(new, release)
     lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
@@ -348,12 +350,22 @@ def _find_requested_backup(new: t.Sequence[Result], requested_at: str) -> dict[s
     return found
 
 
-def _format_backup_line(backup: Result, release: str) -> str:
-    """Return the line about a new backup: its size, its state, and which nodes can open it."""
+def _format_backup_lines(backups: t.Sequence[Result], release: str) -> t.Iterator[str]:
+    """Yield a line for each new backup. Of many in a row with the same state, the last one stands for the others."""
+    for state, group in itertools.groupby(backups, key=lambda backup: _describe_backup_state(backup, release)):
+        alike = list(group)
+        lines = [f"{backup['id']}, {backup['bytes']} bytes, {state}" for backup in alike]
+        if len(alike) > tables.FEW:
+            lines = [lines[-1], f"The same holds for the {len(alike) - 1} backups before it, from {alike[0]['id']} on."]
+        yield from lines
+
+
+def _describe_backup_state(backup: Result, release: str) -> str:
+    """Return whether a new backup is stored, and which nodes can open it."""
     state = "stored" if backup["published"] else "to be stored"
     suspect = ", but suspect" if backup.get("suspect") else ""
     opens = "".join(f", {pair['node']} {_describe_decryption(backup, pair, release)}" for pair in backup["pairs"])
-    return f"{backup['id']}, {backup['bytes']} bytes, {state}{suspect}{opens}"
+    return f"{state}{suspect}{opens}"
 
 
 def _describe_decryption(backup: Result, pair: Result, release: str) -> str:

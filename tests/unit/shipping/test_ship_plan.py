@@ -246,7 +246,7 @@ def test_what_is_new_is_verified_also_where_the_module_refused_something():
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = ship_plan.build_shipment_report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
-        "New backups at the sources: 2 of 3, 14 bytes transferred in 1.3 s",
+        "New among the delivered backups: 2 of 3, 14 bytes transferred in 1.3 s",
         "2, 7 bytes, stored, dr1 has decrypted it",
         "3, 7 bytes, to be stored, dr1 cannot decrypt it",
     ]
@@ -254,7 +254,7 @@ def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
         found["golden"] == ["1", "2"] and ship_plan.build_shipment_report({"backups": BACKUPS}, "dr2")["golden"] == []
     )
     assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["lines"] == [
-        "New backups at the sources: 0 of 0"
+        "New among the delivered backups: 0 of 0"
     ]
 
 
@@ -292,3 +292,13 @@ def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words)
     sealing = {"sealed_for": [{"node": "dr1", "version": "5.4.1"}], "pairs": [{"node": "dr1", "kind": "presumed"}]}
     result = {"backups": [{**BACKUPS[1], **sealing, "version": made_by}]}
     assert ship_plan.build_shipment_report(result, release=running)["lines"][1].endswith(f"dr1 {words}")
+
+
+def test_many_backups_share_their_lines_and_one_that_differs_stands_out():
+    backups = [shipped(str(number), kind="impossible" if number == 24 else "proved") for number in range(1, 26)]
+    assert ship_plan.build_shipment_report({"backups": backups})["lines"][1:] == [
+        "23, 7 bytes, stored, dr1 has decrypted it",
+        "The same holds for the 22 backups before it, from 1 on.",
+        "24, 7 bytes, stored, dr1 cannot decrypt it",
+        "25, 7 bytes, stored, dr1 has decrypted it",
+    ]
