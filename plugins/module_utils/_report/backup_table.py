@@ -20,27 +20,12 @@ from .._plan.site import Backup, Node, SealTarget
 from .._store.backups.backup_status import BackupEntry, describe_unchecked_backups, group_equal_backups
 from .._store.ledger.ledger_state import EventLogState
 from .._store.retention.retention_policy import RetentionItem, RetentionPlan
+from .._store.retention.retention_wording import describe_retention_reasons, describe_verification
 from .formatting import UNKNOWN, format_count, format_size
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
 #: The newest rows of a store, which the summary never folds. Its clusters share them.
 NEWEST_ROWS = 12
-_VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
-#: Reasons of retention in a few words. Any other is shown with its message.
-_KEPT = {
-    "FEW_VERIFIED": "few newer ones",
-    "FLOOR": "among the newest",
-    "FROZEN": "expiry is suspended",
-    "GOLDEN": "known to decrypt",
-    "LAST_PAIR": "a node may need it",
-    "NEWEST": "among the newest",
-    "PINNED": "pinned",
-    "PROVED": "last proved",
-    "SUSPECT": "not cleared yet",
-    "UNKNOWN_CLUSTER": "cluster never accepted",
-    "UNVERIFIED": "among the newest",
-    "WANTED": "not expired",
-}
 
 
 class BackupRow(t.NamedTuple):
@@ -107,7 +92,7 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
             taken=taken[item.id].text[:16].replace("T", " ") if manifest else UNKNOWN,
             size=format_size(item.size.bytes),
             cluster=_describe_source_cluster(entry, backup, contents.state),
-            verified=_describe_verification(item, entry) if is_whole else "DATA MISSING",
+            verified=describe_verification(item) if is_whole else "DATA MISSING",
             opens_on=_describe_decrypting_nodes(backup, nodes, contents.state.version),
             kept_because=_describe_retention(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
@@ -188,16 +173,6 @@ def _describe_source_cluster(entry: BackupEntry, backup: Backup | None, state: E
     return f"{maker[:16]} ({'replaced' if was_production else 'not accepted'})"
 
 
-def _describe_verification(item: RetentionItem, entry: BackupEntry) -> str:
-    """Return the result of the last verification, and whether the backup is suspect or lacks a required part."""
-    words = ["not checked" if entry.not_checked and item.verdict == "ok" else _VERIFIED[item.verdict]]
-    if item.suspect:
-        words.append("SUSPECT")
-    if not item.complete:
-        words.append("INCOMPLETE")
-    return ", ".join(words)
-
-
 def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node], last_seen_release: str) -> str:
     """Return the DR nodes that should open a backup, each with how sure that is."""
     if backup is None:
@@ -214,5 +189,4 @@ def _describe_retention(item: RetentionItem, plan: RetentionPlan) -> str:
     """Return the reasons of retention in a few words."""
     if item.id in plan.going:
         return "expired, and not pruned yet"
-    words = [_KEPT.get(reason.code, reason.message) for reason in plan.reasons[item.id]]
-    return ", ".join(dict.fromkeys(words))
+    return describe_retention_reasons(plan.reasons[item.id])

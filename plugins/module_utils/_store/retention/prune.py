@@ -34,6 +34,7 @@ from . import backup_fragments, expiry_hold, leftovers, retention_policy
 from .free_space import DiskSpace, sum_disk_space
 from .large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
+from .retention_wording import describe_retention_reasons, describe_verification
 
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
 Needed = t.Callable[[t.Sequence[BackupEntry], EventLogState, str], t.Mapping[str, t.Sequence[DocumentProblem]]]
@@ -267,6 +268,7 @@ def _build_retention_items(
             complete=manifest.fingerprint not in incomplete,
             suspect=bool(entry.suspect),
             cluster=manifest.fingerprint,
+            not_checked=bool(entry.not_checked),
         )
 
 
@@ -627,11 +629,11 @@ def _build_plan_result(plan: RetentionPlan) -> dict[str, t.Any]:
                 "reasons": [reason._asdict() for reason in reasons],
             }
         )
-        why = "; ".join(f"{code}: {message}" for code, message in reasons)
-        rows.append(tables.BackupTableRow(item.id, item.size.bytes, (verdict, "delete" if goes else "keep", why)))
+        said = (describe_verification(item), "delete" if goes else "keep", describe_retention_reasons(reasons))
+        rows.append(tables.BackupTableRow(item.id, item.size.bytes, said))
     return {
         "plan": described,
-        "table": tables.format_table(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.merge_similar_rows(rows)),
+        "table": tables.format_table(("BACKUP", "BYTES", "VERIFIED", "", "WHY"), tables.merge_similar_rows(rows)),
         "verified": sum(item.counts for item in plan.items),
         "verified_after": sum(item.counts for item in plan.items if item.id not in plan.going),
         "frozen": plan.frozen,

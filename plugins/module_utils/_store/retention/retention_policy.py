@@ -36,6 +36,7 @@ class RetentionItem(NamedTuple):
     suspect: bool = False
     part_of: str = ""  # a backup that has all its files, and more
     cluster: str = ""  # that made it
+    not_checked: bool = False  # for completeness, which its format does not allow. It counts all the same.
 
     @property
     def is_sound(self) -> bool:

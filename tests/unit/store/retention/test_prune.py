@@ -10,6 +10,7 @@ import errno
 import itertools
 import json
 import os
+import re
 import shutil
 import socket
 import time
@@ -101,8 +102,8 @@ def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     assert (done.summary, planned.summary) == ("Deleted 4 of 6 backups.", "Would delete 4 of 6 backups.")
     assert (done.verified, done.verified_after) == (4, 2)
     assert (done.frozen, done.next_expiry, done.plan[0].age) == ("", None, 14400)
-    told = {line.split()[0]: line.split()[3:5] for line in done["table"][1:]}
-    assert told[ids[0]] == ["delete", "COUNT:"] and told[ids[5]][0] == "keep"
+    told = {line.split()[0]: re.split("  +", line)[3:5] for line in done["table"][1:]}
+    assert told[ids[0]] == ["delete", "enough newer ones"] and told[ids[5]][0] == "keep"
 
 
 def test_metrics_report_a_full_store_that_was_never_pruned(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:

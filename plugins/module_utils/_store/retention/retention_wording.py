@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The words that the tables of ``list_backups`` and ``prune_backups`` have for a backup. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.parsers.json_documents import DocumentProblem
+from .retention_policy import RetentionItem
+
+_VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
+#: Reasons of retention in a few words. Any other is shown with its message.
+_IN_SHORT = {
+    "AGE": "too old",
+    "COUNT": "enough newer ones",
+    "FAILED": "failed, and enough newer ones",
+    "FEW_VERIFIED": "few newer ones",
+    "FLOOR": "among the newest",
+    "FROZEN": "expiry is suspended",
+    "GOLDEN": "known to decrypt",
+    "LAST_PAIR": "a node may need it",
+    "NEWEST": "among the newest",
+    "PINNED": "pinned",
+    "PROVED": "last proved",
+    "SUSPECT": "not cleared yet",
+    "UNKNOWN_CLUSTER": "cluster never accepted",
+    "UNVERIFIED": "among the newest",
+    "WANTED": "not expired",
+}
+
+
+def describe_verification(item: RetentionItem) -> str:
+    """Return the result of the last verification, and whether the backup is suspect or lacks a required part."""
+    words = ["not checked" if item.not_checked and item.verdict == "ok" else _VERIFIED[item.verdict]]
+    if item.suspect:
+        words.append("SUSPECT")
+    if not item.complete:
+        words.append("INCOMPLETE")
+    return ", ".join(words)
+
+
+def describe_retention_reasons(reasons: t.Iterable[DocumentProblem]) -> str:
+    """Return in a few words why a backup stays or goes."""
+    return ", ".join(dict.fromkeys(_IN_SHORT.get(reason.code, reason.message) for reason in reasons))
