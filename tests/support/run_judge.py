@@ -242,7 +242,7 @@ def check_ready(run: Run) -> Objections:
 # -- success and changes -----------------------------------------------------------------------------------------------
 
 
-@judges(r"Nothing was changed", r"in check mode, which changes nothing")
+@judges(r"Nothing was changed")
 def check_nothing_changed(run: Run) -> Objections:
     before, after = run.before.describe_state(), run.after.describe_state()
     if changed := sorted(what for what in {*before, *after} if before.get(what) != after.get(what)):

@@ -78,7 +78,7 @@ CLAIMS = [
     ("dsm: READY. Recovery on dr1", {}, NOT_WIPED),
     ("Ready: a backup can be restored on dr1", {}, GUEST),
     ("Nothing was changed.", {"after files store1/c/ledger.jsonl": {"content": "new"}}, GROWN),
-    ("in check mode, which changes nothing.", {}, {f"after files {STORED} content": "other"}),
+    ("in check mode. Nothing was changed but the value of the canary.", {}, {f"after files {STORED} content": "other"}),
     (f"{ID}, 9 bytes, stored", {}, {"after files": {}}),
     (f"The store keeps {ID}", {}, {"after files": {}}),
     (f"{ID}, 9 bytes, stored, dr1 can decrypt it", {}, {f"after files {STORED} backup sealed_for": []}),

@@ -176,6 +176,8 @@ class Summarizer:
             return
         if task.action.endswith(".plan") and found.get("summary"):
             self._run.note_plan(host, read_plan_digest(found["summary"]))
+        if task.action.endswith(".canary") and task.args.get("state") == "written" and not task.check_mode:
+            self._run.wrote_canary = self._run.wrote_canary or "writing" in found
         facts = found.get("ansible_facts", {})
         self._selection = facts.get("__dsm_selection", self._selection)
         self._run.note_group_names(self._selection)

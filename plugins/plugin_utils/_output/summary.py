@@ -330,7 +330,8 @@ def _choose_next_command(run: RunNotes) -> t.Sequence[str]:
 def _format_headline(run: RunNotes, end: str) -> str:
     name = run.template or run.playbook
     if run.check:
-        return f"{name} {end} in check mode, which changes nothing."
+        exception = " but the value of the canary" if run.wrote_canary else ""
+        return f"{name} {end} in check mode. Nothing was changed{exception}."
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
 
 

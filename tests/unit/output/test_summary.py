@@ -242,3 +242,17 @@ def test_a_defused_name_gives_no_command() -> None:
 def test_a_narrow_terminal_gets_shorter_lines() -> None:
     run = RunNotes("x", shown=showing(msg=["word " * 30]), columns=80)
     assert [len(line) for line in summary.format_run_summary(run, [])[1:]] == [79, 71]
+
+
+def test_check_mode_says_if_it_has_written_the_canary() -> None:
+    said = [summary.format_run_summary(RunNotes("x", check=True, wrote_canary=wrote), [])[0] for wrote in (False, True)]
+    assert said == [
+        "x succeeded in check mode. Nothing was changed.",
+        "x succeeded in check mode. Nothing was changed but the value of the canary.",
+    ]
+
+
+def test_of_what_stands_above_the_steps_only_warnings_and_commands_are_repeated() -> None:
+    notes = ["A note.", f"Later: {playbook_commands.format_command('ship_backups')}"]
+    run = RunNotes("x", shown=showing(answer=["Done."], warning=["Mind."], msg=notes), announced={"Mind.", *notes})
+    assert summary.format_run_summary(run, [])[:-1] == ["Mind.", "Done.", "Later:"]

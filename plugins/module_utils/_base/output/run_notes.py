@@ -84,6 +84,8 @@ class RunNotes(RunInvocation):
     is_in_workflow: bool = False
     #: whether any task has changed something, also one that ``changes`` omits
     touched: bool = False
+    #: whether it has written a canary value, which even check mode does to see which cluster clients reach
+    wrote_canary: bool = False
     #: whether the last plan has a step, and nothing has refused it
     is_in_a_step: bool = False
     #: its plans in their order, each with its host
