@@ -7,7 +7,7 @@
     dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group] }}"
     dsm_runs_on: "{{ [__dsm_nodes_group] }}"
 
-- name: Check the command templates without running them
+- name: Check the commands without running them
   hosts: "{{ __dsm_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false

@@ -279,7 +279,9 @@ def update_drill_record(context: ModuleContext) -> ModuleOutcome:
             with contextlib.suppress(DsmError):
                 found = _begin_step(store, found, params, now)
     elif earlier is None:
-        raise Refused(f"There is no drill {name}.", "UNKNOWN_DRILL", "Start its record with state=begun.")
+        raise Refused(
+            f"There is no rehearsal or recovery {name}.", "UNKNOWN_DRILL", "Start its record with state=begun."
+        )
     elif params["state"] == "step":
         found = _begin_step(store, earlier, params, now)
     elif params["state"] == "failed":

@@ -165,7 +165,8 @@ def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None
         value = None
     if not isinstance(value, dict) or value.get("schema") != 1 or not value.get("run_id") or not value.get("host"):
         raise Unreadable(
-            f"{path} is not a marker of a trial.", remedy="Check it manually, and delete it if it is obsolete."
+            f"{path} is not the marker of a rehearsal or recovery.",
+            remedy="Check it manually, and delete it if it is obsolete.",
         )
     # A node that joins gets a copy of the marker, and would never learn that the redirection has ended.
     value.pop("redirecting", None)

@@ -311,9 +311,9 @@ class NodeJoin:
         marker = self._params["trial"]
         if marker and cluster is not None and cluster.fingerprint != marker["fingerprint"]:
             raise Refused(
-                "This host joined another cluster than the trial it was meant for.",
+                "This host joined another cluster than the one it was meant for.",
                 "OTHER_CLUSTER",
-                "Its marker does not match its cluster, so it cannot be reset as a trial. Find out which cluster the "
+                "Its marker does not match its cluster, so it cannot be reset as own_trial. Find out which cluster the "
                 "peer belongs to.",
             )
         return ModuleOutcome(

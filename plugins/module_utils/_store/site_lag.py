@@ -13,6 +13,7 @@ from typing import Any, Iterable, NamedTuple, Sequence
 
 from .._base.errors import DsmError
 from .._base.filesystem.disk import read_bytes, write_to_store
+from .._base.output.time_spans import format_duration
 from .._base.parsers.json_documents import (
     DocumentProblem,
     InvalidDocumentError,
@@ -106,10 +107,10 @@ def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) 
     found = []
     age = now - parse_utc_time(other.looked_at)
     if age > max_lag:
-        message = f"{other.site} was last checked {age:.0f} s ago; {max_lag:.0f} s are allowed"
+        message = f"{other.site} was last checked {format_duration(age)} ago; the limit is {format_duration(max_lag)}"
         found.append(DocumentProblem("UNSEEN", message))
     behind = now - parse_utc_time(other.missing_since) if other.missing_since else 0.0
     if other.missing and (behind > max_lag or not other.missing_since):
-        since = f"the oldest for {behind:.0f} s" if other.missing_since else "and it is unknown since when"
+        since = f"the oldest for {format_duration(behind)}" if other.missing_since else "and it is unknown since when"
         found.append(DocumentProblem("BEHIND", f"{other.missing} backups of {other.site} are not here, {since}"))
     return found

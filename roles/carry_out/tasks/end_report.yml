@@ -11,7 +11,7 @@
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 
 # Clients do not wait for a page: a run that lets them in writes it afterwards.
-- name: Write the page of the drill or recovery
+- name: Write the page of the rehearsal or recovery
   ansible.builtin.include_tasks: record/write_report_page.yml
   when:
     - carry_out_reported.drill.ended | default('', true) | length > 0

@@ -29,7 +29,7 @@
     loop_var: __discover_program
   register: __discover_controller
 
-- name: Fail if a command template is invalid
+- name: Fail if a command is invalid
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __discover_commands.reasons }}"
   when: __discover_commands.reasons | length > 0

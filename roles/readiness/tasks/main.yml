@@ -84,7 +84,7 @@
   when: readiness_second_store | length > 0
   register: __readiness_second_table
 
-- name: Compare backups, event log and drills with the state of the nodes
+- name: Compare backups, event log and rehearsals with the state of the nodes
   kmsops.fortanix_dsm.report_readiness: &report
     store: "{{ readiness_store_path }}"
     cluster_id: "{{ readiness_cluster_id | default(omit, true) }}"

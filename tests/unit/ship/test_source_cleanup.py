@@ -40,3 +40,12 @@ def test_all_places_are_summed_up_also_those_that_were_passed_over():
         "removed": ["1", "2"],
         "stays": ["kept: /b/x (it is 5 s old; it is the newest)"],
     }
+
+
+def test_many_deliveries_that_stay_for_one_reason_share_a_line():
+    reasons = ["it is suspect", *["not older than 7 days"] * 168]
+    stays = [{"name": f"/b/{number}", "reasons": [{"message": why}]} for number, why in enumerate(reasons)]
+    assert list(source_cleanup._format_kept_deliveries(stays)) == [
+        "kept: /b/0 (it is suspect)",
+        "kept: /b/1 and 167 later ones (not older than 7 days)",
+    ]

@@ -85,7 +85,7 @@ def fill_argv_template(
     """
     if not argv_template:
         raise TemplateMissing(
-            f"No argv template for {name} is configured. The vendor publishes this command to customers only.",
+            f"No command for {name} is configured. The vendor publishes this command to customers only.",
             remedy=f"Read the vendor article '{article}' and set {name} to a list of arguments.",
             article=article,
         )
@@ -94,7 +94,7 @@ def fill_argv_template(
     problems = [f"{what} {', '.join(sorted(found))}" for what, found in wrong.items() if found]
     if problems:
         raise Refused(
-            f"The template for {name} does not fit: {'; '.join(problems)}.",
+            f"The command for {name} does not fit: {'; '.join(problems)}.",
             "TEMPLATE_PLACEHOLDER",
             f"Known placeholders: {', '.join(sorted(values)) or 'none'}.",
         )

@@ -100,7 +100,8 @@ def check_removal(
         reasons.add(
             "LAST_NODE",
             f"{target.name} is the only node of this cluster.",
-            "The last node cannot be removed. To end a trial, run cluster_reset with because: own_trial.",
+            "The last node cannot be removed. To end a rehearsal or recovery, run cluster_reset with "
+            "because: own_trial.",
         )
     elif not quorum.survives_removal(size, others_up, target_votes):
         reasons.add(
@@ -268,7 +269,7 @@ def check_cluster_creation(case: CreateCase) -> list[Reason]:
         reasons.add(
             "ALREADY_MEMBER",
             f"this host is in a cluster: {case.membership_why}.",
-            "If that is production, this is the wrong host: correct the inventory. If it is an earlier trial of "
+            "If that is production, this is the wrong host: correct the inventory. If it is an earlier cluster of "
             "this collection, reset it because of own_trial first.",
         )
     elif case.membership == UNKNOWN and not same_run:

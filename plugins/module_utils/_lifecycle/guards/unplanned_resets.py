@@ -73,7 +73,7 @@ def check_removed_node(case: ResetCase) -> list[Reason]:
         reasons.add(
             "OTHER_CLUSTER",
             "the data on this host belongs to another cluster than the members that were queried.",
-            "If it is a trial of this collection, reset it because of own_trial.",
+            "If it is a rehearsal or recovery, reset it because of own_trial.",
         )
     return reasons
 
@@ -191,7 +191,7 @@ def _check_never_redirected(case: ResetCase) -> list[Reason]:
     if creator and not creator_has_reported:
         reasons.add(
             "CREATOR_SILENT",
-            f"{creator}, on which this trial was created, did not report its state in this run. The trial may have "
+            f"{creator}, on which this cluster was created, did not report its state in this run. The cluster may have "
             "been opened to clients.",
             "Run cluster_info on it in this play.",
             hard=False,
@@ -237,7 +237,7 @@ def _check_members_declared(case: ResetCase) -> list[Reason]:
         return []
     return Reasons.of(
         "NOT_A_TRIAL_HOST",
-        f"the trial has members that are not declared for trials: {', '.join(undeclared)}.",
+        f"the cluster has members that are not declared for rehearsals or recoveries: {', '.join(undeclared)}.",
         "Name only DR, spare and rollback hosts in trial_hosts.",
     )
 
@@ -257,11 +257,11 @@ def _check_creation_marker(case: ResetCase) -> list[Reason]:
     """Return reasons unless a marker shows that this collection created this cluster, on this host."""
     marker = case.marker
     if marker is None:
-        message = "this host has no marker of a trial created by this collection."
+        message = "this host has no marker of a rehearsal or recovery created by this collection."
         return Reasons.of("NOT_OUR_TRIAL", message, "Use another cause.")
     reasons = Reasons()
     if not marker.get("run_id"):
-        reasons.add("MARKER_INVALID", "the marker of the trial names no run.", "Check it manually.")
+        reasons.add("MARKER_INVALID", "the marker of the cluster names no run.", "Check it manually.")
     if marker.get("host") != case.subject.name:
         reasons.add(
             "MARKER_FOREIGN",

@@ -86,7 +86,7 @@ def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> s
         return "Something responds to clients under the service name, and no run can tell which cluster that is."
     production = site.production_cluster()
     if production and production.serves_reads and not production.has_quorum and site.service & production.up:
-        return "Clients can read at best."
+        return "Clients cannot write: production has no quorum."
     return "No cluster is seen to serve clients."
 
 

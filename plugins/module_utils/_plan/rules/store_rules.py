@@ -33,7 +33,7 @@ def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store can be written. One that cannot looks like one without news."""
     if site.store and site.store.problem:
-        why = f"the store: {site.store.problem}"
+        why = f"the store cannot be written, because {site.store.problem}"
         yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(RemedyAction.FREE_SPACE, "store"))
 
 

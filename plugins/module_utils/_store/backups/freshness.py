@@ -98,7 +98,7 @@ def check_freshness(
         came = f" and stored {last.published_at}" if arrived_late else ""
         message = (
             f"the newest backup {last.id} was taken {taken.text}{came}, so it is {format_age(seconds)} old; "
-            f"{max_age:.0f} s are allowed"
+            f"{format_age(max_age)} are allowed"
         )
         found.append(DocumentProblem("STALE", message))
     if is_in_the_future(parse_utc_time(last.published_at), now):
@@ -110,7 +110,7 @@ def check_freshness(
     due = find_last_due_time(schedule, now, grace) if schedule is not None else None
     if due is not None and taken.may_be_before(due - MAX_SKEW):
         message = (
-            f"a backup was due {format_utc_time(due)} and should have arrived within {grace:.0f} s; the newest, "
+            f"a backup was due {format_utc_time(due)} and should have arrived within {format_age(grace)}; the newest, "
             f"{last.id}, was taken {taken.text}"
         )
         found.append(DocumentProblem("LATE", message))

@@ -165,7 +165,7 @@ def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[Docume
     if not subject:
         wrong.append("subject is empty: set it to the node, backup or cluster that the event is about")
     if kind == "restored" and not isinstance(data.get("drill"), bool):
-        wrong.append("data.drill of an event restored is true (drill) or false (disaster)")
+        wrong.append("data.drill of an event restored is true (rehearsal) or false (disaster)")
     return [DocumentProblem("WRONG_VALUE", message) for message in wrong]
 
 

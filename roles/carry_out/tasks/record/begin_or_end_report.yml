@@ -24,7 +24,7 @@
   when: __carry_out_rehearses
   register: __carry_out_configs
 
-- name: Record the beginning or the result of the drill or recovery
+- name: Record the beginning or the result of the rehearsal or recovery
   kmsops.fortanix_dsm.drill:
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Writes the page of __carry_out_document. A recovery continues without it.
-- name: Write the page of the drill or recovery  # noqa: ignore-errors
+- name: Write the page of the rehearsal or recovery  # noqa: ignore-errors
   when: __carry_out_report_directory | length > 0
   delegate_to: "{{ carry_out_report_host }}"
   become: "{{ carry_out_report_host | kmsops.fortanix_dsm._become(hostvars) }}"

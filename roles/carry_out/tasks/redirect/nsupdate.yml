@@ -79,7 +79,7 @@
             msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
           when: __carry_out_dns_trial.rc | default(1) != 0
 
-        - name: Say what the trial of dynamic DNS leaves open
+        - name: Say what the rehearsal of dynamic DNS leaves open
           ansible.builtin.include_tasks: redirect_findings.yml
           vars:
             __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._build_nsupdate_findings(dsm_step) }}"
