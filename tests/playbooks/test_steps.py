@@ -147,7 +147,8 @@ def test_the_output_is_as_usual_with_v(site: Site, steps: None) -> None:
 def test_the_output_of_other_playbooks_is_as_usual_without_escape_sequences_of_files(site: Site, steps: None) -> None:
     tasks = [{"kmsops.fortanix_dsm.show": {"answer": "Shown."}}, {"ansible.builtin.debug": {"msg": "Debugged."}}]
     (site.top / "motd").write_text("\x1b[2Jwelcome\n")
-    tasks.append({"ansible.builtin.copy": {"content": "hello", "dest": str(site.top / "motd")}, "diff": True})
+    copy = {"content": "hello", "dest": str(site.top / "motd")}
+    tasks.append({"ansible.builtin.copy": copy, "diff": True, "vars": {"ansible_become": False}})
     (site.top / "own.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
     output = plain(site.play("own.yml").output)
     assert output.count("\nShown.\n") == 1 and '"msg": "Debugged."' in output and "PLAY RECAP" in output
