@@ -9,13 +9,14 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: steps
 type: stdout
-short_description: Show the plan, the steps and the summary of a playbook
+short_description: Show the steps and the summary of a playbook
 version_added: 0.4.0
 author:
   - The kmsops.fortanix_dsm contributors (@kmsops)
 description:
-  - For the playbooks of this collection, it prints the plan, a line for each step with its time, warnings, messages of
+  - For the playbooks of this collection, it prints a line for each step with its time, warnings, messages of
     M(ansible.builtin.debug), differences with C(--diff), failures in full, and the summary.
+  - With C(--check), it prints the plan in place of the steps.
   - While a step takes long, a line every minute names it. For a transfer, it also says how far that is.
   - With C(-v), and for all other playbooks, the output is that of P(ansible.builtin.default#callback). The options only
     apply to that.
@@ -33,6 +34,7 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_diff
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
@@ -76,6 +78,11 @@ class CallbackModule(UsualOutput):
         changed = [one for one in found.get("results") or [found] if one.get("diff") and one.get("changed")]
         if differences := "".join(self._get_diff(one["diff"]) for one in changed):
             self._view.print_differences(result, differences)
+
+    def _get_diff(self, difflist: t.Any) -> str:
+        """Spell out control characters in the files of hosts, before Ansible adds its colours."""
+        differences = difflist if isinstance(difflist, list) else [difflist]
+        return str(super()._get_diff([format_terminal_diff(one) for one in differences]))
 
     def _pass_on(self, event: str, *arguments: t.Any, **options: t.Any) -> None:
         if not self._view:

@@ -24,12 +24,14 @@ from ...module_utils._base.output.command_lines import split_at_commands
 from ...module_utils._base.output.line_wrapping import wrap_summary_lines
 from ...module_utils._base.output.run_notes import MessagePart
 from ...module_utils._report.formatting import format_seconds
-from . import summary
+from . import stdout_owner, summary
+from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
 from .task_results import (
     format_failure_details,
     read_failure_message,
     read_result_attribute,
+    read_returned_values,
     read_shown_messages,
     read_task_host,
 )
@@ -87,6 +89,7 @@ class StepView(Summarizer):
     """Prints the steps of one playbook, and ends with its summary.
 
     A message waits until the run prints something else. If the run ends first, what the summary repeats is left out.
+    An outcome always waits for the summary, and the lines of the steps take the place of their list in the plan.
     """
 
     def __init__(self) -> None:
@@ -101,6 +104,9 @@ class StepView(Summarizer):
         self._waiting: list[PendingMessage] = []
         self._failures: list[TaskFailure] = []
         self._has_printed = False
+        self._has_begun_a_step = False
+        #: the lines of messages so far
+        self._printed: set[str] = set()
         self._has_placeholder = os.isatty(1)
 
     # -- events --------------------------------------------------------------------------------------------------------
@@ -121,7 +127,7 @@ class StepView(Summarizer):
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """The sign of life goes on counting for the step, because this task has only just begun."""
-        self._task = terminal.format_terminal_text(task.name or task.action)
+        self._task = terminal.format_terminal_text(mask_secrets(task.name or task.action))
         if task.action in PAUSE:
             self.make_room()
 
@@ -132,11 +138,11 @@ class StepView(Summarizer):
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
         """A step begins when its file is included."""
         super().v2_runner_item_on_ok(result)
-        found = read_result_attribute(result, "result")
-        host, variable = read_result_attribute(result, "host").name, found.get("ansible_loop_var")
-        if variable == ROUND_FILE and found[variable].startswith((STEP_FOLDER, COPY_FILE)):
+        found = read_returned_values(result)
+        host = read_result_attribute(result, "host").name
+        if _includes_file(found, ROUND_FILE, STEP_FOLDER, COPY_FILE):
             self._begin_step(host, self._plans[host]["round"]["title"])
-        elif variable == LATER_FILE and found[variable].startswith(STEP_FOLDER):
+        elif _includes_file(found, LATER_FILE, STEP_FOLDER):
             self._end_step(host, is_done=True)
             self._begin_step(host, self._plans[host]["round"]["then"]["title"])
 
@@ -144,7 +150,7 @@ class StepView(Summarizer):
         """A task succeeded."""
         super().v2_runner_on_ok(result)
         found, action, host = (
-            read_result_attribute(result, "result"),
+            read_returned_values(result),
             read_result_attribute(result, "task").action,
             read_result_attribute(result, "host").name,
         )
@@ -187,11 +193,14 @@ class StepView(Summarizer):
             self._end_line()
             # The run goes on, perhaps with a long clean-up. People want to know why.
             self._print_failures(repeated=(), failed=())
+            is_first, self._has_begun_a_step = not self._has_begun_a_step, True
             self.make_room()
+            if is_first:
+                self._run.announced = set(self._printed)
             position = self._plans[host]["round"]["after"]["position"]
             step = RunningStep(terminal.format_terminal_text(title), position, time.monotonic())
             self._steps[host] = self._open = step
-            self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+            self._open_line(step)
             self._display.display(f"{step.title} ...", log_only=True)
             self._has_printed = True
             sys.stdout.flush()
@@ -206,7 +215,7 @@ class StepView(Summarizer):
             color = constants.COLOR_OK if is_done else constants.COLOR_CHANGED
             if self._open is not step:
                 self._end_line()
-                self._display.display(f"{step.title} ...", newline=False, screen_only=True)
+                self._open_line(step)
             self._open = None
             self._display.display(f" {end}", color=color, screen_only=True)
             self._display.display(f"{step.title} ... {end}", log_only=True)
@@ -229,7 +238,11 @@ class StepView(Summarizer):
         """Print the messages that wait, so that what comes next has a line of its own."""
         with self._lock:
             self._end_line()
-            self._print_messages(repeated=())
+            outcomes = [
+                shown for shown in self._waiting if shown.part is MessagePart.OUTCOME and self._has_begun_a_step
+            ]
+            self._print_messages([shown for shown in self._waiting if shown not in outcomes], repeated=())
+            self._waiting = outcomes
 
     def print_differences(self, result: t.Any, differences: str) -> None:
         """Print what a task has changed, for ``--diff``."""
@@ -237,12 +250,22 @@ class StepView(Summarizer):
             self.make_room()
             self._print([f"On {_find_task_host(result)}: {_format_task_name(result)}", differences.rstrip("\n")])
 
-    def _print_messages(self, repeated: t.Collection[str]) -> None:
-        for shown in self._waiting:
-            lines = [split_at_commands(line) for line in shown.lines if line not in repeated]
+    def _print_messages(self, messages: t.Iterable[PendingMessage], repeated: t.Collection[str]) -> None:
+        left_out = {*repeated, *self._list_reworded_lines()}
+        for shown in messages:
+            texts = [line for line in shown.lines if line not in left_out]
+            self._printed.update(texts)
+            lines = map(split_at_commands, texts)
             color = constants.COLOR_WARN if shown.part is MessagePart.WARNING else None
             self._print(wrap_summary_lines(self._run, lines, self._run.columns), color)
-        self._waiting = []
+
+    def _list_reworded_lines(self) -> t.Iterator[str]:
+        """Yield the lines of plans that the steps or the summary say in other words."""
+        for _host, planned in self._run.plans:
+            if self._has_begun_a_step:
+                yield from planned.steps
+            if self._run.silent:
+                yield from planned.silence
 
     def _say_alive(self, line: str) -> None:
         with self._lock:
@@ -252,7 +275,7 @@ class StepView(Summarizer):
     # -- failures ------------------------------------------------------------------------------------------------------
 
     def _note_failure(self, result: t.Any) -> None:
-        found, host = read_result_attribute(result, "result"), read_result_attribute(result, "host").name
+        found, host = read_returned_values(result), read_result_attribute(result, "host").name
         message = summary.strip_ansible_prefixes(read_failure_message(found))
         # A role that answers an error of its own module with other words has said what that error means.
         self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
@@ -293,7 +316,7 @@ class StepView(Summarizer):
             self._end_step(host, is_done=False, why=why)
         self._end_line()
         repeated = summary.list_summarised_lines(self._run, failed)
-        self._print_messages(repeated)
+        self._print_messages(self._waiting, repeated)
         self._print_failures(repeated, failed)
         if self._run.check or context.CLIARGS.get("diff"):
             self._print([row for line in summary.format_changed_tasks(self._run) for row in self._wrapped(line)])
@@ -302,6 +325,16 @@ class StepView(Summarizer):
 
     def _wrapped(self, line: str) -> list[str]:
         return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)
+
+    def _open_line(self, step: RunningStep) -> None:
+        """Print the title of a step. A terminal would break a long one inside a word."""
+        rows = [step.title]
+        if width := stdout_owner.read_terminal_width():
+            room = width - len(" ... 9 min 59 s")
+            rows = textwrap.wrap(
+                step.title, room, subsequent_indent="  ", break_on_hyphens=False, break_long_words=False
+            )
+        self._display.display("\n".join(rows) + " ...", newline=False, screen_only=True)
 
     def _end_line(self) -> None:
         if self._has_placeholder:
@@ -313,10 +346,16 @@ class StepView(Summarizer):
 
     def _print(self, lines: t.Iterable[str], color: str | None = None) -> None:
         for line in lines:
-            self._display.display(line, color=color)
+            stdout_owner.print_message(line, color)
             self._has_printed = True
         # A pipe to tee would get the lines only at the end.
         sys.stdout.flush()
+
+
+def _includes_file(found: t.Mapping[str, t.Any], loop_variable: str, *beginnings: str) -> bool:
+    """Return whether a result is an item of this loop, and the name of its file has one of these beginnings."""
+    is_of_loop = found.get("ansible_loop_var") == mask_secrets(loop_variable)
+    return is_of_loop and found[loop_variable].startswith(tuple(map(mask_secrets, beginnings)))
 
 
 def _format_task_name(result: t.Any) -> str:

@@ -12,7 +12,14 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output import awx_launch
-from ...module_utils._base.output.command_lines import AnsibleCommand, Piece, drop_unsafe_variables, split_at_commands
+from ...module_utils._base.output.command_lines import (
+    COMMAND,
+    MASK,
+    AnsibleCommand,
+    Piece,
+    drop_unsafe_variables,
+    split_at_commands,
+)
 from ...module_utils._base.output.line_wrapping import wrap_summary_lines
 from ...module_utils._base.output.pasteable_commands import format_pasteable_command, merge_variables
 from ...module_utils._base.output.playbook_commands import (
@@ -43,6 +50,10 @@ _STARTED_OVER = (
 )
 _RESUMES = f"When that is repaired, this run goes on where it stopped: {format_command(THIS_RUN)}"
 _LAUNCH_AGAIN = f"When that is corrected: {format_command(THIS_RUN)}"
+_MASKED_WORDS = (
+    f"Ansible prints {MASK} for each value of a vault, so complete a command that has it before you run it. "
+    "If it hides ordinary words, encrypt only the secrets, one by one, with ansible-vault encrypt_string."
+)
 #: Parts of SSH's error messages, and their meaning
 _SSH = (
     ("connection refused", "SSH refused"),
@@ -157,6 +168,8 @@ def _build_summary(run: RunNotes, failed: t.Collection[str]) -> _SummaryBuilder:
         told.add(run.last_plan.after_failure)
     if run.awx_job.stops_workflow and not _launches_a_workflow(run, told.lines[told.failure_begins :]):
         told.add([_LAUNCH_AGAIN])
+    if any(MASK in text for text in told.said):
+        told.add([_MASKED_WORDS])
     return told
 
 
@@ -240,7 +253,7 @@ def _add_ending(run: RunNotes, told: _SummaryBuilder) -> None:
     """Tell the end of a disaster or a move. What its steps have said on the way stands above the summary."""
     told.add(*_list_warnings(run), *run.answers(MessagePart.OUTCOME))
     what_the_backup_lacks = _find_restore_notes(run)[1:]
-    told.add(what_the_backup_lacks, run.last_plan.notes, _find_ending(run))
+    told.add(*_drop_announced_notes(run, [what_the_backup_lacks, run.last_plan.notes]), _find_ending(run))
 
 
 def _add_success(run: RunNotes, told: _SummaryBuilder) -> None:
@@ -252,9 +265,20 @@ def _add_success(run: RunNotes, told: _SummaryBuilder) -> None:
     told.add(*_list_warnings(run), *answers)
     if not has_reached_goal:
         told.add(*_list_planned_steps(run), *run.messages(MessagePart.PLAN))
-    told.add(
-        _find_restore_notes(run), *(planned.notes for _host, planned in run.plans), *run.messages(MessagePart.NOTE)
-    )
+    notes = [
+        _find_restore_notes(run),
+        *(planned.notes for _host, planned in run.plans),
+        *run.messages(MessagePart.NOTE),
+    ]
+    told.add(*_drop_announced_notes(run, notes))
+
+
+def _drop_announced_notes(run: RunNotes, notes: t.Iterable[t.Sequence[str]]) -> list[list[str]]:
+    """Return notes without those that stand right above the steps, where people could still stop the run.
+
+    One with a command is repeated, because it is left to do.
+    """
+    return [[text for text in note if text not in run.announced or COMMAND.search(text)] for note in notes]
 
 
 # -- what plans and tasks have said ------------------------------------------------------------------------------------
@@ -306,7 +330,8 @@ def _choose_next_command(run: RunNotes) -> t.Sequence[str]:
 def _format_headline(run: RunNotes, end: str) -> str:
     name = run.template or run.playbook
     if run.check:
-        return f"{name} {end} in check mode, which changes nothing."
+        exception = " but the value of the canary" if run.wrote_canary else ""
+        return f"{name} {end} in check mode. Nothing was changed{exception}."
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
 
 
