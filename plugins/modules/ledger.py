@@ -325,7 +325,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import shorten_event_log
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_packed_store_info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import pack_store_info
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -344,16 +344,8 @@ def argument_spec() -> dict[str, t.Any]:
 
 def read_or_update_event_log(context: ModuleContext) -> ModuleOutcome:
     """Append to the event log, or read, check or repair it."""
-    outcome = {"appended": _append_event, "repaired": _repair_event_log}.get(context.params["state"], _read_event_log)(
-        context
-    )
-    if context.params["catalogue"] and outcome.returns["known"]:
-        # The log counts without the list. Module backup_info then runs, and says what is wrong.
-        with contextlib.suppress(Exception):
-            outcome.returns["catalogue"] = read_packed_store_info(
-                context.params["store"], outcome.returns["cluster_id"], ""
-            )
-    return outcome
+    actions = {"appended": _append_event, "repaired": _repair_event_log}
+    return actions.get(context.params["state"], _read_event_log)(context)
 
 
 def _append_event(context: ModuleContext) -> ModuleOutcome:
@@ -438,9 +430,18 @@ def _read_event_log(context: ModuleContext) -> ModuleOutcome:
     return ModuleOutcome(False, events=[], **common)
 
 
+def _list_backups(store: ClusterStore) -> dict[str, t.Any]:
+    """The log counts without the list. Module backup_info then runs, and says what is wrong."""
+    with contextlib.suppress(Exception):
+        return {"catalogue": pack_store_info([store])}
+    return {}
+
+
 def _build_common_results(store: ClusterStore | None, chain: EventChain, context: ModuleContext) -> dict[str, t.Any]:
-    folded = fold_events(chain.events).as_dict()
+    catalogue = _list_backups(store) if store and context.params["catalogue"] else {}
+    folded = (store.ledger.state_at(chain) if store else fold_events(())).as_dict()
     return {
+        **catalogue,
         "cluster_id": store.identity.cluster_id if store else None,
         "known": store is not None,
         "head": chain.head.as_dict() if chain.head else None,

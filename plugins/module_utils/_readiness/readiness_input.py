@@ -22,14 +22,14 @@ from .._cluster.event_log import EventLog
 from .._plan.observe.observed_store import list_reasons_to_keep
 from .._report.retention_notes import describe_history, explain_hold
 from .._store.backups import freshness
-from .._store.ledger import ledger_state
+from .._store.backups.backup_status import BackupEntry
 from .._store.retention.expiry_hold import read_expiry_record
 from .._store.retention.free_space import DiskSpace
 from .._store.retention.large_expiry import ExpiryRecord
 from .._store.retention.prune import plan_pruning
 from .._store.retention.retention_policy import RetentionPolicy
 from .._store.store import ClusterStore, read_store_identities
-from .._store.store_info import read_store_info
+from .._store.store_info import list_backups_for_readiness
 from . import drill_files
 from .readiness_types import VERDICTS, ReadinessInput, StandbyHost
 from .readiness_verdict import judge_readiness
@@ -59,14 +59,13 @@ def build_readiness_reports(
     behind = seen.now - now if freshness.is_in_the_future(seen.now, now) else 0.0
     recovery_directories = seen.surroundings.get("recovery_directories") or ()
     for store in stores:
+        entries = store.entries()
+        history = _describe_stored_history(store, entries, seen.rotated_at, now + behind)
         chain = store.ledger.chain()
-        folded = ledger_state.fold_events(chain.events).as_dict()
+        folded = store.ledger.state_at(chain).as_dict()
         log = EventLog(folded)
         looked = bool(seen.production or seen.standby)
         own = looked and (len(stores) == 1 or _is_queried_cluster(store, log, seen))
-        entries = store.entries()
-        keep_all = RetentionPolicy(keep=1, rotated_at=seen.rotated_at)
-        retention = plan_pruning(store, entries, keep_all, list_reasons_to_keep, DiskSpace())
         known = replace(
             seen if own else _build_unqueried_input(log, seen),
             now=now + behind,
@@ -78,13 +77,13 @@ def build_readiness_reports(
                 "head": chain.head.hash if chain.head else "",
                 "problems": [{"code": problem.code, "message": problem.message} for problem in chain.problems],
             },
-            backups=read_store_info(root, store.identity.cluster_id, "", require=require)["backups"],
+            backups=list_backups_for_readiness(store, entries, require),
             drills=drill_files.read_drills(store),
             recovery_kit=_find_newest_kit_time(store),
             missing_directories=[path for path in recovery_directories if not os.path.isdir(path)],
             store_path=root,
             unwritable=disk.check_directory_writable(store.root),
-            history=describe_history(retention, now + behind),
+            history=history,
             holds=_list_holds(store, seen),
         )
         if known.schedule and (published := freshness.list_newest_manifests(entries)):
@@ -97,6 +96,11 @@ def build_readiness_reports(
     return sorted(
         found, key=lambda report: (-list(VERDICTS.values()).index(report["verdict"]), report["cluster"]["id"])
     )
+
+
+def _describe_stored_history(store: ClusterStore, entries: t.Sequence[BackupEntry], rotated_at: str, now: float) -> str:
+    keep_all = RetentionPolicy(keep=1, rotated_at=rotated_at)
+    return describe_history(plan_pruning(store, entries, keep_all, list_reasons_to_keep, DiskSpace()), now)
 
 
 def _list_holds(store: ClusterStore, seen: ReadinessInput) -> list[Reason]:

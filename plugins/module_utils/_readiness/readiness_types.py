@@ -44,7 +44,7 @@ class ReadinessInput:
     """All that is known about one cluster, with times as UTC text, except for ``now`` (s).
 
     :param folded: the state that the events amount to; ``log`` has the number of ``events``, ``head`` and ``problems``
-    :param backups: as module ``backup_info`` returns them, oldest first
+    :param backups: as ``list_backups_for_readiness`` or module ``backup_info`` returns them, oldest first
     :param production: the cluster as reported by a healthy member, empty if none responds; ``silence`` says why
     :param late: problems of the newest backup according to the schedule
     :param missing: variables without which a recovery stops -> vendor article that has the value

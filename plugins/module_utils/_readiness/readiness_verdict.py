@@ -198,7 +198,11 @@ def _find_future_backup_time(known: ReadinessInput) -> str:
 
     Backups from before the clock was set back do not count once another one has arrived.
     """
-    arrivals = [read_arrival(backup) for backup in known.backups if backup.get("published_at")]
+    published = [backup for backup in known.backups if backup.get("published_at")]
+    latest = max((parse_utc_time(backup["published_at"]) for backup in published), default=known.now)
+    if not is_in_the_future(latest, known.now):
+        return ""
+    arrivals = [read_arrival(backup) for backup in published]
     positions = compute_backup_positions(arrivals)
     _era, last = max(((positions[arrival.number].era, arrival.published) for arrival in arrivals), default=(0, ""))
     return last if last and is_in_the_future(parse_utc_time(last), known.now) else ""

@@ -80,8 +80,12 @@ def _object_fits(value: dict[str, t.Any], form: dict[str, t.Any], exact: bool) -
         has_plain_type = item.__class__ is inner
         if has_plain_type:
             continue
-        may_be_missing = item is None and not exact
-        if not may_be_missing and not fits_format(item, inner, exact):
+        if item is None and not exact:
+            continue
+        if inner.__class__ is ValueRule:
+            if item.__class__ is not inner.kind or not inner.test(item):
+                return False
+        elif not fits_format(item, inner, exact):
             return False
     return True
 
@@ -167,7 +171,7 @@ class DocumentFormat(t.NamedTuple):
             found = [DocumentProblem("NEWER_SCHEMA", f"schema {schema} is newer than {SCHEMA}: update the collection")]
         else:
             present = {key: form for key, form in self.optional.items() if key in value}
-            found = check_format(value, {**self.form, **present}, "")
+            found = check_format(value, {**self.form, **present} if present else self.form, "")
             if checksum != stated:
                 found.append(DocumentProblem("CHECKSUM", "its own checksum does not match: it was changed or damaged"))
             for key, wanted in place.items():

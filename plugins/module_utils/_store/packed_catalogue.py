@@ -43,7 +43,7 @@ def _pack_pair(pair: BackupNodePair) -> dict[str, t.Any]:
 
 
 def _build_group_key(entry: BackupEntry, manifest: Manifest) -> tuple[object, ...]:
-    pairs = [_pack_pair(pair) for pair in entry.pairs]
+    pairs = [(pair.node, pair.kind, [reason.code for reason in pair.reasons]) for pair in entry.pairs]
     own = manifest.fingerprint, manifest.version, manifest.members, manifest.sealed_for, manifest.snapshot_source
     return (*own, entry.verdict, entry.notes.pin, entry.suspect, pairs)
 
@@ -78,7 +78,16 @@ def unpack_backups(result: Result) -> Result:
     """
     if not result.get("packed"):
         return result
-    backups = [
+    return {**result, "backups": _expand_runs(json.loads(result["packed"])), "packed": ""}
+
+
+def list_backups_for_plans(cluster_id: str, entries: t.Iterable[BackupEntry]) -> list[dict[str, t.Any]]:
+    """Return the published backups as :func:`unpack_backups` would, for a plan that is made on the store itself."""
+    return _expand_runs(pack_backups(cluster_id, entries))
+
+
+def _expand_runs(runs: list[t.Any]) -> list[dict[str, t.Any]]:
+    return [
         {
             **facts,
             "id": name,
@@ -92,10 +101,9 @@ def unpack_backups(result: Result) -> Result:
             "taken": taken,
             "source": {"host": host, "path": path},
         }
-        for facts, rows in json.loads(result["packed"])
+        for facts, rows in runs
         for name, digest, size, published, started, first, first_at, events, taken, host, path in rows
     ]
-    return {**result, "backups": backups, "packed": ""}
 
 
 def shorten_event_log(folded: FoldedLog) -> FoldedLog:

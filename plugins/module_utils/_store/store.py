@@ -84,6 +84,9 @@ class ClusterStore:
         self.incoming_path = os.path.join(self.path, "incoming")
         self.repairs_path = os.path.join(self.path, "repair")
         self.ledger = LedgerFile(os.path.join(self.path, "ledger.jsonl"))
+        #: the valid manifests that this process has parsed, by their ids and the SHA-256 of their files
+        self._parsed: dict[tuple[str, bytes], Manifest] = {}
+        self._last_members: tuple[t.Mapping[str, t.Any], ...] = ()
 
     # -- the cluster ------------------------------------------------------------------------------------------------
     @classmethod
@@ -229,9 +232,7 @@ class ClusterStore:
                 raise InvalidDocumentError(
                     [DocumentProblem("UNKNOWN", f"{self.path_of(name)} was not created by this collection")]
                 )
-            manifest = manifests.parse_manifest(
-                read_bytes(self.path_of(name, document)), cluster_id=cluster_id, backup_id=name
-            )
+            manifest = self._read_manifest(name, document)
             generation = self.identity.generation_of(manifest.fingerprint)
             if generation is None or generation.generation != manifest.generation:
                 raise InvalidDocumentError(
@@ -260,6 +261,19 @@ class ClusterStore:
             if not os.path.isfile(self.path_of(name)):
                 entry.problems.append(DocumentProblem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
         return entry
+
+    def _read_manifest(self, name: str, document: str) -> Manifest:
+        """Read a manifest from the disk, each time. Only the very same bytes are not parsed and checked again."""
+        data = read_bytes(self.path_of(name, document))
+        key = name, hashlib.sha256(data).digest()
+        if key not in self._parsed:
+            manifest = manifests.parse_manifest(data, cluster_id=self.identity.cluster_id, backup_id=name)
+            # The members of a large cluster would take more memory than all the rest.
+            if manifest.members != self._last_members:
+                self._last_members = manifest.members
+            manifest.members = self._last_members
+            self._parsed[key] = manifest
+        return self._parsed[key]
 
     def require_manifest(self, backup_id: str) -> Manifest:
         """Return the manifest of a published backup. Raises :class:`Refused` (NOT_PUBLISHED) or :class:`Unreadable`."""

@@ -12,6 +12,7 @@ import os
 import typing as t
 
 from .._base.output import tables
+from .._base.parsers.json_documents import DocumentProblem
 from . import packed_catalogue
 from .backups.backup_status import BackupEntry
 from .backups.node_compatibility import build_backup_result
@@ -43,7 +44,11 @@ def read_store_info(
 
 def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
     """Like :func:`read_store_info`, with the backups in the form that only plans read."""
-    stores = _open_stores(root, cluster_id, fingerprint)
+    return pack_store_info(_open_stores(root, cluster_id, fingerprint))
+
+
+def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
+    """Like :func:`read_packed_store_info`, for open stores, whose event logs need not be parsed again."""
     runs = [
         run for store in stores for run in packed_catalogue.pack_backups(store.identity.cluster_id, store.entries())
     ]
@@ -52,6 +57,26 @@ def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict
         "incoming": [name for store in stores for name in store.incoming()],
         "packed": json.dumps(runs, separators=(",", ":")),
         **{name: [] for name in ("backups", "sites", "table")},
+    }
+
+
+def list_backups_for_readiness(
+    store: ClusterStore, entries: t.Sequence[BackupEntry], require: t.Sequence[str]
+) -> list[dict[str, t.Any]]:
+    """Return the published backups with what plans read, and with what is known about their completeness."""
+    lacking = {cluster: check_required_bundles(parts, require) for cluster, parts in read_bundle_states(store).items()}
+    published = [entry for entry in entries if entry.manifest]
+    backups = packed_catalogue.list_backups_for_plans(store.identity.cluster_id, published)
+    for backup, entry in zip(backups, published):
+        backup.update(_build_completeness(entry, lacking[backup["fingerprint"]]))
+    return backups
+
+
+def _build_completeness(entry: BackupEntry, lacks: list[DocumentProblem]) -> dict[str, t.Any]:
+    return {
+        "complete": entry.usable and not lacks,
+        "not_checked": entry.not_checked,
+        "reasons": [problem._asdict() for problem in entry.problems + lacks],
     }
 
 
@@ -72,13 +97,11 @@ def _build_backup_item(
         "cluster_id": store.identity.cluster_id,
         "state": entry.state,
         "published": manifest is not None,
-        "complete": entry.usable and not lacks,
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
-        "not_checked": entry.not_checked,
         "pin": notes["pin"],
         "suspect": [problem._asdict() for problem in entry.suspect],
-        "reasons": [problem._asdict() for problem in entry.problems + lacks],
+        **_build_completeness(entry, lacks),
     }
     if details:
         read = entry.record.get("verified_at")

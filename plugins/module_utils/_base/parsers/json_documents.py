@@ -21,6 +21,8 @@ from typing import Any, Iterable, Mapping, NamedTuple
 UTC_FORMAT = re.compile(r"^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:\.(\d{1,6}))?(?:Z|\+00:00)\Z", re.ASCII)
 SHA256 = re.compile(r"^[0-9a-f]{64}\Z", re.ASCII)
 _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=True, allow_nan=False)
+#: Thousands of documents have the same keys, which would take much of their memory. Ansible makes sys.intern slow.
+_KEYS: dict[str, str] = {}
 
 
 class DocumentProblem(NamedTuple):
@@ -70,7 +72,9 @@ def hash_json(value: Any) -> str:
 
 
 def _require_unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    result = dict(pairs)
+    result = {}
+    for key, value in pairs:
+        result[_KEYS.setdefault(key, key)] = value
     if len(result) != len(pairs):
         twice = next(key for index, (key, _value) in enumerate(pairs) if key in dict(pairs[:index]))
         raise ValueError(f"key {twice!r} is given twice")

@@ -6,17 +6,18 @@
 
 from __future__ import annotations
 
+import functools
 import typing as t
 
 from ..._base.parsers.json_documents import DocumentProblem
 from ..._cluster.event_log import EventLog
 from ..._store.backups.backup_status import BackupEntry
-from ..._store.backups.node_compatibility import build_backup_result
 from ..._store.ledger.ledger_state import EventLogState
+from ..._store.packed_catalogue import list_backups_for_plans
 from ..facts.backup_choice import list_backups_newest_first, list_needed_backups
 from ..site import Backup, ProductionGeneration, SealTarget, Site, Store
 from .node_identities import NodeIdentities
-from .observed_backups import VERDICTS, TimeSettings, read_stored_backups
+from .observed_backups import VERDICTS, Targets, TimeSettings, read_stored_backups
 
 _NEWEST = DocumentProblem("NEWEST", "the newest that a recovery would try")
 _UNKNOWN = DocumentProblem(
@@ -54,18 +55,11 @@ def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogSta
     # Equal backups count as one, which is as old as the first of them.
     last_copy_first = sorted(entries, key=lambda entry: (entry.first, entry.id), reverse=True)
     first = {entry.content: entry for entry in last_copy_first}
-    catalogue = [
-        dict(
-            build_backup_result(entry.manifest, entry.pairs),
-            **first[content].arrival,
-            taken=first[content].taken,
-            published=True,
-            verdict=entry.verdict,
-            suspect=(),
-        )
-        for content, entry in {entry.content: entry for entry in entries}.items()
-        if content and entry.manifest
-    ]
+    best_copies = {entry.content: entry for entry in entries if entry.content and entry.manifest}
+    catalogue = list_backups_for_plans("", best_copies.values())
+    for backup, content in zip(catalogue, best_copies):
+        oldest = first[content]
+        backup.update(oldest.arrival, first_published=None, taken=oldest.taken, pin=None, suspect=())
     backups = read_stored_backups(catalogue, log, NodeIdentities((), {}, log), TimeSettings(rotated_at))
     records = [record for record in state.generations if record["accepted"]]
     accepted = tuple(ProductionGeneration(record["generation"], record["fingerprint"]) for record in records)
@@ -76,12 +70,19 @@ def build_site_from_manifests(entries: t.Sequence[BackupEntry]) -> Site:
     """Return a site where each backup opens on the nodes that its own manifest or event names."""
     backups = []
     for number, entry in enumerate(entries):
-        sure = frozenset(SealTarget(pair.node) for pair in entry.pairs if pair.kind in ("proved", "golden"))
-        may = frozenset(SealTarget(pair.node) for pair in entry.pairs if pair.kind == "presumed")
+        sure, may = _read_recorded_targets(tuple((pair.node, pair.kind) for pair in entry.pairs))
         backups.append(
             Backup(number, "", sealed_for=sure, may_open_on=may, verified=VERDICTS.get(entry.verdict), name=entry.id)
         )
     return Site({}, {}, Store(tuple(backups)))
+
+
+@functools.lru_cache(maxsize=256)
+def _read_recorded_targets(pairs: tuple[tuple[str, str], ...]) -> tuple[Targets, Targets]:
+    """Return where a backup surely opens, and where it may open. ``pairs``: each node with its certainty."""
+    sure = frozenset(SealTarget(node) for node, kind in pairs if kind in ("proved", "golden"))
+    may = frozenset(SealTarget(node) for node, kind in pairs if kind == "presumed")
+    return sure, may
 
 
 def _explain_needed_backups(site: Site, last_seen_release: str = "") -> dict[str, list[DocumentProblem]]:

@@ -10,6 +10,7 @@ those of all other clusters. Within a cluster, :mod:`backup_time` decides.
 
 from __future__ import annotations
 
+import functools
 import typing as t
 from dataclasses import dataclass, field
 
@@ -50,8 +51,9 @@ class BackupEntry:
         """The first publication of its content, with the keys of a manifest."""
         return {"sequence": self.first[0], "published_at": self.first[1]}
 
-    @property
+    @functools.cached_property
     def taken(self) -> BackupTime:
+        """When it was taken. Only ask after :func:`apply_event_log`."""
         if self.manifest:
             return backup_time.read_manifest_time(self.manifest, self.first[1])
         return backup_time.read_record_time(self.id, self.record)

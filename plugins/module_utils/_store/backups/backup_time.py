@@ -200,4 +200,7 @@ def _clock_went_back(previous: BackupArrival, following: BackupArrival) -> bool:
     was_published_later = following.events_before >= previous.events_before
     if not (previous.published and following.published and was_published_later):
         return False
+    # Times in UTC sort as text, down to the second, and parsing thousands of them is slow.
+    if following.published >= previous.published:
+        return False
     return parse_utc_time(following.published) < parse_utc_time(previous.published) - MAX_SKEW

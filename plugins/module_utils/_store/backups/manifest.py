@@ -11,6 +11,7 @@ master key the database held when the snapshot started.
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import re
 from dataclasses import dataclass, field
@@ -89,6 +90,10 @@ class SealedKeyCopy:
     member: bool
 
 
+#: Thousands of manifests name the same few.
+_share_sealed_copy = functools.lru_cache(maxsize=256)(SealedKeyCopy)
+
+
 @dataclass
 class Manifest:
     """The content of ``manifest.json``; times are UTC text, sizes bytes, hashes lower-case hex."""
@@ -155,7 +160,10 @@ def compute_tree_digest(files: Iterable[FileEntry]) -> str:
 
 def check_relative_path(path: str) -> str | None:
     """Return why ``path`` is not a safe relative path, or None."""
-    return next((why for pattern, why in _BAD_PATHS if pattern.search(path)), None)
+    for pattern, why in _BAD_PATHS:
+        if pattern.search(path):
+            return why
+    return None
 
 
 def dump_manifest(manifest: Manifest) -> bytes:
@@ -172,7 +180,7 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     value, checksum = _DOCUMENT.parse(data, what, cluster_id=cluster_id, id=backup_id)
     totals = value.pop("bytes"), value.pop("digest")
     value["files"] = files = tuple(FileEntry(**item) for item in value["files"])
-    value["sealed_for"] = tuple(SealedKeyCopy(**item) for item in value["sealed_for"])
+    value["sealed_for"] = tuple(_share_sealed_copy(**item) for item in value["sealed_for"])
     value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
     value["suspect"] = tuple(DocumentProblem(**item) for item in value.get("suspect", ()))
     found = Manifest(checksum=checksum, **value)

@@ -11,6 +11,7 @@ inserted lines are detected. :mod:`ledger_state` computes the state of the clust
 from __future__ import annotations
 
 import hashlib
+import io
 import json
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
@@ -194,9 +195,7 @@ def parse_event_log(data: bytes, before: Sequence[Event] = ()) -> EventChain:
     events = list(before)
     torn = len(data) - data.rfind(b"\n") - 1
     try:
-        for event in parse_event_lines(
-            (line + b"\n" for line in data.split(b"\n")[:-1]), before[-1] if before else None
-        ):
+        for event in parse_event_lines(io.BytesIO(data), before[-1] if before else None):
             events.append(event)
     except InvalidDocumentError as error:
         return EventChain(tuple(events), tuple(error.problems), torn)

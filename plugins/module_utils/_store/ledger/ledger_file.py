@@ -87,8 +87,13 @@ class LedgerFile:
 
     def state(self) -> EventLogState:
         """Return the state of the cluster. Later calls apply new events to the same object."""
-        known = self.chain().events
-        return self._state.apply(known[self._state.applied :])
+        return self.state_at(self.chain())
+
+    def state_at(self, chain: EventChain) -> EventLogState:
+        """Like :meth:`state`, for a chain that was read earlier, whatever others have appended since."""
+        if chain is not self._chain:
+            return EventLogState().apply(chain.events)
+        return self._state.apply(chain.events[self._state.applied :])
 
     def locked(self) -> t.ContextManager[int]:
         """Wait for other writers, and open the file for writing."""

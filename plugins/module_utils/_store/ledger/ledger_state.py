@@ -499,7 +499,7 @@ def read_needed_space(events: Sequence[Event]) -> DiskSpace:
 
 def _make_record(event: Event, added: _Record) -> _Record:
     """Return the data of an event with more values, as a record of their type."""
-    stamp = EventRecord(sequence=event.sequence, recorded_at=event.time, run_id=event.run_id)
+    stamp: EventRecord = {"sequence": event.sequence, "recorded_at": event.time, "run_id": event.run_id}
     # The data is JSON from the store, which understood() has checked against the form of its kind.
     return cast(_Record, {**event.data, **stamp, **added})
 
