@@ -128,15 +128,19 @@ class ObservationCache:
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
         with tempfile.NamedTemporaryFile("w", encoding="utf-8", dir=self.directory, delete=False) as handle:
             # Ansible adds objects of its own to results of failed tasks.
-            json.dump({"kind": kind, "host": host, "at": self._clock(), **more}, handle, default=str)
+            handle.write(json.dumps({"kind": kind, "host": host, "at": self._clock(), **more}, default=str))
         os.replace(handle.name, self._path(kind, host))
+
+    @property
+    def process_name(self) -> str:
+        """What tells this run from others. Ansible gives the directory of each run a random name."""
+        return hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16]
 
     def build_testimony(self) -> dict[str, t.Any]:
         """Return the option ``testimony``, with the valid results. ``outdated``: older than the last change."""
         changed = self._changed()
         found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
-        # Ansible gives the directory of each run a random name.
-        found.update(process=hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16], time=time.time())
+        found.update(process=self.process_name, time=time.time())
         for entry in self._entries():
             if not 0 <= self._clock() - entry["at"] <= MAX_AGE:
                 continue

@@ -199,7 +199,7 @@ def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> RunIdentity
     for host, report in reports.items():
         if not cache.last("found", host):
             cache.put("found", host, {"cluster": report.get("fingerprint") or ""})
-    return RunIdentity(cache.build_testimony()["process"], [cache.last("found", host)["cluster"] for host in reports])
+    return RunIdentity(cache.process_name, [cache.last("found", host)["cluster"] for host in reports])
 
 
 def _read_time_settings(

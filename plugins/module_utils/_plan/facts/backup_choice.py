@@ -10,6 +10,7 @@ be. They order the attempts, and in a disaster they forbid none.
 
 from __future__ import annotations
 
+import functools
 import math
 import typing as t
 
@@ -51,22 +52,32 @@ class SkippedBackup(t.NamedTuple):
 
 def _judge_decryption(backup: Backup, node: Node) -> DecryptionVerdict:
     """Return whether a node opens a backup, by all that the store knows."""
-    target = node.seal_target
+    targets = backup.sealed_for, backup.may_open_on, backup.opened_on, backup.failed_on
+    return _judge_records(node.machine, node.release, backup.release, backup.is_damaged, targets)
+
+
+@functools.lru_cache(maxsize=1024)
+def _judge_records(
+    machine: str, node_runs: str, made_by: str, is_damaged: bool, targets: tuple[frozenset[SealTarget], ...]
+) -> DecryptionVerdict:
+    """Thousands of backups have the same records, and a plan asks about each of them many times."""
+    sealed_for, may_open_on, opened_on, failed_on = targets
+    target = SealTarget(machine, node_runs)
     evidence = DecryptionEvidence(
-        made_by=backup.release,
-        node_runs=node.release,
-        sealed_releases=_list_sealed_releases(backup, node),
-        copy_is_certain=target.is_in(backup.sealed_for),
-        has_opened=target.is_in(backup.opened_on),
-        has_failed=target.is_in(backup.failed_on),
-        is_damaged=backup.is_damaged,
+        made_by=made_by,
+        node_runs=node_runs,
+        sealed_releases=_list_sealed_releases(may_open_on, machine),
+        copy_is_certain=target.is_in(sealed_for),
+        has_opened=target.is_in(opened_on),
+        has_failed=target.is_in(failed_on),
+        is_damaged=is_damaged,
     )
     return judge_decryptability(evidence)
 
 
-def _list_sealed_releases(backup: Backup, node: Node) -> list[str]:
-    """Return the releases of the copies of the master key that a backup may have for the machine of a node."""
-    return [target.release for target in backup.may_open_on if target.machine == node.machine]
+def _list_sealed_releases(may_open_on: frozenset[SealTarget], machine: str) -> list[str]:
+    """Return the releases of the copies of the master key that a backup may have for a machine."""
+    return [target.release for target in may_open_on if target.machine == machine]
 
 
 def should_decrypt(backup: Backup, node: Node) -> bool:
@@ -86,7 +97,7 @@ def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
     if DecryptionObstacle.DID_NOT_OPEN in against:
         return _build_decryption_obstacle(node)
     if DecryptionObstacle.SEALED_FOR_OTHER_RELEASE in against:
-        sealed = max(_list_sealed_releases(backup, node))
+        sealed = max(_list_sealed_releases(backup.may_open_on, node.machine))
         return RestoreObstacle(
             "VERSION", f"its master key is sealed for DSM {sealed}, and {node.name} now runs {node.release}"
         )
@@ -131,7 +142,8 @@ def find_golden_backup(backups: t.Iterable[Backup], node: Node, cluster: str) ->
 def find_golden_only_evidence(site: Site, node: Node) -> Backup | None:
     """Return the backup whose failure shows that a node opens golden backups only, or None if nothing shows that."""
     target = node.seal_target
-    others = [backup for backup in site.backups if not target.is_in(backup.sealed_for)]
+    attempted = [backup for backup in site.backups if backup.opened_on or backup.failed_on]
+    others = [backup for backup in attempted if not target.is_in(backup.sealed_for)]
     if any(target.is_in(backup.opened_on) for backup in others):
         return None
     # A backup without a copy of the master key for the node, as after a rotation, shows nothing.
@@ -146,7 +158,9 @@ def list_backups_newest_first(site: Site) -> list[Backup]:
     """Return the backups of all clusters that were production. Those of a later one count as newer."""
     generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
     known = [backup for backup in site.backups if backup.cluster in generation]
-    return sorted(known, key=lambda backup: generation[backup.cluster])[::-1]
+    if len(generation) > 1:
+        known.sort(key=lambda backup: generation[backup.cluster])
+    return known[::-1]
 
 
 def choose_best_backup(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int = 0) -> Backup | None:
@@ -158,6 +172,8 @@ def choose_best_backup(site: Site, node: Node, choice: BackupChoice = NEWEST, ma
 
     :param max_tries: what people allow, 0 if all. The last try goes to a sure backup.
     """
+    if not _has_any_copy(site, node):
+        return None
     allowed = _list_allowed_backups(site, choice)
     # A person takes a suspect backup by its ID.
     trusted = (backup for backup in allowed if not backup.suspect or choice.content)
@@ -173,23 +189,34 @@ def choose_best_backup(site: Site, node: Node, choice: BackupChoice = NEWEST, ma
     return max(found, key=lambda backup: backup.number in of_own_release or surely_decrypts(backup, node), default=None)
 
 
+def _has_any_copy(site: Site, node: Node) -> bool:
+    """Return whether any backup may have a copy of the master key for a node. None has one for a spare node."""
+    distinct = {backup.may_open_on for backup in site.backups}
+    return any(_list_sealed_releases(targets, node.machine) for targets in distinct)
+
+
 def _list_allowed_backups(site: Site, choice: BackupChoice) -> list[Backup]:
     """Return the backups that people allow, newest first. One that they name counts, whichever cluster made it."""
+    if not choice.is_given:
+        return list_backups_newest_first(site)
     backups = site.backups if choice.content else list_backups_newest_first(site)
     return [backup for backup in backups if choice.allows(backup)]
 
 
-def _list_failures_since_preparation(newest: t.Iterable[Backup], node: Node, choice: BackupChoice) -> list[Backup]:
+def _list_failures_since_preparation(newest: t.Sequence[Backup], node: Node, choice: BackupChoice) -> list[Backup]:
     """Return the backups that did not open on a node, back to the last one at which it was a member.
 
     A damaged backup shows nothing, nor does one without a copy of the master key for the node, as after a rotation.
     """
+    if not choice.tried and not any(backup.failed_on for backup in newest):
+        return []
+    target = node.seal_target
     failed = []
     for backup in newest:
-        has_failed = node.seal_target.is_in(backup.failed_on) or backup.number in choice.tried
-        if has_failed and _list_sealed_releases(backup, node) and not backup.is_damaged:
+        has_failed = target.is_in(backup.failed_on) or backup.number in choice.tried
+        if has_failed and _list_sealed_releases(backup.may_open_on, node.machine) and not backup.is_damaged:
             failed.append(backup)
-        if node.seal_target.is_in(backup.sealed_for):
+        if target.is_in(backup.sealed_for):
             break
     return failed
 
@@ -201,10 +228,9 @@ def choose_doubtful_backup(site: Site, node: Node, choice: BackupChoice = NEWEST
     Suspect ones come last.
     """
     untried = [backup for backup in _list_allowed_backups(site, choice) if backup.number not in choice.tried]
-    possible = [backup for backup in untried if is_worth_a_try(backup._replace(failed_on=NO_TARGETS), node)]
-    return min(
-        possible, key=lambda backup: (bool(backup.suspect), node.seal_target.is_in(backup.failed_on)), default=None
-    )
+    target = node.seal_target
+    untried.sort(key=lambda backup: (bool(backup.suspect), target.is_in(backup.failed_on)))
+    return next((backup for backup in untried if is_worth_a_try(backup._replace(failed_on=NO_TARGETS), node)), None)
 
 
 def may_try_backup(backup: Backup, node: Node, tried: int, limit: int) -> bool:
@@ -307,7 +333,7 @@ def list_needed_backups(site: Site, last_seen_release: str = "") -> t.Iterator[t
     # The newest one records who has a copy of the master key, even if it is damaged.
     for backup in known[:1] + _select_dependable(known):
         yield backup, None
-    targets = NO_TARGETS.union(*(backup.may_open_on | backup.sealed_for for backup in known))
+    targets = NO_TARGETS.union(*{backup.may_open_on for backup in known}, *{backup.sealed_for for backup in known})
     for target in sorted(targets):
         node = Node(target.machine, target.machine, target.release)
         # A damaged one counts here, because it may be all that there is.

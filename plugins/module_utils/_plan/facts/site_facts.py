@@ -70,6 +70,8 @@ def find_current_recovery(site: Site) -> Cluster | None:
     """
     restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
     usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
+    if len(usable) < 2:
+        return next(iter(usable), None)
     contents = [backup.content for backup in list_backups_newest_first(site)]
 
     def rank(cluster: Cluster) -> tuple[bool, bool, bool, int]:
@@ -77,7 +79,7 @@ def find_current_recovery(site: Site) -> Cluster | None:
         age = contents.index(cluster.restored) if cluster.restored in contents else -1
         return cluster.stage is Stage.ACCEPTED, not serves_clients(cluster, site), not cluster.has_quorum, age
 
-    return min(usable, key=rank, default=None)
+    return min(usable, key=rank)
 
 
 def is_recovery_with_data(cluster: Cluster) -> bool:

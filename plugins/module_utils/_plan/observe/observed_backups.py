@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import datetime
+import math
 import posixpath
 import typing as t
 
@@ -59,33 +60,39 @@ def read_stored_backups(
         idle: backup_time.read_record_time(origin, log.backups.get(origin) or {})
         for idle, origin in log.idle_backups.items()
     }
+    with_history = {*given, *(record["backup"] for record in (*log.proofs, *log.failed_attempts))}
+    has_exchanges = bool(log.list_exchanged_after(""))
+    moment = now.timestamp() if now else -math.inf
     found = []
     for entry in published:
         taken = backup_time.read_result_time(entry)
         key_rotations = count_key_rotations(makers[entry["id"]], taken, log, rotated)
-        sealed_for, may_open_on = seals.find_next_targets(
-            entry, key_rotations, log.list_exchanged_after(taken.text if taken else "")
-        )
+        exchanged = log.list_exchanged_after(taken.text if taken else "") if has_exchanges else []
+        sealed_for, may_open_on = seals.find_next_targets(entry, key_rotations, exchanged)
         backup = Backup(
             number=int(entry["sequence"]),
             cluster=makers[entry["id"]],
             release=_read_release(entry),
             sealed_for=sealed_for,
             may_open_on=may_open_on,
-            opened_on=_list_attempt_targets(entry, log.proofs, known),
-            failed_on=_list_attempt_targets(entry, log.failed_attempts, known),
             verified=VERDICTS.get(entry["verdict"]),
             content=str(entry["digest"]),
             key_rotations=key_rotations,
             size=int(entry["bytes"]),
             taken=taken,
-            is_old=bool(taken and now and taken.age(now.timestamp()) > times.max_age),
+            is_old=bool(taken and taken.age(moment) > times.max_age),
             name=str(entry["id"]),
             is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
-            suspect=_describe_suspicion(entry),
-            is_in_doubt=any(why.get("code") == IN_DOUBT for why in entry.get("suspect") or ()),
-            given=next((given[name] for name in entry["ids"] if name in given), None),
         )
+        if entry.get("suspect"):
+            is_in_doubt = any(why.get("code") == IN_DOUBT for why in entry["suspect"])
+            backup = backup._replace(suspect=_describe_suspicion(entry), is_in_doubt=is_in_doubt)
+        if not with_history.isdisjoint(entry["ids"]):
+            backup = backup._replace(
+                opened_on=_list_attempt_targets(entry, log.proofs, known),
+                failed_on=_list_attempt_targets(entry, log.failed_attempts, known),
+                given=next((given[name] for name in entry["ids"] if name in given), None),
+            )
         found.append(backup)
     return tuple(_mark_divergent(found, log))
 
@@ -180,20 +187,19 @@ def _merge_equal_backups(catalogue: t.Iterable[Result]) -> list[Result]:
     by_content: dict[str, list[Result]] = {}
     for entry in sorted((entry for entry in catalogue if entry["published"]), key=_read_sequence):
         by_content.setdefault(str(entry["digest"]), []).append(entry)
-    found: list[Result] = []
-    for copies in by_content.values():
-        best = max(reversed(copies), key=lambda entry: (entry["verdict"] != "failed", entry["verdict"] == "ok"))
-        merged = {
-            **copies[0],
-            **(copies[0].get("first_published") or {}),
-            "id": best["id"],
-            "verdict": best["verdict"],
-            "pin": next((entry["pin"] for entry in copies if entry.get("pin")), None),
-            "ids": [str(entry["id"]) for entry in copies],
-        }
-        found.append(merged)
+    found = [_merge_copies(copies) for copies in by_content.values()]
     position = backup_time.compute_backup_positions(map(backup_time.read_arrival, found))
     return sorted(found, key=lambda entry: position[_read_sequence(entry)])
+
+
+def _merge_copies(copies: t.Sequence[Result]) -> Result:
+    first = copies[0]
+    merged = {**first, **(first.get("first_published") or {}), "ids": [str(entry["id"]) for entry in copies]}
+    if len(copies) > 1:
+        best = max(reversed(copies), key=lambda entry: (entry["verdict"] != "failed", entry["verdict"] == "ok"))
+        pin = next((entry["pin"] for entry in copies if entry.get("pin")), None)
+        merged.update(id=best["id"], verdict=best["verdict"], pin=pin)
+    return merged
 
 
 def _read_sequence(entry: Result) -> int:
@@ -214,6 +220,9 @@ def _find_source_clusters(published: t.Sequence[Result]) -> dict[str, str]:
     The store records who was production when a backup was shipped. Until a new production delivers to a directory of
     its own, the backups in the directory of the former production count as made by the former one.
     """
+    as_recorded = {str(entry["id"]): str(entry["fingerprint"]) for entry in published}
+    if len(set(as_recorded.values())) == 1:
+        return as_recorded
     first_user: dict[tuple[str, str], str] = {}
     has_own_directory_since: dict[str, int] = {}
     directories = [_read_delivery_directory(entry) for entry in published]
@@ -257,8 +266,8 @@ class _SealTracker:
 
         :param exchanged: the nodes whose machine may have been exchanged since the backup was taken
         """
-        kinds = [_read_certainty(pair, _read_release(entry)) for pair in entry.get("pairs") or ()]
-        facts = (key_rotations, _read_release(entry), entry.get("members"), entry.get("sealed_for"), kinds, exchanged)
+        records = entry.get("version"), entry.get("members"), entry.get("sealed_for"), entry.get("pairs")
+        facts = (key_rotations, records, exchanged)
         # Thousands of backups in a row have the same answer.
         if facts != self._last_facts:
             self._last_facts = facts
