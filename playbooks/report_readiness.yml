@@ -6,6 +6,8 @@
   vars:
     dsm_if_outdated: report
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
+    # The list of backups comes with the event log, which is then read once.
+    __dsm_needs_backups: true
     dsm_runs_on: "{{ [__dsm_store_group] }}"
     __dsm_tells_production: true
 

@@ -6,6 +6,8 @@
   vars:
     dsm_if_outdated: follow
     dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
+    # The list of backups comes with the event log, which is then read once.
+    __dsm_needs_backups: true
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Gather the state of all hosts

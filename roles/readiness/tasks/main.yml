@@ -37,7 +37,7 @@
   kmsops.fortanix_dsm.plan:
     goal: status
     host: "{{ __readiness_node }}"
-  loop: "{{ (__readiness_dr_nodes + __readiness_spare_nodes + __readiness_former_nodes) | unique }}"
+  loop: "{{ (__readiness_dr_nodes + __readiness_other_standby) | unique }}"
   loop_control:
     loop_var: __readiness_node
   failed_when: false

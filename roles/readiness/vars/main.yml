@@ -5,6 +5,8 @@ __readiness_members: "{{ [readiness_members] | select | flatten(levels=1) }}"
 __readiness_dr_nodes: "{{ [readiness_dr_nodes] | select | flatten(levels=1) }}"
 __readiness_spare_nodes: "{{ [readiness_spare_nodes] | select | flatten(levels=1) }}"
 __readiness_former_nodes: "{{ [readiness_former_nodes] | select | flatten(levels=1) }}"
+# Members of production do not stand by, so nothing reads a plan about them.
+__readiness_other_standby: "{{ (__readiness_spare_nodes + __readiness_former_nodes) | reject('in', __readiness_members) | list }}"
 __readiness_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
 __readiness_api_ca: >-
   {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
