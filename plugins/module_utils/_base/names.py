@@ -10,6 +10,7 @@ Kubernetes writes node names in lower case, with or without their domain. An inv
 
 from __future__ import annotations
 
+import functools
 import ipaddress
 import re
 import typing as t
@@ -26,6 +27,8 @@ _PLACEHOLDER = re.compile(
 )
 
 
+# Each member reports the names and addresses of all members.
+@functools.lru_cache(maxsize=4096)
 def parse_address(text: str) -> str | None:
     """Return an IP address in its normalised form, or None if the text is not an address.
 

@@ -342,7 +342,9 @@ def list_dsm_nodes(
     After a recovery, the hosts of the former production are in no group. ``others``: hosts that are no nodes.
     """
     found = [host for name in names for host in groups.get(name) or ()]
-    known = [host for host in groups["all"] if host in hostvars]
+    # Ansible collects all variables of a host each time it is looked up, and each host of a play asks this.
+    decided = {*found, *others}
+    known = [host for host in groups["all"] if host not in decided and host in hostvars]
     found += [
         host for host in known if host_variables.read_variables(hostvars[host], ["dsm_address"]).get("dsm_address")
     ]

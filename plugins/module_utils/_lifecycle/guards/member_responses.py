@@ -26,12 +26,11 @@ def summarise_responses(results: t.Iterable[Result], clusters: t.Collection[str]
     """
     results = list(results)
     answers = [result for result in results if result.get("membership")]
-    healthy = [
-        result
-        for result in answers
-        if is_healthy_member(result) and (not clusters or result["cluster"].get("fingerprint") in clusters)
-    ]
-    elected: Result = healthy[0] if healthy else {}
+
+    def can_be_picked(result: Result) -> bool:
+        return is_healthy_member(result) and (not clusters or result["cluster"].get("fingerprint") in clusters)
+
+    elected: Result = next(filter(can_be_picked, answers), {})
     cluster = elected.get("cluster") or {}
     return {
         "answers": answers,
@@ -40,7 +39,7 @@ def summarise_responses(results: t.Iterable[Result], clusters: t.Collection[str]
         "cluster": cluster,
         "marker": elected.get("marker") or {},
         "moving": list_changing_nodes(cluster),
-        "problems": [_build_member_problem(result) for result in results if result not in healthy],
+        "problems": [_build_member_problem(result) for result in results if not can_be_picked(result)],
     }
 
 
