@@ -396,7 +396,7 @@ class Site:
     def plan(self, *goals: dict[str, Any]) -> Planned:
         """Observe the site, and run module ``plan`` with each of these options."""
         (self.top / "plan.yml").write_text(PLANNING)
-        (self.top / "plans").unlink(missing_ok=True)
+        (self.top / "plans").write_bytes(b"")
         played = self.play("plan.yml", goals=goals)
         assert played.code == 0, played.output
         with open(self.top / "plans", "rb") as file:

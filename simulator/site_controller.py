@@ -60,8 +60,9 @@ def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
         found = plan(goal, site)
         steps = [step.kind.name for step in found.steps]
         refusals = [refusal.code for refusal in found.refusals]
-        with open(TOP / "plans", "ab") as file:
-            pickle.dump((goal.kind, site, (steps, refusals)), file)
+        if (TOP / "plans").exists():
+            with open(TOP / "plans", "ab") as file:
+                pickle.dump((goal.kind, site, (steps, refusals)), file)
         seen = {"clusters": site.clusters, "silent": site.silent}
         site_journal.note_entry(TOP, "plans", {"goal": goal, "steps": steps, "refusals": refusals, **seen})
         return found
