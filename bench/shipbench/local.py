@@ -117,24 +117,32 @@ def at_rest(modules: Modules, asked: Asked, disk: Path, scratch: Path, rows: Row
 
 def make_catalogue(modules: Modules, support: Path, scratch: Path, count: int) -> tuple[Path, str]:
     """Create a store with ``count`` verified backups, one per hour until now. Return its path and the cluster ID."""
-    store = scratch / "catalogue"
+    store = scratch / f"catalogue-{count}"
     store.mkdir(mode=0o700)
     sys.path[:0] = [str(modules.collections), str(support)]
     return store, str(importlib.import_module("many_backups").fill_store(store, count))
 
 
+def time_catalogue(modules: Modules, store: Path, cluster_id: str, count: int) -> dict[str, float]:
+    """Return the seconds that it takes to list the backups of a store, and to plan their pruning."""
+    common = {"store": str(store), "cluster_id": cluster_id}
+    listed, listing = run_module(modules, "backup_info", {**common, "details": False})
+    planned, planning = run_module(modules, "backup_prune", {**common, **RETENTION}, check=True)
+    for found, what in ((listed["backups"], "lists"), (planned["plan"], "plans for")):
+        if len(found) != count:
+            raise BenchError(f"It {what} {len(found)} of {count} backups.")
+    return {"listing": listing, "planning": planning}
+
+
 def catalogue(modules: Modules, asked: Asked, support: Path, scratch: Path, rows: Rows, say: Say) -> None:
-    """Measure the goal ``catalogue``: the time of the slower one of backup_info and backup_prune."""
+    """Measure the goal ``catalogue``: what ten times the backups cost, for the module that grows more."""
     say("Catalogue")
     count = min(CATALOGUE, 200) if asked.smoke else CATALOGUE
-    store, cluster_id = make_catalogue(modules, support, scratch, count)
-    common = {"store": str(store), "cluster_id": cluster_id}
+    stores = {size: make_catalogue(modules, support, scratch, size) for size in (count // 10, count)}
     for number in range(1, asked.rounds + 1):
-        listed, listing = run_module(modules, "backup_info", {**common, "details": False})
-        planned, planning = run_module(modules, "backup_prune", {**common, **RETENTION}, check=True)
-        for found, what in ((listed["backups"], "lists"), (planned["plan"], "plans for")):
-            if len(found) != count:
-                raise BenchError(f"It {what} {len(found)} of {count} backups.")
-        row = {"backups": count, "listing": listing, "planning": planning, "value": max(listing, planning)}
+        tenth, whole = (time_catalogue(modules, *store, size) for size, store in stores.items())
+        ratio = max(whole[work] / tenth[work] for work in whole)
+        row = {"backups": count, **whole, "tenth": tenth, "value": ratio}
         rows.add({"kind": "catalogue", "part": "catalogue", "round": number, **row})
-        say(f"  {number}  {count} backups: listed in {listing:.2f} s, pruning planned in {planning:.2f} s")
+        shown = ", ".join(f"{work} {whole[work]:.2f} s against {tenth[work]:.2f} s" for work in whole)
+        say(f"  {number}  {count} backups against {count // 10}: {shown}: {ratio:.2f}")
