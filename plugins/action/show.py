@@ -15,6 +15,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import
 
 #: A variable of the task: callback steps leaves out the details, because the summary or its next command has them.
 DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
+#: Another one: callback steps prints the message now, and does not wait for its next output.
+SHOWS_AT_ONCE = "__dsm_shows_at_once"
 
 
 class ActionModule(ActionBase):
@@ -31,4 +33,6 @@ class ActionModule(ActionBase):
             stdout_owner.print_message(shown["msg"])
         if (task_vars or {}).get(DETAILS_ARE_EXTRA):
             result["details_are_extra"] = True
+        if (task_vars or {}).get(SHOWS_AT_ONCE):
+            result["shows_at_once"] = True
         return {**result, "changed": False, **shown}

@@ -154,6 +154,8 @@ class StepView(Summarizer):
         for kind, lines in read_shown_messages(result).items():
             if not (kind is MessagePart.DETAILS and found.get("details_are_extra")):
                 self._show(host, PendingMessage(kind, lines))
+        if found.get("shows_at_once"):
+            self.make_room()
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed."""
