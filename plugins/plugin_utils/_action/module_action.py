@@ -25,9 +25,9 @@ from ...module_utils._base.parsers import pem
 from .._output import summary, transfer_progress
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
-from . import controller_probe, observation_reuse
+from . import controller_probe, observation_reuse, status_probes
 from .module_table import MODULES, ModuleKind
-from .observation_cache import ObservationCache
+from .observation_cache import MAX_AGE, ObservationCache
 from .stopwatch import Stopwatch
 
 Data = t.Dict[str, t.Any]
@@ -48,6 +48,8 @@ WAITS_FOR_SITE = "__dsm_waits_for_site"
 CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
 #: The task asks from an isolated node. Its answers tell whether that isolation holds, and nothing about the endpoints.
 PROBES_ISOLATION = "__dsm_probes_isolation"
+#: The task asks for the status, and no plan gets its answers. With REUSE, it does not wait for known silence again.
+PROBES_FOR_STATUS = "__dsm_probes_for_status"
 #: The task logs in anew, instead of using a connection that SSH has kept open.
 NEW_LOGIN = "__dsm_new_login"
 #: Options that the task leaves empty get the variables of its node, as the row of the module says.
@@ -158,6 +160,11 @@ class ModuleAction(ActionBase):
 
     def _probe(self) -> Data:
         """Return what the endpoints answer to a host. If the task allows that, the controller asks them meanwhile."""
+        if self._variable(PROBES_FOR_STATUS):
+            max_age = float(self._variable(REUSE) or 0)
+            return status_probes.probe_unknown_endpoints(
+                self._cache, self._host, self._task.args, max_age, self._probe_endpoints
+            )
         if self._variable(PROBES_ISOLATION):
             result = self._call()
             self._cache.put("isolation_probe", self._host, {"endpoints": result.get("endpoints") or []})
@@ -174,6 +181,19 @@ class ModuleAction(ActionBase):
             self._cache.put(self._module, "localhost", answer)
             self._cache.put("probed_ahead", self._vars["inventory_hostname"], answer)
         return result
+
+    def _probe_endpoints(self, endpoints: list[Data]) -> Data:
+        """Return what these endpoints answer. The controller needs no module, and a silent host no second try."""
+        needs_no_module = self._host == "localhost" and controller_probe.can_probe_in_thread(self._task.environment)
+        arguments = {**self._task.args, "endpoints": endpoints}
+        if needs_no_module and (answer := controller_probe.start_probe(arguments).result()):
+            return answer
+        if (why := self._cache.silence(self._host, MAX_AGE)) is not None:
+            return self._silence(why)
+        try:
+            return self._call(endpoints=endpoints)
+        except AnsibleConnectionFailure as error:
+            return self._silence(summary.describe_ssh_failure(str(error)))
 
     def _known_report(self, question: str) -> Data:
         """Return a result from what this run already knows, if the task allows that. Otherwise it is empty."""

@@ -1,0 +1,70 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Sends the health checks of the status so that no host waits twice for the same silent endpoint.
+
+No plan gets these results: they are about some of the endpoints, or from a host inside the cluster.
+"""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ...module_utils._api.health import summarise_endpoints
+from .observation_cache import ObservationCache
+
+Data = t.Dict[str, t.Any]
+_KIND = "status_probe"
+#: How long the observation of a site waits for an endpoint, in roles/carry_out/tasks/observe/ask_api.yml
+_OBSERVED_SECONDS = 3
+
+
+def probe_unknown_endpoints(
+    cache: ObservationCache, host: str, arguments: Data, max_age: float, probe: t.Callable[[list[Data]], Data]
+) -> Data:
+    """Return a result of ``health_info``, for which a host is only asked what it has not told within ``max_age``.
+
+    :param probe: runs the module with other endpoints
+    """
+    if arguments.get("kubeconfig"):
+        return _probe_from_member(cache, host, arguments, max_age, probe)
+    wanted = arguments["endpoints"]
+    is_more_patient = float(arguments["timeout"]) > _OBSERVED_SECONDS
+    silent = {} if is_more_patient else _recall_silent_endpoints(cache, host, max_age)
+    known = [silent[_identify(endpoint)] for endpoint in wanted if _identify(endpoint) in silent]
+    missing = [endpoint for endpoint in wanted if _identify(endpoint) not in silent]
+    if not known:
+        return probe(wanted)
+    result: Data = probe(missing) if missing else {"changed": False, "endpoints": [], "cluster_seen": None}
+    if "endpoints" not in result:
+        return result
+    checks = [*result["endpoints"], *known]
+    return {**result, "endpoints": checks, "summary": summarise_endpoints(checks)}
+
+
+def _probe_from_member(
+    cache: ObservationCache, host: str, arguments: Data, max_age: float, probe: t.Callable[[list[Data]], Data]
+) -> Data:
+    """A member also describes its cluster, so only its answer to the very same question is reused."""
+    question = json.dumps({**arguments, "api_key": None}, sort_keys=True, default=str)
+    if max_age and (known := cache.recall(_KIND, host, question, max_age)):
+        return known
+    result = probe(arguments["endpoints"])
+    if "endpoints" in result:
+        cache.put(_KIND, host, {key: result[key] for key in ("endpoints", "cluster_seen", "summary")}, question)
+    return result
+
+
+def _recall_silent_endpoints(cache: ObservationCache, host: str, max_age: float) -> dict[tuple[str, str, int], Data]:
+    """Return the checks of the observation that got no answer. Neither a key nor another CA would change them."""
+    observed = cache.recall("health_info", host, None, max_age) if max_age else None
+    checks = observed["endpoints"] if observed else ()
+    return {_identify(check): check for check in checks if check["state"] == "unreachable"}
+
+
+def _identify(endpoint: Data) -> tuple[str, str, int]:
+    return endpoint["name"], endpoint["address"], int(endpoint["port"])
