@@ -66,6 +66,7 @@ def build_host_state(goal: Goal, site: Site, reports: ModuleReports) -> Data:
     plans = {wanted: build_plan(goal._replace(kind=wanted), site) for wanted in _PLAYBOOKS}
     found = _build_disk_facts(goal, site, reports) if node else {"silence": _explain_silence(goal.host, reports)}
     outcomes = _describe_playbook_outcomes(plans, site)
+    warnings = list(describe_preparation_interval(site, goal.host))
     if cluster and is_leftover_recovery(cluster, site):
         found["wipe"] = format_command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
         outcomes = [f"To wipe it: {found['wipe']}"]
@@ -77,7 +78,8 @@ def build_host_state(goal: Goal, site: Site, reports: ModuleReports) -> Data:
         "lost": _plan_takeover(goal, site, name),
         "actions": {wanted: _choose_action(kind, bool(cluster), planned) for wanted, planned in plans.items()},
         "reasons": {wanted: _list_host_reasons(planned) for wanted, planned in plans.items()},
-        "lines": [f"{name}: {why}", *outcomes, *describe_preparation_interval(site, goal.host)],
+        "lines": [f"{name}: {why}", *outcomes, *warnings],
+        "warnings": warnings,
     }
 
 

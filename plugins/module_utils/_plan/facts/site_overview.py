@@ -88,6 +88,7 @@ class SiteOverview(t.NamedTuple):
     is_doubtful: bool  # production may only be the last cluster that responds, and the inventory lists another one
     is_silent: bool  # production was asked, and no member responds
     last_delivery: str  # when the newest backup was taken, if that is too long ago and no other one waits
+    heard: t.Sequence[str] = ()  # hosts that have reported their state
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -129,6 +130,7 @@ def build_site_overview(
         production=_build_production_overview(site, hosts, by_kind.list_members()),
         others=_add_members_without_login(logged_in, site, list_reported_endpoints(reports), known),
         isolated=_list_isolated_empty_hosts(site),
+        heard=sorted(site.nodes),
         assumed=site.service_is_assumed,
         undone=_list_unfinished_failover_steps(site),
         move=move_wording.describe_next_move_command(site),

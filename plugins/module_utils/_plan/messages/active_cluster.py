@@ -20,17 +20,23 @@ from ..facts.site_facts import (
     list_nodes_clients_reach,
     list_writers_without_login,
 )
+from ..observe.host_reports import ReportedEndpoint
 from ..site import RECOVERING, Cluster, Site, Stage
 from .move_wording import describe_unfinished_move
 
+_NO_WRITES = "Clients cannot write."
 
-def format_active_cluster(site: Site, log: EventLog, store: str) -> list[str]:
+
+def format_active_cluster(
+    site: Site, log: EventLog, store: str, checks: t.Sequence[ReportedEndpoint] = ()
+) -> list[str]:
     """Return a line about clients and production, one for each guest and other cluster, and one for a move.
 
     :param store: the host of the store
+    :param checks: what the API has answered, which also shows a cluster that no login has shown
     """
     used = [cluster for cluster in site.clusters.values() if list_nodes_clients_reach(cluster, site)]
-    sentences = [_describe_clients(used, site, log)]
+    sentences = [_describe_clients(used, site, log) or _describe_unseen_service(checks)]
     if not any(map(site.is_production, used)):
         sentences.append(_describe_production(site, store))
     others = [cluster for cluster in site.clusters.values() if cluster not in used and not site.is_production(cluster)]
@@ -86,7 +92,17 @@ def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> s
         return "Something responds to clients under the service name, and no run can tell which cluster that is."
     production = site.production_cluster()
     if production and production.serves_reads and not production.has_quorum and site.service & production.up:
-        return "Clients can read at best."
+        return _NO_WRITES
+    return ""
+
+
+def _describe_unseen_service(checks: t.Sequence[ReportedEndpoint]) -> str:
+    """Return what is known of clients if they reach no cluster that a login has shown."""
+    without_quorum = [check for check in checks if check["state"] == "read_only"]
+    if any(check["service"] for check in without_quorum):
+        return _NO_WRITES
+    if without_quorum:
+        return "Nodes answer, but not under the service name."
     return "No cluster is seen to serve clients."
 
 

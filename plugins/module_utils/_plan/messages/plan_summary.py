@@ -14,6 +14,7 @@ from ..facts.goal_facts import find_move_sides
 from ..facts.newer_data import check_data_loss, omits_noted_choice, warn_of_newer_data
 from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import find_current_recovery, list_guests, production_works, serves_clients
+from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import Goal, Plan
 from ..planner import predict_site
 from ..site import Cluster, Site, Stage
@@ -77,7 +78,8 @@ def _format_present_state(run: ObservedRun) -> list[str]:
     if run.goal.kind == "prepare":
         return [describe_guest(host) for host in list_guests(run.site)]
     if run.goal.kind == "status":
-        return [*format_active_cluster(run.site, run.log, run.given.store), *list_failover_authors(run.site, run.log)]
+        active = format_active_cluster(run.site, run.log, run.given.store, list_reported_endpoints(run.reports))
+        return [*active, *list_failover_authors(run.site, run.log)]
     return format_active_cluster(run.site, run.log, run.given.store) if run.goal.traits.is_about_clients else []
 
 
