@@ -33,5 +33,10 @@
       {{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(
            groups, hostvars, __dsm_node_groups, dsm_if_outdated, __dsm_health | default({}), __dsm_identities | default({})) }}
   tasks:
+    - name: Show what the API answers, before a silent host can delay that
+      ansible.builtin.include_tasks: private/tasks/show_first_answer.yml
+      when: __dsm_answers_first | default(false)
+      run_once: true
+
     - name: Compare the event log of the store with the inventory
       ansible.builtin.import_tasks: private/tasks/find_production.yml

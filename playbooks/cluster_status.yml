@@ -8,9 +8,12 @@
     dsm_needed_groups: "{{ (__dsm_nodes | length > 0) | ternary([], [__dsm_dr_nodes_group]) }}"
     dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
     __dsm_tells_production: true
+    __dsm_answers_first: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
+  vars:
+    __dsm_reads_ahead: true
 
 # Runs on all hosts, so that --limit cannot skip it, but connects to none.
 - name: Ask the planner which cluster is production, and which one clients use
@@ -21,8 +24,14 @@
   vars_files: [vars/hosts.yml]
   run_once: true
   tasks:
-    - name: Show which cluster is production, and who serves clients
-      ansible.builtin.import_tasks: private/tasks/show_production.yml
+    - name: Find the members of production
+      ansible.builtin.import_tasks: private/tasks/find_members.yml
+
+    - name: Show who serves clients, whether a failover has begun, and which hosts are production
+      kmsops.fortanix_dsm.show:
+        standing: "{{ __dsm_planned | kmsops.fortanix_dsm._format_site_standing(__dsm_dr_nodes) }}"
+        warning: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
+        msg: "{{ hostvars.localhost.__dsm_advice.notes | kmsops.fortanix_dsm._from_host }}"
 
 # With localhost, the run goes on to the status even if all other hosts fail here.
 - name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
@@ -32,29 +41,54 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   ignore_unreachable: true
+  vars:
+    __dsm_is_silent_store: "{{ inventory_hostname == __dsm_event_log.no_response | default('') }}"
   tasks:
-    - name: Show the state of each DR node and spare node
-      ansible.builtin.import_tasks: private/tasks/show_standby_node.yml
+    - name: Plan what each playbook would do with a DR node or spare node
+      kmsops.fortanix_dsm.plan:
+        goal: status
+        host: "{{ inventory_hostname }}"
+        backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
+        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+      when: inventory_hostname in __dsm_standby
+      vars:
+        __dsm_just_observed: true
+      register: node_state_planned
 
-    - name: Show whether production could be recovered now
-      when: __dsm_store_group in group_names
-      block:
-        - name: Compare what is needed with what there is
-          ansible.builtin.include_role:
-            name: kmsops.fortanix_dsm.readiness
-          vars:
-            # Without a DR node the state is clear, so do not wait for nodes that are down.
-            readiness_members: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host if readiness_dr_nodes | length > 0 else [] }}"
-            readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
-            readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
-            readiness_metrics: ''
-            readiness_output: ''
+    - name: Show what these nodes are used for
+      kmsops.fortanix_dsm.show:
+        msg: "{{ __dsm_report.notes }}"
+        details: "{{ __dsm_report.details }}"
+      run_once: true
+      vars:
+        __dsm_report: >-
+          {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'node_state_planned')))
+             | kmsops.fortanix_dsm._format_standby_report(__dsm_dr_nodes, ansible_verbosity) }}
 
-        - name: Show the verdict
-          kmsops.fortanix_dsm.show:
-            msg: "{{ readiness_found.line }} Details: ansible-playbook -i inventory kmsops.fortanix_dsm.report_readiness"
+    - name: End the play for all hosts but the store
+      ansible.builtin.meta: end_host
+      when: __dsm_store_group not in group_names
 
-# This comes last, because its queries of single nodes replace those of all endpoints, which plans need.
+    - name: Compare what a recovery needs with what there is
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.readiness
+      when: not __dsm_is_silent_store
+      vars:
+        # Without a DR node the state is clear, so do not wait for nodes that are down.
+        readiness_members: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host if readiness_dr_nodes | length > 0 else [] }}"
+        readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
+        readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
+        readiness_metrics: ''
+        readiness_output: ''
+        # The details above have them.
+        __readiness_takeovers: []
+
+    - name: Show the verdict
+      kmsops.fortanix_dsm.show:
+        msg: >-
+          {{ ({} if __dsm_is_silent_store else readiness_found)
+             | kmsops.fortanix_dsm._format_recovery_verdict(inventory_hostname, __dsm_planned.state.production.works | default(false)) }}
+
 - name: Show the status of production
   hosts: >-
     {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
@@ -75,5 +109,7 @@
         __cluster_status_responding: >-
           {{ __dsm_standby | map('extract', hostvars, ['node_state_planned', 'state']) | select('defined')
              | rejectattr('silence', 'defined') | map(attribute='node') | list | kmsops.fortanix_dsm._from_host }}
+        __cluster_status_has_observed: true
+        __dsm_reuse_seconds: 60
         __cluster_status_alone: "{{ hostvars.localhost.__dsm_advice.alone | kmsops.fortanix_dsm._from_host }}"
       when: hostvars.localhost.__dsm_advice.hosts | length > 0

@@ -3,14 +3,19 @@
 ---
 # Hosts that respond do not wait for silent ones. The store comes first, because it has most to tell.
 # With __dsm_nodes_only, store and API are left to role carry_out, which asks them anyway.
+# With __dsm_reads_ahead, the first answer of the status names the nodes that will take longest. They come next.
 - name: Gather the state of all hosts
-  hosts: "{{ __dsm_asking + __dsm_observed }}"
+  hosts: "{{ __dsm_asking + __dsm_ahead.ask_from + __dsm_ahead.ask_again + __dsm_observed }}"
   strategy: ansible.builtin.host_pinned
   any_errors_fatal: false
   gather_facts: false
   vars_files: [../vars/hosts.yml]
   vars:
     __dsm_asking: "{{ [] if __dsm_nodes_only | default(false) else [__dsm_store, __dsm_api_host] | select | list }}"
+    __dsm_no_nodes: {ask_from: [], ask_again: []}
+    __dsm_ahead: >-
+      {{ (hostvars | default({})).localhost.__dsm_first_status | default(__dsm_no_nodes) | kmsops.fortanix_dsm._from_host
+         if __dsm_reads_ahead | default(false) else __dsm_no_nodes }}
     __dsm_others: "{{ [__dsm_backup_sources_group, __dsm_store_group, __dsm_second_store_group] | select('in', groups) | map('extract', groups) | flatten }}"
     __dsm_observed: "{{ groups | kmsops.fortanix_dsm.dsm_nodes(hostvars | default({}), __dsm_node_groups, __dsm_others) }}"
   tasks:
@@ -30,9 +35,15 @@
         ansible_ssh_timeout: 5
 
     # Nodes have nothing else to tell, and each skipped task would cost time for each of them.
-    - name: End the play for all hosts but the store and the one that queries the API
+    - name: End the play for all hosts but the store and those that query the API
       ansible.builtin.meta: end_host
-      when: inventory_hostname not in __dsm_asking
+      when: inventory_hostname not in __dsm_asking + __dsm_ahead.ask_from
+
+    - name: Read ahead for the status
+      ansible.builtin.include_tasks: tasks/read_ahead_for_status.yml
+      when:
+        - __dsm_reads_ahead | default(false)
+        - inventory_hostname in __dsm_ahead.ask_from + [__dsm_store]
 
     - name: Ask the API endpoints, while the store reads its own files
       ansible.builtin.import_role:

@@ -68,7 +68,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import 
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance import appliance_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import known_sources, ship_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import advice, layout_report, rejoin_failures
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import (
+    advice,
+    first_answer,
+    layout_report,
+    rejoin_failures,
+    standby_report,
+)
 
 #: Collection with the modules for AWX. Only playbook ``awx_setup`` needs it, so it is not a dependency.
 AWX_COLLECTION = "ansible_collections.awx.awx"
@@ -248,6 +254,7 @@ def summarise_member_responses(
 _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     advice.build_status_advice,
     advice.find_next_step,
+    advice.format_site_standing,
     appliance_check.build_appliance_report,
     appliance_check.build_test_report,
     awx.list_role_holders,
@@ -268,6 +275,7 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     duration_settings.check_durations,
     duration_settings.format_duration_setting,
     failed_commands.describe_failed_commands,
+    first_answer.format_first_answer,
     goal_traits.read_goal_traits,
     haproxy.describe_unswitched_servers,
     haproxy.has_checked_servers,
@@ -298,6 +306,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     site_task_files.select_automatic_steps,
     source_clocks.compute_clock_skews,
     source_clocks.list_clock_hosts,
+    standby_report.format_recovery_verdict,
+    standby_report.format_standby_report,
     stopwatch.measure_run_time,
     stopwatch.sum_command_seconds,
     task_files.check_redirect_steps,

@@ -4,47 +4,79 @@
 
 from __future__ import annotations
 
+import math
+
 import pytest
-from playbook_site import NODES, Site
+from playbook_site import NODES, Played, Site
+
+ROWS, COLUMNS = 24, 80
+#: Runs of the simulated site write to no terminal, so this callback tells them its width.
+TERMINAL = f"""
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
+stdout_owner.read_wrap_width = lambda: {COLUMNS}
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "terminal"
+"""
+NO_ANSWER = "no answer from here; asking the other hosts."
+
+
+def play_on_one_screen(site: Site) -> Played:
+    """Play the status with the callback that ``discover`` sets up. All that it prints has to fit on a small screen."""
+    (site.top / "callbacks").mkdir()
+    (site.top / "callbacks/terminal.py").write_text(TERMINAL)
+    settings = "[defaults]\ncallback_plugins = callbacks\nstdout_callback = kmsops.fortanix_dsm.steps\n"
+    (site.top / "ansible.cfg").write_text(settings)
+    played = site.play("cluster_status")
+    print(played.output)
+    lines = played.output.splitlines()
+    assert played.code == 0
+    assert all(len(line) <= COLUMNS for line in lines if "ansible-playbook" not in line)
+    assert sum(math.ceil(len(line) / COLUMNS) or 1 for line in lines) <= ROWS
+    return played
 
 
 def test_every_node_out_of_region_is_told_and_none_is_touched(cut_off: Site) -> None:
-    played = cut_off.play("cluster_status")
+    played = cut_off.play("cluster_status", "-v")
     assert played.code == 0, played.output
     reading = {"cluster_info", "ledger", "backup_info", "health_info", "report_readiness", "slurp"}
     assert {call.module for call in played.calls if not call.check} <= reading
-    told = played.output.split("Show what the node is used for")[1]
-    assert all(f"\n{name}: " in told for name in ("dr1", "spare1", "spare2"))
-    assert "drill" in told and "At risk: " in told.split("Show the verdict")[1]
+    first = played.output.index("\nThe service name and all 3 nodes: reads and writes work.\n")
+    assert first < played.output.index("Read the event log of the store")
+    assert "dr1: the remains of a rehearsal. spare1, spare2: empty." in played.summary and "At risk: " in played.summary
+    assert "\nOn dr1:\n" in played.output and played.output.count("\nIf production were lost now, dr1 ") == 1
 
 
-def test_what_works_in_production_is_told_while_most_nodes_are_down(site: Site) -> None:
-    site.groups.update(dsm_dr_nodes=[], dsm_spare_nodes=[])
+def test_what_works_in_production_is_told_while_most_nodes_are_down(prepared: Site) -> None:
+    site = prepared
     production = site.world.clusters[site.production]
     production.labels = production.datacenters = {"dc1-n1": "paris", "dc2-n1": "paris", "dc3-n1": "madrid"}
     for name in ("dc1-n1", "dc2-n1"):
         site.world.hosts[name].alive = False
-    played = site.play("cluster_status")
-    assert played.code == 0, played.output
+    played = play_on_one_screen(site)
+    first = f"The service name and 1 of 3 nodes: only reads work.\n2 of 3 nodes: {NO_ANSWER}\nSUMMARY "
+    assert played.output.startswith(first) and "No cluster is seen" not in played.summary
+    assert played.summary.index("No failover is seen to have begun.") < played.summary.index("Next: ")
     assert "Read-only mode: only reads work, in madrid. Nothing can be written." in played.output
-    assert "dc1-n1, dc2-n1: no response to" in played.output
-    assert "Cause: 2 of 3 nodes are down. Writes need 2." in played.output
-    asked = {call.host for call in played.calls if call.module == "health_info"}
-    assert asked == {"localhost", "dc3-n1", "store1"}
+    assert "Down: dc1-n1, dc2-n1 (paris): no response to the controller, dc3-n1 and store1" in played.summary
+    assert "Cause: 2 of 3 nodes are down. Writes need 2 working nodes." in played.output
+    # Each call waits for the silent nodes. The controller needs none.
+    assert sorted(host for _module, host in played.ran("health_info")) == ["dc3-n1", "store1"]
+    assert played.ran("cluster_info").count(("cluster_info", "store1")) == 1
 
 
 @pytest.mark.parametrize("labels", [{}, dict.fromkeys(NODES, "madrid")])
 def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named(
-    site: Site, labels: dict[str, str]
+    prepared: Site, labels: dict[str, str]
 ) -> None:
-    site.groups.update(dsm_dr_nodes=[], dsm_spare_nodes=[])
+    site = prepared
     site.variables["dsm_api_key"] = None
     site.world.clusters[site.production].labels = {**labels, **({"dc3-n1": "oslo"} if labels else {})}
     for name in ("dc1-n1", "dc2-n1"):
         site.world.hosts[name].alive = False
-    played = site.play("cluster_status")
+    played = play_on_one_screen(site)
     assert "Nothing can be written. Whether reads work is unknown." in played.output, played.output
-    assert "Cause: 2 of 3 nodes are down. Writes need 2." in played.output
+    assert "Cause: 2 of 3 nodes are down. Writes need 2 working nodes." in played.output
     assert "likely" not in played.output and "label_datacenters" in played.summary
 
 
@@ -52,7 +84,8 @@ def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named
 def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.hosts["store1"].alive = False
-    played = prepared.play("cluster_status")
+    played = play_on_one_screen(prepared)
+    assert played.output.startswith(f"The service name and all 3 nodes: {NO_ANSWER}\nSUMMARY ")
     assert "The store does not respond" in played.output, played.output
     assert "3 of 3 nodes are down" in played.output and "dr1: unknown" not in played.output, played.output
     assert "your own connection" not in played.output, played.output
@@ -102,11 +135,12 @@ def test_production_works_while_only_the_controller_is_cut_off(prepared: Site) -
 def test_the_own_connection_comes_first_if_no_host_responds(prepared: Site) -> None:
     for host in prepared.world.hosts.values():
         host.alive = host.name == "localhost"
-    told = prepared.play("cluster_status").summary
+    told = play_on_one_screen(prepared).summary
+    assert "A failover to dr1 would not be seen." in told
     assert "Next: Check your own connection" in told, told
 
 
 def test_a_crashed_database_is_named(site: Site) -> None:
     site.world.hosts["dc1-n1"].database = False
-    told = site.play("cluster_status").summary
+    told = play_on_one_screen(site).summary
     assert "dc1-n1 is up, but its database is down" in told and "kubectl logs" in told and "Start " not in told, told

@@ -118,6 +118,26 @@ def find_next_step(
     return list(filter(None, lines))
 
 
+def format_site_standing(planned: Result, dr_nodes: t.Sequence[str]) -> list[str]:
+    """Return who serves clients, and whether a failover has begun. ``planned``: the result of module ``plan``."""
+    if not planned.get("state"):
+        return []
+    clients, *others = planned["standing"]
+    no_failover = _describe_absent_failover(SiteOverview.from_result(planned["state"]), dr_nodes)
+    return [f"{clients} {no_failover}".strip(), *others]
+
+
+def _describe_absent_failover(overview: SiteOverview, dr_nodes: t.Sequence[str]) -> str:
+    """Return a sentence if nothing points to a failover. Each sign of one has its own words."""
+    may_be_under_way = bool(overview.others or overview.isolated or overview.restarted)
+    may_be_over = overview.production.kind == RECOVERED or overview.is_outdated or overview.is_doubtful
+    if may_be_under_way or may_be_over or not dr_nodes:
+        return ""
+    if unseen := [host for host in dr_nodes if host not in overview.heard]:
+        return f"A failover to {', '.join(unseen)} would not be seen."
+    return "No failover is seen to have begun."
+
+
 def _choose_advice(overview: SiteOverview, standby: StandbyHosts, about_the_inventory: t.Sequence[str]) -> SiteAdvice:
     advice = _Adviser(overview, standby).advice()
     if overview.restarted:

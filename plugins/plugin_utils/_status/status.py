@@ -464,7 +464,7 @@ def _apply_local_quorum(node: NodeStatus, nodes: t.Sequence[NodeStatus]) -> Node
     if node.works != LIKELY:
         return node
     if node.label == "":
-        return replace(node, works=UNKNOWN, why="no global quorum, and without a label no read-only mode")
+        return replace(node, works=UNKNOWN, why="no global quorum; reads need a label")
     fellows = [other for other in nodes if other.place == node.place]
     up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
     if node.place and not quorum.is_majority(up, len(fellows)):

@@ -10,6 +10,7 @@ import shlex
 import typing as t
 
 from ...module_utils._base.output.playbook_commands import HOST, format_command
+from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._cluster import quorum
 from .layout_report import format_name_list, format_wrapped_table
 from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus
@@ -38,7 +39,11 @@ _OWN_CONNECTION = "Check your own connection first, such as the VPN."
 def format_status_report(found: ClusterStatus, urgent: str = "", alone: bool = False) -> list[str]:
     """Return the whole report as lines of text."""
     cause, following = build_cause_and_next_step(found, urgent, alone)
-    return [format_headline(found), "", *_format_node_table(found.nodes), "", f"Cause: {cause}", f"Next: {following}"]
+    nodes = [
+        *_format_node_table([node for node in found.nodes if not node.silent]),
+        *_format_silent_nodes([node for node in found.nodes if node.silent]),
+    ]
+    return [format_headline(found), "", *nodes, "", f"Cause: {cause}", f"Next: {following}"]
 
 
 def format_headline(found: ClusterStatus) -> str:
@@ -140,7 +145,7 @@ def _explain_cluster_state(found: ClusterStatus) -> StatusAdvice:
         return merge_advice([*explain_node_findings(found.nodes), *_explain_silent_nodes(found)])
     without_quorum = _explain_lost_quorum(found)
     if unlabelled := _check_read_only_labels(found):
-        label = f"When writes work again, label the nodes: {format_command('label_datacenters')}."
+        label = "When writes work again, label the nodes with label_datacenters."
         return merge_advice([without_quorum, StatusAdvice(unlabelled, label)])
     return without_quorum
 
@@ -196,7 +201,7 @@ def _explain_lost_quorum(found: ClusterStatus) -> StatusAdvice:
             "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes.",
         )
         return merge_advice([no_quorum, *findings])
-    needed = f"Writes need {found.needed}."
+    needed = f"Writes need {found.needed} working {'node' if found.needed == 1 else 'nodes'}."
     last_resort = (_KEEP_READING if found.working(READ_ONLY, LIKELY) else "") + _LAST_RESORT
     silent = _list_silent_nodes(found)
     if not silent:
@@ -209,10 +214,10 @@ def _explain_lost_quorum(found: ClusterStatus) -> StatusAdvice:
     start = "If it works, start" if found.nothing_responds else "Start"
     come_back = StatusAdvice(
         f"{len(silent)} of {total} nodes are {state}. {needed}",
-        f"{start} {which}, or repair the network to them, then wait until they have rejoined: {WAIT}.",
+        f"{start} {which} or repair their network, then wait for them: {WAIT}.",
     )
     return merge_advice(
-        [come_back, *findings, StatusAdvice("", f"Do not remove nodes. If they are lost for good, {last_resort}")]
+        [come_back, *findings, StatusAdvice("", f"Do not remove nodes. If they stay down, {last_resort}")]
     )
 
 
@@ -276,6 +281,19 @@ def _format_node_table(nodes: t.Sequence[NodeStatus]) -> list[str]:
     """Return the lines of a table. Nodes of one data centre with the same state and reason share a row."""
     alike: dict[tuple[str, str, str], list[str]] = {}
     for node in sorted(nodes, key=lambda node: node.datacenter):
-        alike.setdefault((node.datacenter or "(no label)", WORKS[node.works], node.why), []).append(node.name)
+        alike.setdefault((node.datacenter or "not set", WORKS[node.works], node.why), []).append(node.name)
     rows = [(datacenter, works, f"{', '.join(named)}: {why}") for (datacenter, works, why), named in alike.items()]
-    return format_wrapped_table(("DATA CENTRE", "WORKS", "NODES"), rows)
+    return format_wrapped_table(("DATA CENTRE", "WORKS", "NODES"), rows) if rows else []
+
+
+def _format_silent_nodes(nodes: t.Sequence[NodeStatus]) -> list[str]:
+    """Return a sentence for the nodes with the same state and reason. In a column, it would fill the screen."""
+    alike: dict[tuple[str, str], list[NodeStatus]] = {}
+    for node in nodes:
+        alike.setdefault((node.works, node.why), []).append(node)
+    lines = []
+    for (works, why), group in alike.items():
+        by_datacenter = group_by_key((node.datacenter, node.name) for node in group)
+        named = [", ".join(names) + (f" ({place})" if place else "") for place, names in sorted(by_datacenter.items())]
+        lines.append(f"{works.capitalize()}: {', '.join(named)}: {why}.")
+    return lines

@@ -17,6 +17,7 @@
     __dsm_node_options: true
     ansible_become: null
     __dsm_skip_if_silent: true
+    __dsm_probes_for_status: "{{ __cluster_status_has_observed | default(false) }}"
   failed_when: false
   register: __cluster_status_first
 
@@ -25,24 +26,8 @@
     __cluster_status_decided: "{{ __cluster_status_before }}"
   run_once: true
 
-# A node that does not respond to one host may be down, or that host may be disconnected.
-- name: Query unresponsive nodes from other hosts and read labels and database ring
-  kmsops.fortanix_dsm.health_info:
-    endpoints: >-
-      {{ __cluster_status_endpoints | selectattr('name', 'in', __cluster_status_decided.ask_again) | list }}
-    ca_path: "{{ __cluster_status_member | ternary(cluster_status_node_api_ca, cluster_status_api_ca) | default(omit, true) }}"
-    kubeconfig: "{{ __cluster_status_member | ternary(cluster_status_kubeconfig, omit) }}"
-    nodetool_argv: "{{ cluster_status_nodetool_argv }}"
-    timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
-  ignore_unreachable: true
-  any_errors_fatal: false
-  failed_when: false
-  when: inventory_hostname in __cluster_status_places
-  vars:
-    __dsm_node_options: true
-    __dsm_skip_if_silent: true
-    ansible_ssh_timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
-  register: __cluster_status_again
+- name: Ask again from other hosts
+  ansible.builtin.import_tasks: ask_again.yml
 
 - name: Determine the state of the cluster
   ansible.builtin.set_fact:

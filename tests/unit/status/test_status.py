@@ -106,7 +106,8 @@ def test_full_needs_a_verified_answer_of_every_node_and_no_other_answer() -> Non
         found = decide(hostvars, hostvars, seen)
         if found["state"] == "full":
             assert all("F" in said and set(said) <= set("F.m?T-") for said in zip(here, there))
-        assert found["cause"] and found["next"] and max(map(len, found["report"][1:-2])) <= 69
+        table = [line for line in found["report"][1:-2] if not line.startswith(("Down: ", "Unknown: "))]
+        assert found["cause"] and found["next"] and max(map(len, table)) <= 69
 
 
 BARE = "There is no read-only mode, because no node has a data centre label."
@@ -122,14 +123,14 @@ LATE = (
     [
         ("...LL", {}, "", "LL", "no API key"),
         ("...LL", {"nodes": kubernetes(), "ring": ring("p1 p2 p3")}, "", "LL", "no API key"),
-        ("...LL", {"nodes": kubernetes(*SITES)}, BARE, "??", "without a label no read-only mode"),
+        ("...LL", {"nodes": kubernetes(*SITES)}, BARE, "??", "reads need a label"),
         ("...EE", {"nodes": kubernetes(*SITES)}, BARE, "XX", "a login fails"),
         (
             "...LL",
             {"nodes": kubernetes("m1")},
             "m1 has no data centre label, which read-only mode needs.",
             "?L",
-            "without a label no read-only mode",
+            "reads need a label",
         ),
         (
             "...LL",
@@ -144,7 +145,7 @@ def test_nodes_that_respond_do_not_count_as_down_and_labels_are_told(
     said: str, seen: dict[str, Any], labels: str, works: str, why: str
 ) -> None:
     found = decide(SITES, HOSTVARS, {"here": place(said), "m1": place("...--", **seen)})
-    assert found["cause"] == f"3 of 5 nodes are down. Writes need 3. {labels}".strip()
+    assert found["cause"] == f"3 of 5 nodes are down. Writes need 3 working nodes. {labels}".strip()
     letters = {"read_only_likely": "L", "down": "X", "unknown": "?"}
     assert "".join(letters[node["works"]] for node in found["nodes"]) == f"XXX{works}"
     assert why in found["nodes"][3]["why"]
@@ -195,18 +196,16 @@ def test_the_report_names_the_cause_and_the_next_step() -> None:
     assert lost == [
         "Read-only mode: only reads work, in madrid. Nothing can be written.",
         "",
-        "DATA CENTRE  WORKS           NODES",
-        "madrid       reads only      m1, m2: no global quorum; a login works",
-        "paris        nothing (down)  p1, p2: connected, but no response to",
-        "                             the controller and store",
-        "paris        nothing (down)  p3: no response to the controller and",
-        "                             store",
+        "DATA CENTRE  WORKS       NODES",
+        "madrid       reads only  m1, m2: no global quorum; a login works",
+        "Down: p1, p2 (paris): connected, but no response to the controller and store.",
+        "Down: p3 (paris): no response to the controller and store.",
         "",
-        "Cause: 3 of 5 nodes are down. Writes need 3.",
+        "Cause: 3 of 5 nodes are down. Writes need 3 working nodes.",
         (
-            "Next: Start these nodes, or repair the network to them, then wait until they have rejoined: "
+            "Next: Start these nodes or repair their network, then wait for them: "
             "ansible-playbook -i inventory kmsops.fortanix_dsm.recover_nodes. Do not remove nodes. "
-            "If they are lost for good, leave the read-only data centre serving, "
+            "If they stay down, leave the read-only data centre serving, "
             "and call the vendor or plan a failover: "
             "ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=HOST --check."
         ),
@@ -382,4 +381,4 @@ def test_a_member_that_the_inventory_lacks_is_neither_down_nor_to_be_started() -
     seen = place("..---", nodes=kubernetes(), ring=ring("p1 p2 p3"))
     _headline, cause, following = told({"localhost": place("..-RR"), "m1": seen}, "p1 p2 m1 m2")
     assert cause.startswith("2 of 5 nodes are down.") and "p3 is a member" in cause
-    assert following.startswith("Start p1 and p2,")
+    assert following.startswith("Start p1 and p2 or ")

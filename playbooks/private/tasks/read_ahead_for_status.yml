@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# While the observation waits for silent hosts, the others answer what the status will ask them. It reuses what fits.
+- name: Ask the silent nodes from this one
+  ansible.builtin.import_role:
+    name: kmsops.fortanix_dsm.cluster_status
+    tasks_from: ask_again.yml
+    rolespec_validate: false
+  vars:
+    cluster_status_nodes: "{{ __dsm_nodes }}"
+    __cluster_status_decided: "{{ __dsm_ahead }}"
+    __cluster_status_has_observed: true
+
+- name: End the play for the node
+  ansible.builtin.meta: end_host
+  when: inventory_hostname not in __dsm_asking
+
+- name: Read the addresses of the store, for role readiness
+  kmsops.fortanix_dsm.cluster_info:
+    timeout: 10
+  failed_when: false
+  ignore_unreachable: true
+  vars:
+    __dsm_node_options: true
+    __dsm_skip_if_silent: true
+    __dsm_reuse_seconds: 60

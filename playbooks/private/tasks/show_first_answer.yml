@@ -1,0 +1,39 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Sets the fact __dsm_first_status of localhost. An endpoint that is slow gets more time in the observation, and an error
+# is reported by the last query of the status.
+- name: Ask the API of the nodes and the service name
+  kmsops.fortanix_dsm.health_info:
+    endpoints: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__dsm_service) }}"
+    service_name: "{{ __dsm_service | default(omit, true) }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
+    ca_path: >-
+      {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
+         | default(omit, true) }}
+    api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    timeout: 1
+  delegate_to: "{{ __dsm_api_host }}"
+  become: "{{ __dsm_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  failed_when: false
+  ignore_unreachable: true
+  ignore_errors: true
+  vars:
+    __dsm_service: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | trim }}"
+    __dsm_probes_for_status: true
+    ansible_become: null
+    ansible_ssh_timeout: 5
+  register: __dsm_first_probe
+
+- name: Show the first answer
+  kmsops.fortanix_dsm.show:
+    details: "{{ __dsm_first_probe | kmsops.fortanix_dsm._format_first_answer(__dsm_nodes, __dsm_api_host) }}"
+  vars:
+    __dsm_shows_at_once: true
+
+- name: Choose the nodes that ask the silent ones again
+  ansible.builtin.set_fact:
+    __dsm_first_status: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_cluster_status(hostvars, {__dsm_api_host: __dsm_first_probe}) }}"
+  # An inventory may have the controller as 127.0.0.1.
+  delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
+  delegate_facts: true

@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Says what the API has answered to one host, before a run knows anything else. Pure.
+
+That host may be cut off, and the inventory may be outdated. So nothing is called down, and there is no advice.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+
+from .status import Result
+
+_WRITES = "reads and writes work"
+_READS = "only reads work"
+_READS_UNPROVED = "no writes, and reads are not proved"
+_READ_FAILED = "no writes, and a read has failed"
+_ERROR = "the API reports an error"
+_NOT_TRUSTED = "the certificate is not trusted"
+_UNCLEAR = "the answer is unclear"
+
+
+def format_first_answer(probe: Result, nodes: t.Collection[str], asked_from: str) -> list[str]:
+    """Return a line for each kind of answer. That of the service name comes first: only it speaks for clients.
+
+    :param probe: result of ``health_info`` on the host ``asked_from``. If that has failed, the status says why later.
+    """
+    checks = probe.get("endpoints") or ()
+    place = "here" if asked_from == "localhost" else asked_from
+    silence = f"no answer from {place}; asking the other hosts"
+    of_service = Counter(_describe_answer(check) or silence for check in checks if check["service"])
+    of_nodes = Counter(_describe_answer(check) or silence for check in _select_single_nodes(checks))
+    lines = []
+    for answer in sorted({**of_service, **of_nodes}, key=lambda answer: (answer not in of_service, answer == silence)):
+        subjects = (
+            _format_service_share(of_service[answer], sum(of_service.values())),
+            _format_node_share(of_nodes[answer], len(nodes)),
+        )
+        lines.append(f"{' and '.join(filter(None, subjects)).capitalize()}: {answer}.")
+    return lines
+
+
+def _select_single_nodes(checks: t.Sequence[Result]) -> list[Result]:
+    """Return the checks of nodes. An address that several nodes have speaks for none of them."""
+    of_nodes = [check for check in checks if not check["service"]]
+    holders = Counter(check["address"] for check in of_nodes)
+    return [check for check in of_nodes if holders[check["address"]] == 1]
+
+
+def _describe_answer(check: Result) -> str:
+    """Return what an endpoint has shown, or "" if it was silent."""
+    state, answers = check["state"], check["answers"]
+    if state == "unreachable":
+        return ""
+    if state in ("full", "degraded"):
+        return _WRITES
+    if state == "read_only":
+        return _READS if check["confirmed_by"] == "login" else _READS_UNPROVED
+    if state == "down":
+        return _ERROR
+    if any(answer["failure"] == "tls" for answer in answers.values()):
+        return _NOT_TRUSTED
+    # The time limit is short, so a late answer about the quorum says nothing against writes.
+    denies_quorum = bool(check["reading"]) and (answers["quorum"]["status"] or 0) >= 500
+    if denies_quorum:
+        return _READ_FAILED if check["reading"] == "failed" else _READS_UNPROVED
+    return _UNCLEAR
+
+
+def _format_service_share(count: int, total: int) -> str:
+    if not count:
+        return ""
+    return "the service name" if count == total else f"{count} of {total} addresses of the service name"
+
+
+def _format_node_share(count: int, total: int) -> str:
+    if not count:
+        return ""
+    if count < total:
+        return f"{count} of {total} nodes"
+    return "the only node" if total == 1 else f"all {total} nodes"

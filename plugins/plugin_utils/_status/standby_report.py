@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Formats what the status says of the DR nodes and spare nodes, and of a recovery on them. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.playbook_commands import format_command
+from ...module_utils._base.output.tables import group_by_key
+from .status import Result
+
+#: Kinds of hosts that wait for a failover. The use of any other host already says what stands in its way.
+_WAITING = ("standby", "empty")
+
+
+def format_standby_report(plans: t.Mapping[str, Result], dr_nodes: t.Collection[str], verbosity: int) -> Result:
+    """Return ``notes`` on what each host is used for, with warnings, and for ``-v`` the ``details`` of DR nodes.
+
+    :param plans: the result of module ``plan`` for each host. One that has failed has no state.
+    """
+    states = {host: planned["state"] for host, planned in plans.items() if planned.get("state")}
+    by_use = group_by_key((_describe_use(state, host in dr_nodes), state["node"]) for host, state in states.items())
+    notes = [" ".join(_format_use(nodes, use) for use, nodes in by_use.items())]
+    details = []
+    for host, state in states.items():
+        if host in dr_nodes:
+            notes += [*state["warnings"], *_describe_obstacles(state)]
+            details += [f"On {host}:", *state["lines"][1:], *state["lost"]["lines"]]
+    return {"notes": list(filter(None, notes)), "details": details if verbosity else []}
+
+
+def format_recovery_verdict(readiness: Result, store: str, production_works: bool) -> str:
+    """Return whether production could be recovered. In a disaster, only the next step has commands.
+
+    :param readiness: the result of the role; empty if the store is silent
+    """
+    if not readiness:
+        return f"Not ready: nothing to restore is known on {store}, which is silent."
+    verdict = str(readiness["line"]).strip()
+    if production_works:
+        return f"{verdict} Details: {format_command('report_readiness')}"
+    return f"{verdict} See report_readiness." if "report" in readiness else verdict
+
+
+def _format_use(nodes: t.Sequence[str], use: str) -> str:
+    if use:
+        return f"{', '.join(nodes)}: {use}."
+    return f"{', '.join(nodes)} {'does' if len(nodes) == 1 else 'do'} not respond."
+
+
+def _describe_use(state: Result, is_dr_node: bool) -> str:
+    """Return what a host is used for, or "" if it is silent. A spare node needs to decrypt no backup."""
+    if state["kind"] == "unknown":
+        return ""
+    return "empty" if state["kind"] == "empty" and not is_dr_node else str(state["why"])
+
+
+def _describe_obstacles(state: Result) -> list[str]:
+    """Return what a failover to a host would refuse for. The remedies would compete with the next step."""
+    if state["kind"] not in _WAITING or not state["lost"]["reasons"]:
+        return []
+    reasons = dict.fromkeys(reason["message"].rstrip(".") for reason in state["lost"]["reasons"])
+    return [f"On {state['node']}, fail_over refuses: {'; '.join(reasons)}."]
