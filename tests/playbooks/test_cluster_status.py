@@ -74,7 +74,9 @@ def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named
     site.world.clusters[site.production].labels = {**labels, **({"dc3-n1": "oslo"} if labels else {})}
     for name in ("dc1-n1", "dc2-n1"):
         site.world.hosts[name].alive = False
-    played = play_on_one_screen(site)
+    # No warning is left out to fit: changed labels and a missing key beside the outage need more than one screen.
+    played = site.play("cluster_status") if labels else play_on_one_screen(site)
+    assert "On dr1, fail_over refuses: without dsm_api_key" in played.summary
     assert "Nothing can be written. Whether reads work is unknown." in played.output, played.output
     assert "Cause: 2 of 3 nodes are down. Writes need 2 working nodes." in played.output
     assert "likely" not in played.output and "label_datacenters" in played.summary

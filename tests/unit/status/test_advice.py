@@ -28,7 +28,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import build_status_advice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import (
+    build_status_advice,
+    format_site_standing,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.standby_report import format_standby_report
 
 HOME, STANDBY = ("a1", "a2", "a3"), ("dr1", "dr2", "spare")
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate((*HOME, *STANDBY), 1)}
@@ -84,7 +88,8 @@ def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **com
     overview = build_site_overview(seen, hosts, told, log=EventLog(None), listed=listed)
     recorded = {"hosts": list(listed), "compared": [], **compared}
     found = build_status_advice(recorded, overview.as_result(), ["dr1", "dr2"], ["spare"])
-    return {**found, "text": " ".join([*found["told"], found["urgent"]]).strip()}
+    standing = format_site_standing({"state": overview.as_result(), "standing": [""]}, ["dr1", "dr2"])
+    return {**found, "failover": standing[0], "text": " ".join([*found["told"], found["urgent"]]).strip()}
 
 
 def described(seen: Site, host: str = "dr1") -> dict[str, Any]:
@@ -314,3 +319,16 @@ def test_a_spare_with_another_release_could_not_join() -> None:
 def test_a_member_is_lost_with_production_and_a_guest_is_not(guests: set[str], refused: list[str]) -> None:
     grown = cluster("old", *HOME, "dr1", generation=1, guests=frozenset(guests))
     assert codes(described(site(grown, recorded=(OLD,)))["lost"]["reasons"]) == refused
+
+
+def test_a_failover_is_only_denied_if_nothing_points_to_one() -> None:
+    assert advised(site())["failover"] == "No failover is seen to have begun."
+    lost_again = site(recorded=(OLD, NEW))
+    for seen in (changed(site(), "dr1", isolated=True), site(WAITING), site(NEW, service="dr1"), lost_again):
+        assert advised(seen)["failover"] == ""
+
+
+def test_warnings_about_a_dr_node_need_no_v() -> None:
+    state = {**described(site(OLD)), "warnings": ["dr1 can only decrypt golden backups."]}
+    report = format_standby_report({"dr1": {"state": state}, "dr2": {"failed": True}}, ["dr1", "dr2"], verbosity=0)
+    assert "dr1 can only decrypt golden backups." in report["notes"] and report["details"] == []

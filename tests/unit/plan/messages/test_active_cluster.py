@@ -163,3 +163,12 @@ def test_a_second_operator_has_one_refusal_and_it_wipes_only_that_recovery(kind)
     assert "poweroff" not in text
     assert "on d2 is not needed any more" in told(seen)
     assert build_plan(Goal("abort", "d2", accept=BY_NAME), seen).refusals == ()
+
+
+def test_an_api_that_answers_reads_counts_although_no_login_works():
+    def tell(is_service):
+        checks = [{"state": "read_only", "service": is_service}]
+        return format_active_cluster(site(silent=ALL, service=ALL), EventLog(None), "store1", checks)[0]
+
+    assert tell(is_service=True).startswith("Clients cannot write.")
+    assert tell(is_service=False).startswith("Nodes answer, but not under the service name.")
