@@ -332,3 +332,9 @@ def test_warnings_about_a_dr_node_need_no_v() -> None:
     state = {**described(site(OLD)), "warnings": ["dr1 can only decrypt golden backups."]}
     report = format_standby_report({"dr1": {"state": state}, "dr2": {"failed": True}}, ["dr1", "dr2"], verbosity=0)
     assert "dr1 can only decrypt golden backups." in report["notes"] and report["details"] == []
+
+
+def test_without_records_a_host_that_looks_empty_is_reported_if_its_api_answers() -> None:
+    nodes = {name: Node(name, name, "5.4", "") for name in ("a1", "a2")}
+    seen = site()._replace(store=None, nodes=nodes, api_responds=frozenset({"a1"}))
+    assert advised(seen)["hosts"] == ["a1", "a3"]

@@ -75,7 +75,10 @@ class ProductionHosts:
         """Return the members. Where neither a quorum nor a record tells, the inventory stands in for silent hosts."""
         if self._site.production_with_quorum() or self.is_recorded or self.is_unlisted:
             return self.select(Membership.MEMBER)
-        return self.select(Membership.MEMBER) + self.select_listed(Membership.SILENT)
+        # A host may only look empty, for example with a wrong path in the settings. Its API then still answers.
+        empty = self.select_listed(Membership.EMPTY)
+        answering = [host for host in empty if self._site.nodes[host].name in self._site.api_responds]
+        return self.select(Membership.MEMBER) + answering + self.select_listed(Membership.SILENT)
 
     def list_former(self) -> list[str]:
         """Return the listed hosts of a production whose successor only the living nodes know."""
