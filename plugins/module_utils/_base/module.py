@@ -18,6 +18,11 @@ from dataclasses import dataclass
 
 from ansible.module_utils.basic import AnsibleModule
 
+from . import zip_import
+
+# Before most of our files are imported. The sanity tests of ansible-core 2.16 allow no code in an __init__.py.
+zip_import.install_source_importer()
+
 from . import names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .parsers import secret_trimming
