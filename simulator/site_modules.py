@@ -228,6 +228,8 @@ def take_over() -> None:
     plan_result.build_plan = remembered(plan_result.build_plan)
     with opened(TOP) as world:
         site_clock.put_ahead(world.ahead)
+        # The controller asks for its own address without a module.
+        MODULES["node_firewall"].find_source_address = lambda _to: world.hosts["localhost"].address
         if world.listing_seconds:
             slow_down_listings(world.listing_seconds)
     socket.getaddrinfo = resolve

@@ -26,6 +26,16 @@ options:
       - /var/lib/cassandra
 """
 
+    READ_BACK = r"""
+options:
+  read_back:
+    description:
+      - Private. Options of M(kmsops.fortanix_dsm.cluster_info), with which the node is read afterwards. This saves a
+        call.
+    type: dict
+    version_added: 0.4.0
+"""
+
     OWN_API = r"""
 options:
   api_address:

@@ -20,6 +20,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.node.read_back
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.confirmed
   - kmsops.fortanix_dsm.confirmed.role
@@ -134,6 +135,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import m
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
 
 
 def main() -> None:
@@ -152,7 +154,7 @@ def main() -> None:
         **isolation_check.build_isolation_spec(),
     )
     spec["run_id"] = {"type": "str", "required": True}
-    module.run_module(spec, lambda shell: create.ClusterCreation(shell).run())
+    run_and_read_back(spec, lambda shell: create.ClusterCreation(shell).run())
 
 
 if __name__ == "__main__":

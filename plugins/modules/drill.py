@@ -79,6 +79,10 @@ options:
     type: dict
     default: {}
     version_added: 0.4.0
+  withdrawn:
+    description: Private. A step that M(kmsops.fortanix_dsm.ledger) has begun, and that has not come.
+    type: str
+    version_added: 0.4.0
   objects:
     description:
       - Number of security objects (RV(kmsops.fortanix_dsm.canary#module:objects)) in production with O(state=begun), in
@@ -240,6 +244,7 @@ def argument_spec() -> dict[str, t.Any]:
         "backup": {"type": "str"},
         "problem": text,
         "findings": {"type": "dict", "default": {}},
+        "withdrawn": {"type": "str"},
         "objects": {"type": "int"},
         "proved": texts,
         "not_proved": texts,
@@ -256,6 +261,8 @@ def update_drill_record(context: ModuleContext) -> ModuleOutcome:
     store = open_chosen_store(params)
     name = drill_files.build_file_name(params["id"])
     earlier = drill_files.read_drill(store, name)
+    if earlier and params["withdrawn"]:
+        earlier = drill_record.withdraw_step(earlier, params["withdrawn"])
     if earlier and (params["run"] or params["state"] == "served"):
         earlier = time_to_serve.derive_runs_from_steps(earlier)
     nodes = drill_record.build_production_snapshot(params["production"], params["configs"])

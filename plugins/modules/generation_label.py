@@ -21,6 +21,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.node.read_back
   - kmsops.fortanix_dsm.kubeconfig
 options:
   generations:
@@ -73,6 +74,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import read_cluster_fingerprint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
 
 
 class NodeLabels(t.NamedTuple):
@@ -139,7 +141,7 @@ def main() -> None:
     spec.update(module.build_appliance_spec())
     for option, elements in (("generations", "dict"), ("guests", "str"), ("adopted", "str")):
         spec[option] = {"type": "list", "elements": elements, "default": []}
-    module.run_module(spec, label_generation)
+    run_and_read_back(spec, label_generation)
 
 
 if __name__ == "__main__":

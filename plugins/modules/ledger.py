@@ -82,6 +82,12 @@ options:
     description: Data to record with the event. Must not contain secrets.
     type: dict
     default: {}
+  next_phase:
+    description:
+      - Private. The options C(id), C(step) and C(run) of M(kmsops.fortanix_dsm.drill), for a step that begins
+        afterwards. This saves a call.
+    type: dict
+    version_added: 0.4.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -157,6 +163,10 @@ appended:
   description: Whether an event was appended (in check mode, would be appended).
   returned: state is appended
   type: bool
+begun_phase:
+  description: Private. The step that was begun.
+  returned: with O(next_phase), if the record can be written
+  type: dict
 event:
   description: The appended event, or the identical existing one.
   returned: state is appended
@@ -310,6 +320,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
     FoldedLog,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.next_phase import begin_next_phase
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import (
     KINDS,
     STATE_KINDS,
@@ -339,6 +350,7 @@ def argument_spec() -> dict[str, t.Any]:
         "kind": {"type": "str", "choices": list(KINDS)},
         "subject": {"type": "str"},
         "data": {"type": "dict", "default": {}},
+        "next_phase": {"type": "dict"},
     }
 
 
@@ -353,6 +365,11 @@ def read_or_update_event_log(context: ModuleContext) -> ModuleOutcome:
             outcome.returns["catalogue"] = read_packed_store_info(
                 context.params["store"], outcome.returns["cluster_id"], ""
             )
+    if context.params["next_phase"] and not context.check_mode:
+        # The event counts without the phase. Module drill then runs.
+        with contextlib.suppress(Exception):
+            store = open_chosen_store(context.params)
+            outcome.returns["begun_phase"] = begin_next_phase(store, context.params["next_phase"])
     return outcome
 
 

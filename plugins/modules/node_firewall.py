@@ -17,6 +17,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.node.read_back
 attributes:
   diff_mode:
     support: none
@@ -123,6 +124,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import m
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import try_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import node_firewall
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
 
 _SECONDS_TO_CONNECT = 3
 
@@ -182,7 +184,7 @@ def main() -> None:
         "ports": {"type": "dict"},
         "notes": {"type": "dict", "default": {}},
     }
-    module.run_module(
+    run_and_read_back(
         spec, apply_firewall_state, required_if=[("state", state, ["address"]) for state in ("present", "source")]
     )
 

@@ -14,6 +14,7 @@ description:
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.node.read_back
 attributes:
   diff_mode:
     support: none
@@ -36,9 +37,9 @@ RETURN = r""""""
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     ModuleContext,
     ModuleOutcome,
-    run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.node_notes import update_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
 
 
 def write_node_notes(context: ModuleContext) -> ModuleOutcome:
@@ -46,7 +47,7 @@ def write_node_notes(context: ModuleContext) -> ModuleOutcome:
 
 
 def main() -> None:
-    run_module({"notes": {"type": "dict", "required": True}}, write_node_notes)
+    run_and_read_back({"notes": {"type": "dict", "required": True}}, write_node_notes)
 
 
 if __name__ == "__main__":

@@ -141,6 +141,11 @@ options:
     description: Directory for the records of this collection on the node.
     type: path
     default: /var/lib/kmsops
+  notes:
+    description: Private. Notes to write first, as M(kmsops.fortanix_dsm.node_notes) does. This saves a call.
+    type: dict
+    default: {}
+    version_added: 0.4.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.kubeconfig
@@ -151,6 +156,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.node.own_api
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.node.read_back
 attributes:
   check_mode:
     details: Runs all checks and reads the copied backup, but does not run any step.
@@ -260,6 +266,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
     peer_results,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
+    node_notes,
     restore,
     restore_rules,
     restore_secrets,
@@ -267,6 +274,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import copy_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import DatabaseKeeper
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
 
 ARGUMENT_SPEC = {
     **module.build_kubeconfig_spec(7200.0),
@@ -309,12 +317,14 @@ ARGUMENT_SPEC = {
     "keep_copy": {"type": "bool", "default": True},
     "health_timeout": {"type": "float", "default": 600.0},
     "state_dir": {"type": "path", "default": "/var/lib/kmsops"},
+    "notes": {"type": "dict", "default": {}},
 }
 
 
 def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     """Restore a backup and wait for DSM. Do nothing if one of the candidates is already restored."""
     params = context.params
+    node_notes.update_notes(params["notes"], context.check_mode)
     restore.apply_appliance_settings(params, context.appliance)
     me = context.read_host_identity()
     reasons = context.check_confirmed_host(me)
@@ -410,7 +420,7 @@ def _build_outcome(
 
 
 def main() -> None:
-    module.run_module(ARGUMENT_SPEC, restore_backup)
+    run_and_read_back(ARGUMENT_SPEC, restore_backup)
 
 
 if __name__ == "__main__":

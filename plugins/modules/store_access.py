@@ -16,6 +16,7 @@ description:
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.node.read_back
 attributes:
   diff_mode:
     support: none
@@ -83,9 +84,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesyst
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     ModuleContext,
     ModuleOutcome,
-    run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import leftover_secrets
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import confined_server
 
@@ -246,7 +247,7 @@ def main() -> None:
         "notes": {"type": "dict", "default": {}},
     }
     directories = ["staging", "readable"]
-    run_module(
+    run_and_read_back(
         spec,
         update_store_access,
         required_if=[("state", "present", directories, True)],

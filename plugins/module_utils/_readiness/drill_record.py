@@ -105,6 +105,21 @@ def begin_step(drill: Drill, name: str, now: float, backup: Drill | None = None,
     return _add_summary(found)
 
 
+def find_running_step(drill: Drill) -> str:
+    """Return the name of the step that has begun and not ended, or an empty text."""
+    steps = drill["steps"]
+    return str(steps[-1]["name"]) if steps and steps[-1]["message"] == _RUNNING else ""
+
+
+def withdraw_step(drill: Drill, name: str) -> dict[str, t.Any]:
+    """Return the record without a step that was begun ahead and has not come. The step before it runs again."""
+    if find_running_step(drill) != name or len(drill["steps"]) < 2:
+        return dict(drill)
+    *earlier, previous = drill["steps"][:-1]
+    running = {**previous, "seconds": 0.0, "result": "failed", "message": _RUNNING}
+    return _add_summary({**drill, "steps": [*earlier, running]})
+
+
 def fail_step(drill: Drill, now: float, message: str) -> dict[str, t.Any]:
     """Return the record with its current step failed."""
     return _add_summary(_close_step(drill, now, "failed", message or "no reason was given"))

@@ -22,11 +22,13 @@ from ansible.plugins.action import ActionBase
 from ...module_utils._base.errors import Refused
 from ...module_utils._base.filesystem import text_encoding
 from ...module_utils._base.parsers import pem
+from ...modules import node_firewall
 from .._output import summary, transfer_progress
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
 from . import controller_probe, observation_reuse
-from .module_table import MODULES, ModuleKind
+from .joined_calls import begins_same_phase, forget_node_state, keep_node_state, take_node_state
+from .module_table import MODULES, ModuleHandling, ModuleKind
 from .observation_cache import ObservationCache
 from .stopwatch import Stopwatch
 
@@ -52,6 +54,10 @@ PROBES_ISOLATION = "__dsm_probes_isolation"
 NEW_LOGIN = "__dsm_new_login"
 #: Options that the task leaves empty get the variables of its node, as the row of the module says.
 NODE_OPTIONS = "__dsm_node_options"
+#: The task is the last of its step that changes the node. Its module then reads the node, as the last observation did.
+READS_BACK = "__dsm_reads_back"
+#: The task needs no call for a node that was just read back.
+TAKES_READ_BACK = "__dsm_takes_read_back"
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
@@ -85,6 +91,8 @@ class ModuleAction(ActionBase):
             ModuleKind.PROBES: self._probe,
             ModuleKind.CHANGES_CLUSTER: self._change_cluster,
             ModuleKind.CHANGES_STORE: self._change_store,
+            ModuleKind.RECORDS_DRILL: self._record_drill,
+            ModuleKind.USES_FIREWALL: self._use_firewall,
             ModuleKind.SHIPS: self._ship,
             ModuleKind.LISTS_BACKUPS: self._list_backups,
             ModuleKind.USES_CANARY: self._use_canary,
@@ -98,6 +106,9 @@ class ModuleAction(ActionBase):
         began = time.monotonic()
         result.update(handlers[self._handling.kind]())
         self._note_vendor_time(result, whole_call=time.monotonic() - began)
+        if state := result.pop("node_state", None):
+            question = observation_reuse.build_report_cache_key("cluster_info", self._cache.last("asked", self._host))
+            keep_node_state(self._cache, self._host, state, question)
         return result
 
     def _fill_in_node_options(self) -> None:
@@ -123,12 +134,14 @@ class ModuleAction(ActionBase):
         """Return the state that a module reports, and keep it unless the module fails or runs in the background."""
         if self._variable(BEGINS_OBSERVATION):
             self._cache.note_observation(self._task._uuid)
+            self._cache.put("asked", self._host, self._task.args)
         question = observation_reuse.build_report_cache_key(self._module, self._task.args)
         appends = observation_reuse.appends_event(self._task.args)
         if question and not appends and (known := self._known_report(question)):
             return known
+        read_back = take_node_state(self._cache, self._host, question) if self._variable(TAKES_READ_BACK) else {}
         try:
-            result = self._call()
+            result = read_back or self._call()
         except AnsibleConnectionFailure as error:
             why = summary.describe_ssh_failure(str(error))
             self._cache.note_silence(self._host, why)
@@ -138,6 +151,8 @@ class ModuleAction(ActionBase):
             if not self._variable(SKIP_SILENT):
                 raise
             return self._silence(why)
+        if begun := result.pop("begun_phase", None):
+            self._cache.put("begun_phase", begun["id"], begun)
         if "catalogue" in result:
             self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
@@ -216,8 +231,29 @@ class ModuleAction(ActionBase):
             self._cache.put(self._module, self._host, _strip_ansible_keys(result))
         return result
 
-    def _change_store(self) -> Data:
-        result = self._call()
+    def _use_firewall(self) -> Data:
+        """Run the module, unless the controller only asks for its own address."""
+        arguments = self._task.args
+        asks_only_source = arguments.get("state") == "source" and set(arguments) == {"state", "address"}
+        is_own_question = asks_only_source and self._host == "localhost" and self._connection.transport == "local"
+        if is_own_question and controller_probe.can_probe_in_thread(self._task.environment):
+            source = node_firewall.find_source_address(str(arguments["address"]))
+            return {"changed": False, "source": source, "is_translated": False}
+        return self._call()
+
+    def _record_drill(self) -> Data:
+        """Update a record. A phase that was begun with an event needs no call, or is withdrawn if it has not come."""
+        begun = self._cache.take("begun_phase", str(self._task.args.get("id")))
+        if not begun:
+            return self._change_store()
+        if not begins_same_phase(self._task.args, begun):
+            return self._change_store(withdrawn=begun["step"])
+        # As after a call, the store is read anew once the phase is over.
+        self._cache.note_change(self._host)
+        return {"changed": False}
+
+    def _change_store(self, **more: t.Any) -> Data:
+        result = self._call(**more)
         if not self._task.check_mode:
             self._cache.note_change(self._host)
         return result
@@ -265,11 +301,10 @@ class ModuleAction(ActionBase):
 
     def _call(self, **more: t.Any) -> Data:
         """Return the result of running the module on its host."""
-        arguments = {**self._task.args, **more}
-        if arguments.get("ca_path") or self._handling.gets_api_ca:
-            given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
-            path = controller_files.find_controller_file(given, self._vars.get("ansible_inventory_sources") or ())
-            arguments.update(_build_ca_options(arguments, self._host, path, self._handling.gets_api_ca))
+        arguments = self._add_api_ca({**self._task.args, **more}, self._handling)
+        forget_node_state(self._cache, self._host)
+        if self._variable(READS_BACK) and (asked := self._cache.last("asked", self._host)):
+            arguments["read_back"] = self._add_api_ca(asked, MODULES["cluster_info"])
         result: Data = self._execute_module(
             module_name=f"kmsops.fortanix_dsm.{self._module}",
             module_args=arguments,
@@ -277,6 +312,14 @@ class ModuleAction(ActionBase):
             wrap_async=self._task.async_val,
         )
         return result
+
+    def _add_api_ca(self, arguments: Data, handling: ModuleHandling) -> Data:
+        """Return the arguments of a module, with the contents of ``dsm_api_ca`` if it needs them."""
+        if not arguments.get("ca_path") and not handling.gets_api_ca:
+            return arguments
+        given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
+        path = controller_files.find_controller_file(given, self._vars.get("ansible_inventory_sources") or ())
+        return {**arguments, **_build_ca_options(arguments, self._host, path, handling.gets_api_ca)}
 
     def _variable(self, name: str) -> t.Any:
         return self._templar.template(self._vars.get(name))

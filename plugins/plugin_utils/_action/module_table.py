@@ -32,6 +32,10 @@ class ModuleKind(enum.Enum):
     CHANGES_STORE = enum.auto()
     #: Like CHANGES_STORE, but what it finds in check mode is kept.
     SHIPS = enum.auto()
+    #: Like CHANGES_STORE, but a phase that module ``ledger`` has begun needs no call.
+    RECORDS_DRILL = enum.auto()
+    #: Like UNRELATED, but the controller finds its own address without a call.
+    USES_FIREWALL = enum.auto()
     #: Lists the backups of a store. The list is kept.
     LISTS_BACKUPS = enum.auto()
     #: Writes or reads the canary. The result is kept by endpoint, with all values that this run wrote there.
@@ -84,13 +88,13 @@ MODULES = {
     "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, vendor_seconds="elapsed"),
     "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
     "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "drill": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "drill": ModuleHandling(ModuleKind.RECORDS_DRILL),
     "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
     "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),
     "join_token": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "ledger": ModuleHandling(ModuleKind.REPORTS),
-    "node_firewall": ModuleHandling(ModuleKind.UNRELATED, APPLIANCE),
+    "node_firewall": ModuleHandling(ModuleKind.USES_FIREWALL, APPLIANCE),
     "node_notes": ModuleHandling(ModuleKind.UNRELATED),
     "read_only_probe": ModuleHandling(ModuleKind.UNRELATED),
     "report_page": ModuleHandling(ModuleKind.UNRELATED),

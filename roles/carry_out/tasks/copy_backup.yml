@@ -75,6 +75,9 @@
         user: "{{ __carry_out_user }}"
         public_key: "{{ __carry_out_public_key.stdout }}"
         notes: "{{ __carry_out_notes_of_copy if __carry_out_access is succeeded and __carry_out_copied.staged is defined else {} }}"
+      vars:
+        # That step begins with a look at the node.
+        __dsm_reads_back: "{{ __carry_out_step.name == 'isolate' }}"
 
 - name: Mark the backup as damaged, so that the next plan passes over it
   kmsops.fortanix_dsm.backup_verify:

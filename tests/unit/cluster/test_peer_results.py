@@ -17,7 +17,11 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.action import cluster_info as plugins
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peer_results
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import module_action, observation_cache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import (
+    joined_calls,
+    module_action,
+    observation_cache,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 
 
@@ -302,3 +306,56 @@ def test_a_module_gets_no_setting_that_its_task_does_not_pass(action):
     task = Task({"accept": ["NODE_UNKNOWN"]})
     _result, (call,) = action("cluster_join", task, {}, {**known, "hostvars": {"alias": known}})
     assert call["module_args"] == {"accept": ["NODE_UNKNOWN"]}
+
+
+OBSERVES = {module_action.BEGINS_OBSERVATION: True, module_action.TAKES_READ_BACK: True}
+
+
+def observe_node(action, task_vars=OBSERVES, **arguments):
+    task = Task({"config_path": "/config.yaml", **arguments})
+    task._uuid = "observation"
+    return action("cluster_info", task, {"release": "asked"}, task_vars)[0]["release"]
+
+
+def restore_and_read_back(action, release="read back"):
+    observe_node(action)
+    result, (call,) = action("restore", Task({}), {"node_state": {"release": release}}, {module_action.READS_BACK: 1})
+    assert result == {} and call["module_args"]["read_back"] == {"config_path": "/config.yaml"}
+
+
+def test_what_a_step_has_read_back_answers_one_observation_and_counts_for_guards(action):
+    restore_and_read_back(action)
+    assert observe_node(action) == "read back"
+    assert ObservationCache().build_testimony()["witnesses"] == {"alias": {"release": "read back", "outdated": False}}
+    assert observe_node(action) == "asked"
+
+
+@pytest.mark.parametrize(("module", "host"), [("node_notes", "alias"), ("cluster_join", "n2")])
+def test_a_node_is_asked_again_if_it_or_a_cluster_has_changed_since_it_was_read_back(action, module, host):
+    restore_and_read_back(action)
+    action(module, Task({}, delegate_to=host), {})
+    assert observe_node(action) == "asked"
+
+
+def test_a_node_is_asked_again_unless_what_was_read_back_fits(action, monkeypatch):
+    restore_and_read_back(action)
+    assert observe_node(action, task_vars={}) == "asked", "the task of a person"
+    restore_and_read_back(action)
+    assert observe_node(action, kubeconfig="/other") == "asked"
+    restore_and_read_back(action, release="5.********")
+    assert observe_node(action) == "asked"
+    restore_and_read_back(action)
+    monkeypatch.setattr(joined_calls, "READ_BACK_SECONDS", 0.0)
+    assert observe_node(action) == "asked"
+
+
+@pytest.mark.parametrize(
+    ("other", "withdrawn"),
+    [({}, []), ({"step": "copy"}, ["restore"]), ({"backup": "b2"}, ["restore"]), ({"state": "ended"}, ["restore"])],
+)
+def test_a_phase_that_has_begun_with_an_event_needs_no_call_or_is_withdrawn(action, other, withdrawn):
+    phase = {"id": "d1", "step": "restore", "backup": "b1"}
+    action("ledger", Task({"state": "appended"}), {"begun_phase": phase})
+    for expected in (withdrawn, [None]):
+        _result, calls = action("drill", Task({**phase, "state": "step", **other}), {})
+        assert [call["module_args"].get("withdrawn") for call in calls] == expected

@@ -443,3 +443,12 @@ def test_without_a_copy_only_the_printed_token_restores(node: Restore, rows: Pat
     assert "dr1 was not overwritten" in refused.result["msg"]
     tokens = re.findall(r"-e dsm_accept=(\S+)", refused.result["msg"])
     assert node.call(accept=tokens).result["accepted"][0]["code"] == "NOT_KEPT"
+
+
+def test_the_note_is_on_the_node_before_the_first_command(node: Restore) -> None:
+    note, effect = node.state / "restore-note.json", node.operations.effect
+    was_there = []
+    node.operations.effect = lambda name, argv: (was_there.append(note.exists()), effect(name, argv))
+    assert not node.call(check=True, notes={note.name: {"chosen": True}}).failed and not note.exists()
+    node.call(notes={note.name: {"chosen": True}})
+    assert was_there == [True] * len(OPERATIONS)

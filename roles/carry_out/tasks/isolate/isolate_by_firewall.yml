@@ -59,9 +59,11 @@
 - name: Log in again, and keep the rules
   kmsops.fortanix_dsm.node_firewall:
     state: confirmed
+    notes: "{{ __carry_out_notes_of_firewall | default({}) }}"
   delegate_to: "{{ __carry_out_firewall.host }}"
   vars:
     __dsm_new_login: true
+    __dsm_reads_back: "{{ __carry_out_notes_of_firewall is defined }}"
   when: __carry_out_firewall.is_empty
   ignore_unreachable: true
   any_errors_fatal: false

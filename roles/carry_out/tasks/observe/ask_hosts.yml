@@ -19,5 +19,6 @@
     ansible_ssh_timeout: 5
     __dsm_skip_if_silent: true
     __dsm_begins_observation: true
+    __dsm_takes_read_back: true
     __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
     __dsm_spoken_for_by: "{{ __carry_out_ask.spoken_for[__carry_out_node] | default('') }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A recovery continues even if its report cannot be written.
+# A recovery continues even if its report cannot be written. No call is needed if the phase has begun with an event.
 - name: Record that the next phase begins, or why the last one failed
   kmsops.fortanix_dsm.drill:
     store: "{{ __carry_out_store_path }}"

@@ -25,7 +25,7 @@
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.generation}]) }}"
   delegate_to: "{{ __carry_out_step.host }}"
-  vars: {__dsm_node_options: true}
+  vars: {__dsm_node_options: true, __dsm_reads_back: true}
 
 - name: Add the approval to the record of a recovery that clients use already
   ansible.builtin.include_tasks: record/record_clients_served.yml

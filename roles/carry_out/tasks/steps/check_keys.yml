@@ -35,8 +35,12 @@
 - name: Keep the proof
   when: carry_out_proof.sequence is defined
   block:
-    - name: Note the proof on the node
-      ansible.builtin.import_tasks: ../record/note_restore.yml
+    # The node keeps this, so that a recovery goes on without the store.
+    - name: Note on the node whether a person chose its backup, and whether it was proved
+      kmsops.fortanix_dsm.node_notes:
+        notes:
+          restore-note.json: "{{ __carry_out_step.note }}"
+      vars: {__dsm_reads_back: true}
 
     - name: Record the result of the canary check
       ansible.builtin.import_tasks: ../record/append_event.yml

@@ -21,11 +21,14 @@
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
   register: carry_out_created
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options: true
+    __dsm_reads_back: "{{ __carry_out_step.release | length > 0 }}"
 
 - name: Record the new cluster
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
+    __carry_out_next_phase: "{{ 'restore' if __carry_out_step.release | length > 0 else '' }}"
     __carry_out_event:
       kind: trial_created
       data:

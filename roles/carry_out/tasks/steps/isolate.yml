@@ -7,7 +7,7 @@
     timeout: 10
   delegate_to: "{{ __carry_out_step.host }}"
   register: __carry_out_before_isolation
-  vars: {__dsm_node_options: true}
+  vars: {__dsm_node_options: true, __dsm_takes_read_back: true}
 
 - name: Fail if the host has got a cluster meanwhile
   ansible.builtin.fail:
@@ -33,6 +33,7 @@
   ansible.builtin.include_tasks: isolate/isolate_by_firewall.yml
   vars:
     __carry_out_firewall: "{{ __carry_out_step.firewall }}"
+    __carry_out_notes_of_firewall: &isolated {isolated: ''}
     # A recovery does not wait until these names are resolved.
     __carry_out_kept_from: >-
       {{ hostvars | kmsops.fortanix_dsm._list_endpoints_to_block(
@@ -43,6 +44,8 @@
 # No run can see the rules of the site's firewall. The node's own only counts with this note, so that no way is left out.
 - name: Note on the host that it is isolated
   kmsops.fortanix_dsm.node_notes:
-    notes:
-      isolated: ''
+    notes: *isolated
   delegate_to: "{{ __carry_out_step.host }}"
+  # The call that keeps provisional rules has written it.
+  when: not __carry_out_step.firewall.is_empty | default(false)
+  vars: {__dsm_reads_back: true}

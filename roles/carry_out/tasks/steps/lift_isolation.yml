@@ -22,6 +22,7 @@
   delegate_to: "{{ __carry_out_step.host }}"
   when: __carry_out_step.has_firewall
   register: __carry_out_lifted
+  vars: {__dsm_reads_back: true}
 
 - name: Show which saved rules stay
   kmsops.fortanix_dsm.show:
@@ -42,3 +43,4 @@
     notes: *outdated
   delegate_to: "{{ __carry_out_step.host }}"
   when: not __carry_out_step.has_firewall
+  vars: {__dsm_reads_back: true}

@@ -110,6 +110,7 @@
     notes:
       opened.json: {schema: 1, service_name: "{{ __carry_out_service_name }}"}
       asked-to-redirect: null
+  vars: {__dsm_reads_back: true}
 
 - name: Record that clients have followed the move
   ansible.builtin.include_tasks: steps/record_move.yml

@@ -6,11 +6,11 @@
   vars:
     __carry_out_phase: restore
 
-- name: Note on the node whether a person chose the backup
-  ansible.builtin.import_tasks: ../record/note_restore.yml
-
 - name: Restore the backup (at most 2 h for each command)
   kmsops.fortanix_dsm.restore:
+    # Written first. It says whether a person chose the backup, so that a recovery goes on without the store.
+    notes:
+      restore-note.json: "{{ __carry_out_step.note }}"
     candidates: ["{{ __carry_out_step.backup if __carry_out_step.is_staged else carry_out_copy }}"]
     steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
     confirm: "{{ __carry_out_step.node }}"
@@ -34,12 +34,13 @@
   failed_when:
     - __carry_out_restored is failed
     - (__carry_out_restored.details | default({})).key_opens | default(none) is not false
-  vars: {__dsm_node_options: true}
+  vars: {__dsm_node_options: true, __dsm_reads_back: true}
 
 # Recorded immediately. From now on this cluster may hold the only copy of the data, even if the canary check fails.
 - name: Record the restored backup
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
+    __carry_out_next_phase: start
     __carry_out_event:
       kind: restored
       data: "{{ __carry_out_step.restored }}"

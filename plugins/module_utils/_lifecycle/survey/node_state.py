@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads the state of this node and of its cluster, as module ``cluster_info`` returns it."""
+
+from __future__ import annotations
+
+import os
+import time
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+from ..._base import module
+from ..._base.errors import DsmError
+from ..._base.filesystem.disk import read_free_space
+from ..._base.process.runner import Runner
+from ..._cluster import appliance_mismatch, local_node
+from ..._cluster import cluster_reader as _cluster
+from ..._cluster.cluster_model import NodeIdentity
+from ..._cluster.config import (
+    backup_schedule,
+    config_addresses,
+)
+from ..._cluster.config.config_file import ConfigFile
+from ..._cluster.database import kept_copies
+from ..._cluster.own_membership import MEMBER, NONE
+from ..._cluster.parsers import versions
+from ..firewall import firewall_state
+from . import (
+    config_outline,
+    leftover_secrets,
+)
+
+
+def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
+    host = context.read_host_identity()
+    config = context.params["config_path"]
+    secrets = context.params["secrets_path"]
+    reader = _cluster.build_cluster_reader(context, context.params["timeout"])
+    api = _cluster.build_local_api_client(context.params, host.addresses)
+    with ThreadPoolExecutor(3) as pool:
+        # The API and the control plane are queried in parallel, because each may respond late or not at all.
+        health = pool.submit(api.run_health_checks) if api is not None else None
+        version = pool.submit(_cluster.read_dsm_version, api) if api is not None else None
+        printed = pool.submit(_read_release_from_command, context.runner, context.params["version_argv"])
+        me = NodeIdentity(host.name, tuple(host.addresses))
+        membership, why, cluster = reader.read_own_membership(me, context.params["state_paths"], api)
+        described = None
+        unfit = []
+        if cluster is not None:
+            unfit = appliance_mismatch.check_pod_settings(cluster, context.appliance)
+            described = _cluster.build_cluster_result(reader.with_replication(cluster, host.name))
+        if cluster is not None and described is not None and health is not None and version is not None:
+            described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
+            described["version"], described["server_mode"] = version.result()
+            is_connected = any(answer.connected for answer in health.result().values())
+            unfit += appliance_mismatch.check_api_port(
+                cluster.member(*me.names), context.params["api_port"], is_connected
+            )
+        # The API of a host that is no member may be that of another one, behind a load balancer.
+        release = version.result()[0] if version is not None and membership == MEMBER else None
+    copies = kept_copies.list_kept_copies(context.appliance.kept_path)
+    firewall = firewall_state.read_isolation_state(context.runner)
+    return module.ModuleOutcome(
+        False,
+        host=host.as_dict(),
+        membership=membership,
+        membership_why=why,
+        fingerprint=local_node.read_cluster_fingerprint(context.params["kubeconfig"]),
+        cluster=described,
+        marker=local_node.read_creation_marker(),
+        restore=local_node.read_last_restore(),
+        requested=local_node.read_requested_backup(),
+        requester=local_node.read_requester(),
+        staged=local_node.read_staged_backup(),
+        joining=_is_joining(context, membership),
+        isolated=bool(firewall or local_node.select_paths_with_files([local_node.ISOLATED_MARKER])),
+        firewall=firewall,
+        release=release or printed.result(),
+        generation=described["generation"] if described is not None else None,
+        free=read_free_space(context.params["staging"]),
+        kept_copies=[dict(copy._asdict(), expired=copy.has_expired(time.time())) for copy in copies],
+        store_keys=leftover_secrets.list_store_key_files(),
+        plain_secrets=secrets if secrets and leftover_secrets.has_plain_secrets(secrets) else None,
+        misfits=[reason.as_dict() for reason in unfit],
+        state_files=local_node.flatten_cluster_files(local_node.find_cluster_files(context.params["state_paths"])),
+        **(_read_config_results(context, config, membership) if config else {}),
+    )
+
+
+def _is_joining(context: module.ModuleContext, membership: str) -> bool:
+    """Return whether a join runs on this host, or has succeeded after the task that began it was interrupted."""
+    try:
+        join = context.operations.status("join")
+    except PermissionError:
+        return False
+    if join is None:
+        return False
+    return join.running or (join.has_succeeded_unreported and membership == MEMBER)
+
+
+def _read_config_results(context: module.ModuleContext, config: str, membership: str) -> dict[str, t.Any]:
+    """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
+    state_dir = os.path.dirname(local_node.CREATION_MARKER)
+    for_recovery = context.appliance.config_of_recovery
+    found = backup_schedule.read_backup_config_state(config, state_dir)
+    if found is None and for_recovery and membership == NONE:
+        found = backup_schedule.read_backup_config_state(for_recovery, state_dir)
+    path = for_recovery or config
+    text = _read_config_text(path)
+    create_config = {
+        "path": path,
+        "is_own": bool(for_recovery),
+        "readable": text is not None,
+        "addresses": config_addresses.list_distinct_addresses(text or "") if context.appliance.virtual_address else [],
+        "recovery_address": context.appliance.recovery_address if context.appliance.derives_config else "",
+        "of_recovery": _build_outline_result(text) if for_recovery else [],
+        "of_node": _build_outline_result(_read_config_text(config)),
+    }
+    return {"schedule": found, "create_config": create_config}
+
+
+def _read_config_text(path: str) -> str | None:
+    try:
+        return ConfigFile(path, "").read()
+    except DsmError:
+        return None
+
+
+def _build_outline_result(text: str | None) -> list[dict[str, t.Any]]:
+    return config_outline.serialise_outline(config_outline.build_outline(text or ""))
+
+
+def _read_release_from_command(runner: Runner, argv: list[str] | None) -> str | None:
+    """Return the release that a command prints, or None."""
+    if not argv:
+        return None
+    try:
+        return versions.find_version_in_output(runner.run(argv, timeout=10, reading=True).stdout) or None
+    except DsmError:
+        return None
+
+
+def build_node_state_spec() -> dict[str, t.Any]:
+    """Return the options of module ``cluster_info``."""
+    spec = dict(module.build_kubeconfig_spec(60.0), **local_node.build_state_paths_spec())
+    spec.update(_cluster.build_local_api_spec())
+    spec.update(module.build_appliance_spec())
+    spec.update(
+        config_path={"type": "path"},
+        secrets_path={"type": "path", "no_log": False},
+        staging={"type": "path", "default": "/var/lib/kmsops-staging"},
+        version_argv={"type": "list", "elements": "str"},
+    )
+    return spec

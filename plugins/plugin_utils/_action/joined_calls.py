@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Keeps what one call has done for a later task, so that this task needs no call of its own.
+
+The later task always runs. It calls its module as usual unless exactly its work was done.
+"""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from .observation_cache import ObservationCache
+
+Data = t.Dict[str, t.Any]
+#: Seconds for which the state that a step has read back stands for the observation after that step
+READ_BACK_SECONDS = 20.0
+#: What Ansible puts in a result in place of a secret of the module
+_MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
+
+
+def keep_node_state(cache: ObservationCache, host: str, state: Data, question: str) -> None:
+    """Keep what a step has read back, unless a secret of its module happens to be a part of it, and was masked."""
+    text = json.dumps(state, default=str)
+    if not any(mask in text for mask in _MASKS):
+        cache.put("read_back", host, {"state": state}, question)
+
+
+def take_node_state(cache: ObservationCache, host: str, question: str) -> Data:
+    """Return what a step has just read back, once. It is empty if a cluster has changed since."""
+    kept = cache.recall("read_back", host, question, READ_BACK_SECONDS) or {}
+    forget_node_state(cache, host)
+    return dict(kept.get("state", {}))
+
+
+def forget_node_state(cache: ObservationCache, host: str) -> None:
+    if cache.last("read_back", host):
+        cache.put("read_back", host, {})
+
+
+def begins_same_phase(arguments: t.Mapping[str, t.Any], begun: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a task of module ``drill`` only asks for what module ``ledger`` has done to its record."""
+    is_same_step = arguments.get("state") == "step" and arguments.get("step") == begun["step"]
+    is_same_backup = arguments.get("backup") in (None, begun["backup"])
+    return is_same_step and is_same_backup and not arguments.get("problem")
