@@ -124,7 +124,8 @@ class PracticeSite(GuideSite):
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text)
         self.workspace.lock_inventory(self.top / "inventory")
-        shutil.copy(ROOT / "roles/discover/files/ansible.cfg", self.top)
+        settings = (ROOT / "roles/discover/files/ansible.cfg").read_text()
+        (self.top / "ansible.cfg").write_text(f"{settings}forks = {len(self.world.hosts)}\n")
 
     def withdraw_inventory(self) -> None:
         """Leave it to the user to write these files."""

@@ -164,6 +164,7 @@ def test_json_stays_json_and_people_read_standard_error(site: Site) -> None:
 def test_discover_sets_it_up_for_the_next_command(undiscovered: Site) -> None:
     undiscovered.inventory = "dc1-n1,"
     assert "Wrote ansible.cfg" in undiscovered.play("discover", **SIMULATION).summary
+    assert "\nforks = 10\n" in (undiscovered.top / "ansible.cfg").read_text()
     undiscovered.inventory = "inventory"
     played = undiscovered.play("simulate_quorum", **SIMULATION)
     assert played.summary and "TASK [" not in played.output

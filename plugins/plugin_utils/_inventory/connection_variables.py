@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the connection variables that save SSH round trips, from what was tried on each host. Pure."""
+"""Chooses the settings that save SSH round trips: the forks, and variables from what was tried on each host. Pure."""
 
 from __future__ import annotations
 
@@ -15,6 +15,21 @@ Result = t.Mapping[str, t.Any]
 PYTHON, PIPELINING = "ansible_python_interpreter", "ansible_pipelining"
 #: Each variable with all names under which an inventory can set it
 _SPELLINGS = {PYTHON: (PYTHON,), PIPELINING: (PIPELINING, "ansible_ssh_pipelining")}
+#: Leaves room for the hosts that a new inventory lacks, such as spare nodes
+_FEWEST_FORKS = 10
+
+
+def propose_forks(host_count: int) -> int:
+    """Return the forks with which Ansible asks all hosts at once, so that silent ones cost one time-out together."""
+    return max(host_count, _FEWEST_FORKS)
+
+
+def describe_missing_forks(hosts: t.Mapping[str, Result]) -> list[str]:
+    """Return the line for ``ansible.cfg`` if this run has fewer forks than hosts. ``hosts``: their variables."""
+    forks = next((known.get("ansible_forks") for known in hosts.values()), None)
+    if not forks or forks >= len(hosts):
+        return []
+    return [f"To ask all hosts at once, set this under [defaults] in ansible.cfg: forks = {propose_forks(len(hosts))}"]
 
 
 def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:

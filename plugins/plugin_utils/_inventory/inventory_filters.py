@@ -168,6 +168,7 @@ def plan_inventory_files(
         "others": unnamed,
         "directory": directory,
         "files": files,
+        "forks": connection_variables.propose_forks(len({name for group in found.hosts.values() for name in group})),
         "told": discovery.format_next_steps(texts, directory, successor, host, to_do),
     }
 

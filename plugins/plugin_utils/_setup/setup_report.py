@@ -154,7 +154,9 @@ def build_setup_report(
     """Return all problems of the setup, and notes for the user."""
     setup = _Setup(hostvars, groups, names)
     notes, lack_of_room = _forecast_store_space(setup)
-    notes += connection_variables.describe_slow_hosts({host: hostvars[host] for host in setup.hosts})
+    by_host = {host: hostvars[host] for host in setup.hosts}
+    notes += connection_variables.describe_slow_hosts(by_host)
+    notes += connection_variables.describe_missing_forks(by_host)
     notes += _list_delivery_notes(setup)
     notes += host_text.list_unpatched_ansible_notes()
     reasons = [

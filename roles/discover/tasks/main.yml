@@ -142,10 +142,11 @@
   when: __discover_found.reasons | length > 0
 
 # Saved, because each host would compute all of that again.
-- name: Save where the inventory is, and which members it did not have
+- name: Save where the inventory is, how many forks it needs, and which members it did not have
   ansible.builtin.set_fact:
     __discover_written:
       directory: "{{ __discover_found.directory | default('') }}"
+      forks: "{{ __discover_found.forks | default(0) }}"
       others: "{{ __discover_others.results | default([]) | map(attribute='__discover_other') | list }}"
   run_once: true
 

@@ -25,7 +25,10 @@
 
     - name: Write ansible.cfg
       ansible.builtin.copy:
-        src: ansible.cfg
+        content: |
+          {{ lookup('ansible.builtin.file', role_path ~ '/files/ansible.cfg') }}
+          # At least the number of hosts, so that those that do not respond are waited for together.
+          forks = {{ __discover_written.forks }}
         dest: "{{ __discover_working_directory }}/ansible.cfg"
         mode: '0644'
         force: false

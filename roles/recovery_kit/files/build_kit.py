@@ -39,6 +39,7 @@ COLLECTION = "collections/ansible_collections/kmsops/fortanix_dsm"
 TOP = "recovery-kit"
 RUNBOOK = "disaster-runbook"
 NO_HOSTS = b"all: {}\n"
+FORKS_OF_ANSIBLE = 5
 #: Parts of the collection that playbooks or people need.
 PARTS = ("docs", "examples", "meta", "playbooks", "plugins", "roles")
 DOCUMENTS = ("MANIFEST.json", "FILES.json", "README.md", "CHANGELOG.md", "galaxy.yml")
@@ -185,6 +186,8 @@ def add_instructions(kit: Kit, facts: Mapping[str, Any]) -> None:
     kit.files["kit.json"] = json.dumps(described, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n"
     for name in ("ansible.cfg", "opening.py", "recover.py", "recover.sh"):
         kit.files[name] = (HERE / "kit" / name).read_bytes()
+    # Hosts that do not respond are waited for together.
+    kit.files["ansible.cfg"] += f"forks = {max(len(facts['hosts']), FORKS_OF_ANSIBLE)}\n".encode()
     kit.programs.add("recover.sh")
 
 

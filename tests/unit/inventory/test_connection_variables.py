@@ -64,3 +64,9 @@ def test_an_existing_inventory_is_told_only_what_would_help() -> None:
 
 def test_requiretty_that_came_later_names_the_variable() -> None:
     assert "ansible_pipelining: false" in setup_check.explain_unreachable_host("dr1", REQUIRETTY).remedy
+
+
+@pytest.mark.parametrize(("hosts", "forks", "proposed"), [(0, 5, []), (5, 5, []), (6, 5, ["10"]), (31, 30, ["31"])])
+def test_forks_are_proposed_only_if_hosts_would_take_turns(hosts: int, forks: int, proposed: list[str]) -> None:
+    lines = connection_variables.describe_missing_forks({f"n{one}": {"ansible_forks": forks} for one in range(hosts)})
+    assert [line.partition("forks = ")[2] for line in lines] == proposed
