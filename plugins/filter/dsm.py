@@ -114,10 +114,13 @@ def inspect_site_commands(
         for result in looked
         if "__discover_program" in result
     ]
+    problems = command_checks.check_site_commands(given, found, articles)
     return {
         "here": here,
         "controller": command_checks.list_needed_programs(given, "controller"),
-        "reasons": [reason.as_dict() for reason in command_checks.check_site_commands(given, found, articles)],
+        "reasons": [reason.as_dict() for reason in problems],
+        "blocking": [reason.as_dict() for reason in problems if reason.hard],
+        "for_later": [reason_wording.format_reason(reason) for reason in problems if not reason.hard],
     }
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from guide_site import BACKUP
 from playbook_site import NODES, Site
 
@@ -38,6 +39,13 @@ def test_a_soft_reason_is_accepted_as_the_message_says(site: Site) -> None:
     refused = site.play("configure_backup")
     assert refused.code != 0 and "-e dsm_accept=AUDIT_LOG_LOST" in refused.output
     assert site.play("configure_backup", dsm_accept="AUDIT_LOG_LOST").code == 0
+
+
+@pytest.mark.slow(reason="the first day does not need this playbook")
+def test_a_command_that_only_a_later_step_needs_fails_no_check(site: Site) -> None:
+    site.variables["dsm_open_service_steps"] = None
+    played = site.play("check_templates")
+    assert played.code == 0 and played.summary.count("dsm_open_service_steps is not set") == 1, played.output
 
 
 def test_a_group_of_another_name_is_named(site: Site) -> None:

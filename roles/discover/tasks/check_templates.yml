@@ -29,10 +29,15 @@
     loop_var: __discover_program
   register: __discover_controller
 
+- name: Show the commands that only later steps need
+  kmsops.fortanix_dsm.show:
+    warning: "{{ __discover_commands.for_later }}"
+  when: __discover_commands.for_later | length > 0
+
 - name: Fail if a command template is invalid
   kmsops.fortanix_dsm.refuse:
-    reasons: "{{ __discover_commands.reasons }}"
-  when: __discover_commands.reasons | length > 0
+    reasons: "{{ __discover_commands.blocking }}"
+  when: __discover_commands.blocking | length > 0
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
