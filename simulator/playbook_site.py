@@ -123,6 +123,9 @@ PLANNING = """
     - ansible.builtin.debug:
         msg: "{{ planned.results | map(attribute='lines') }}"
 """
+#: If a site has had no run for more seconds, a copy does not count them. Otherwise the backups of a situation that
+#: tests share would miss the target for data loss in a long session.
+LONGEST_REST = 3600
 
 
 class SavedFile(NamedTuple):
@@ -183,7 +186,7 @@ class Site:
         #: variables of individual hosts
         self.hostvars: dict[str, dict[str, Any]] = {}
         #: the time of the site at which the last playbook ended
-        self._last_run_ended = self.world.now()
+        self._last_run_ended, self._rests_since = self.world.now(), machine_time()
         #: contents of files in snapshots, to hold equal ones in memory only once
         self._contents: dict[bytes, bytes] = {}
 
@@ -200,6 +203,10 @@ class Site:
         shutil.copytree(self.top, top, symlinks=True, dirs_exist_ok=True, ignore=without)
         other = copy.deepcopy(self)
         other.top = top
+        rest = machine_time() - self._rests_since
+        if rest > LONGEST_REST:
+            other.world.ahead -= rest
+            other._rests_since += rest
         return other
 
     def save(self) -> Saved:
@@ -389,7 +396,7 @@ class Site:
         code, output = self.run_ansible(arguments)
         with opened(self.top) as world:
             self.world = world
-        self._last_run_ended = self.world.now()
+        self._last_run_ended, self._rests_since = self.world.now(), machine_time()
         calls = [Call(*json.loads(line)) for line in (self.top / "calls").read_text().splitlines()]
         return Played(code, output, calls)
 

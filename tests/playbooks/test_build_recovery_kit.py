@@ -88,6 +88,11 @@ def test_it_is_kept_beside_the_backups_and_where_a_variable_says(kit: Kit) -> No
         assert subprocess.run(["sha256sum", "-c", f"{path.name}.sha256"], cwd=path.parent, check=False).returncode == 0
 
 
+def test_it_asks_all_hosts_at_once(kit: Kit) -> None:
+    hosts = {host for group in kit.site.groups.values() for host in group}
+    assert int((kit.path / "ansible.cfg").read_text().partition("\nforks = ")[2]) >= len(hosts) > 5
+
+
 def plain(kit: Path) -> dict[str, bytes]:
     """Return the content of every file in an unpacked kit."""
     return {str(path.relative_to(kit)): path.read_bytes() for path in kit.rglob("*") if path.is_file()}

@@ -17,7 +17,6 @@ OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "A
 
 def ship(site: GuideSite, key: str, after: int = HOUR) -> str:
     """Create a key after a while, ship the backup that has it, and return its ID."""
-    site.variables["dsm_target_data_loss"] = 2 * HOUR
     site.wait(after)
     site.deliver_scheduled(key)
     assert site.play("ship_backups").code == 0
@@ -49,7 +48,8 @@ def test_after_an_upgrade_the_last_backup_of_the_old_release_is_promised_and_ser
 def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepared: GuideSite) -> None:
     damage(prepared, ship(prepared, "newest", after=60 * DAY))
     prepared.lose_production()
-    prepared.hostvars["store1"] = {"dsm_target_data_loss": prepared.variables.pop("dsm_target_data_loss")}
+    prepared.hostvars["store1"] = {"dsm_target_data_loss": 2 * HOUR}
+    prepared.variables["dsm_target_data_loss"] = None
     prepared.world.hosts["store2"] = Host("store2", "203.0.113.51", False, has_dsm=False, alive=False)
     prepared.groups["dsm_second_store"] = ["store2"]
     stopped = prepared.play("fail_over", **OPENING)

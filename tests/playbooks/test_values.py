@@ -143,6 +143,7 @@ def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -
 
 
 def test_an_age_that_looks_like_days_keeps_its_meaning_with_a_warning(prepared: Site) -> None:
+    prepared.variables["dsm_keep_history"] = None
     for day in range(12):
         prepared.wait(86400)
         prepared.deliver_scheduled(f"key of day {day}")

@@ -20,6 +20,7 @@ from ...module_utils._cluster.config import config_yaml
 from ...module_utils._cluster.parsers import ca_fingerprint
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._report.formatting import format_count
+from . import safe_settings
 from .checks.setup_check import explain_unreachable_host, merge_host_reasons
 
 Result = t.Mapping[str, t.Any]
@@ -396,6 +397,7 @@ def format_variables_file(
                 state = "set already" if name in set_already else f"UNKNOWN, {variables.describe_variable(name)}"
                 lines.append(f"# {name}: {state}")
     lines += ["", *_format_recovery_variables(found, set_already)]
+    lines += ["", *safe_settings.format_safe_settings((found.backup or {}).get("cron_schedule"), set_already)]
     return "\n".join(lines) + "\n"
 
 
@@ -837,7 +839,7 @@ def _format_backup_variable(backup: Result | None) -> list[str]:
         return [
             f"# When DSM makes backups, and where it delivers them: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
             "# dsm_backup:",
-            '#   cron_schedule: "10 * * * *"  # in UTC',
+            f'#   cron_schedule: "{safe_settings.HOURLY}"  # in UTC',
             "#   backup_mode: snapshot",
             "#   scp:",
             "#     server_ip: 192.0.2.50",
@@ -854,7 +856,7 @@ def _format_recovery_variables(found: DiscoveredInventory, set_already: t.Contai
     if any(name in set_already for name in _RECOVERY_VARIABLES):
         states = {name: "set already" if name in set_already else "UNKNOWN" for name in _RECOVERY_VARIABLES}
         return [f"# {name}: {state}" for name, state in states.items()]
-    schedule = (found.backup or {}).get("cron_schedule") or "10 * * * *"
+    schedule = (found.backup or {}).get("cron_schedule") or safe_settings.HOURLY
     server = f"server_ip: {format_yaml_scalar(found.store_address)}  # the store"
     if not found.store_address:
         server = "# server_ip: UNKNOWN, the address of the store"

@@ -22,7 +22,7 @@ from .._settings import derived_variables, host_variables, value_checks
 from .._status import status, status_report
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
-from . import connection_variables, discovery, inventory_file
+from . import connection_variables, discovery, inventory_file, safe_settings
 from .checks import command_checks, recovery_destination, setup_check, target_checks
 
 
@@ -139,6 +139,9 @@ def plan_inventory_files(
     if successor and writes_inventory:
         directory, unwritable = _choose_inventory_directory(hostvars[hosts[0]], directory, host)
     existing, modes = _read_existing_files(present)
+    for path, text in existing.items():
+        if path.endswith(discovery.VARIABLES_FILE):
+            variables_yaml = safe_settings.omit_unless_present(variables_yaml, text)
     texts = (
         discovery.build_inventory_files(found, directory, variables_yaml)
         if writes_inventory
@@ -200,6 +203,8 @@ def _list_set_variables(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: 
     for host in hosts:
         given, broken = host_variables.read_dsm_variables(hostvars[host])
         found.update(broken, (name for name, value in given.items() if value))
+        # For these, 0 and an empty value are choices, too.
+        found.update(given.keys() & {safe_settings.TARGET, safe_settings.HISTORY})
     return found
 
 

@@ -26,7 +26,7 @@ from ...module_utils._plan.observe.host_reports import ReportedEndpoint
 from ...module_utils._plan.observe.observed_site import build_site_from_store
 from ...module_utils._plan.site import InventoryHost, Node
 from ...module_utils._ship import recovery_places
-from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters
+from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters, safe_settings
 from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
 from .._redirect import task_files
 from .._settings import backup_size, derived_variables, host_text, host_variables
@@ -154,6 +154,7 @@ def build_setup_report(
     """Return all problems of the setup, and notes for the user."""
     setup = _Setup(hostvars, groups, names)
     notes, lack_of_room = _forecast_store_space(setup)
+    notes += _advise_on_safe_settings(setup)
     by_host = {host: hostvars[host] for host in setup.hosts}
     notes += connection_variables.describe_slow_hosts(by_host)
     notes += connection_variables.describe_missing_forks(by_host)
@@ -445,6 +446,25 @@ def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Reason]]:
         size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history
     )
     return assumptions + lines, reasons
+
+
+def _advise_on_safe_settings(setup: _Setup) -> list[str]:
+    """Return what ``discover`` would write into a new inventory. What cannot be read is reported with the variables."""
+    notes = []
+    if not any(safe_settings.TARGET in broken for broken in setup.broken.values()):
+        targets = [known.get(safe_settings.TARGET) for known in setup.variables.values()]
+        schedule = _find_backup_schedule(setup.given) or _find_configured_schedule(setup)
+        notes += safe_settings.advise_on_target(schedule, targets)
+    if setup.store_host:
+        notes += safe_settings.advise_on_history({*setup.variables[setup.store_host], *setup.broken[setup.store_host]})
+    return notes
+
+
+def _find_configured_schedule(setup: _Setup) -> t.Any:
+    """Return the schedule of backups in the ``config.yaml`` of a member, if one has it."""
+    configs = (results["sections"].get("before") or {} for results in setup.results.values())
+    schedules = ((config.get("backup") or {}).get("cron_schedule") for config in configs)
+    return next(filter(None, schedules), "")
 
 
 def _find_backup_schedule(known: Known) -> t.Any:

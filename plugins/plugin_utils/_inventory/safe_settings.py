@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Proposes settings that are safer than the released defaults: a target for data loss, and a history. Pure."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from datetime import date, timedelta
+
+from ...module_utils._base.parsers import cron, durations
+from ...module_utils._base.settings.variables import THREE_DAYS
+
+TARGET, HISTORY = "dsm_target_data_loss", "dsm_keep_history"
+#: The schedule that ``discover`` proposes where DSM makes no backups yet
+HOURLY = "10 * * * *"
+_HISTORY_COUNTS = "{daily: 14, weekly: 8, monthly: 12}"
+_HEADING = "# For the scheduled jobs. What deletes, or raises more alarms, is yours to uncomment."
+_HOUR = 3600
+#: Rare backups tend to be large, so this share of the time between two is allowed for making and shipping one.
+_SHIPPING_SHARE = 1 / 12
+#: Any nine years have each distance that a schedule can have, also that between two leap days.
+_FIRST_DAY, _DAYS = date(2024, 1, 1), 9 * 365
+
+
+class _Proposal(t.NamedTuple):
+    """A setting for a new inventory. Unless it ``is_harmless``, people have to uncomment it."""
+
+    name: str
+    value: str
+    effect: str
+    is_harmless: bool = False
+
+
+def format_safe_settings(schedule: object, set_already: t.Container[str]) -> list[str]:
+    """Return the lines for a new inventory."""
+    proposals = [
+        _propose_target(schedule),
+        _Proposal(HISTORY, _HISTORY_COUNTS, "deletes nothing; these stay when other backups expire", is_harmless=True),
+        _Proposal("dsm_max_age", "30d", "prune_backups deletes older backups from the store"),
+        _Proposal("dsm_source_clean_older_than", "7d", "clean_sources deletes shipped ones from the delivery host"),
+        _Proposal("dsm_fail_when", "at_risk", "report_readiness fails at each risk, such as a missed RPO"),
+    ]
+    lines = [_HEADING]
+    for name, value, effect, is_harmless in proposals:
+        if name in set_already:
+            lines.append(f"# {name}: set already")
+        else:
+            lines.append(f"{'' if is_harmless else '# '}{name}: {value}  # {effect}")
+    return lines
+
+
+def omit_unless_present(new: str, existing: str) -> str:
+    """Return a new file of variables, without these settings at its end unless the existing one has them.
+
+    They could override another file of that inventory, and a shorter history would delete backups.
+    """
+    has_them = f"\n{HISTORY}: " in existing and f"# {TARGET}: set already" not in existing
+    return new if has_them else new.partition(f"\n{_HEADING}")[0]
+
+
+def _propose_target(schedule: object) -> _Proposal:
+    gap = _measure_longest_gap(schedule or HOURLY)
+    if gap is None:
+        return _Proposal(TARGET, "UNKNOWN", "RPO: a little more than the time between two backups")
+    hours = _choose_target_hours(gap)
+    if hours * _HOUR > THREE_DAYS:
+        return _Proposal(TARGET, f"{hours}h", "RPO: fits dsm_backup, but a failover would give up that much unasked")
+    effect = "RPO: fits the schedule in dsm_backup, if each backup is shipped"
+    return _Proposal(TARGET, f"{hours}h", effect, is_harmless=True)
+
+
+def advise_on_target(schedule: object, given: t.Iterable[object]) -> list[str]:
+    """Return a line if the target for data loss does not fit the schedule. ``given``: its value on each host."""
+    gap = _measure_longest_gap(schedule)
+    if gap is None:
+        return []
+    hours = _choose_target_hours(gap)
+    targets = [seconds for seconds in map(durations.parse_duration, given) if seconds is not None]
+    # 0 only makes a failover ask about any loss.
+    in_force = min(filter(None, targets), default=THREE_DAYS)
+    if in_force < gap:
+        return [f"Backups are too rare for the target for data loss. Make more, or set {TARGET}: {hours}h"]
+    if not targets and hours * _HOUR < THREE_DAYS:
+        return [f"The target for data loss is three days. To fit your backups, set {TARGET}: {hours}h"]
+    return []
+
+
+def advise_on_history(variables_of_store: t.Container[str]) -> list[str]:
+    """Return a line if the store keeps no history. An empty value says that people want none."""
+    if HISTORY in variables_of_store:
+        return []
+    return [f"To keep some backups when others expire, set {HISTORY}: {_HISTORY_COUNTS}"]
+
+
+def _choose_target_hours(gap: float) -> int:
+    """Return the target for backups that are so many seconds apart, and are shipped hourly."""
+    return math.ceil((gap + max(_HOUR, gap * _SHIPPING_SHARE)) / _HOUR)
+
+
+def _measure_longest_gap(schedule: object) -> float | None:
+    """Return the most seconds between two backups by the wall clock, or None if that is no schedule."""
+    try:
+        parsed = cron.parse_cron_schedule(str(schedule))
+    except cron.CronError:
+        return None
+    if parsed.every:
+        return parsed.every.total_seconds()
+    days = [number for number in range(_DAYS) if parsed.fires_on(_FIRST_DAY + timedelta(days=number))]
+    times = sorted(hour * _HOUR + minute * 60 for hour in parsed.hours for minute in parsed.minutes)
+    first_of_next_day = times[0] + _find_largest_step(days) * durations.DAY
+    return _find_largest_step([*times, first_of_next_day])
+
+
+def _find_largest_step(ascending: t.Sequence[int]) -> int:
+    return max(later - earlier for earlier, later in zip(ascending, ascending[1:]))

@@ -1,0 +1,74 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings that a new inventory gets unasked, and that an existing one is told of."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import safe_settings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import setup_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.safe_settings import HISTORY, TARGET
+
+
+def read_written(schedule: object, *set_already: str) -> dict[str, Any]:
+    return yaml.safe_load("\n".join(safe_settings.format_safe_settings(schedule, set_already))) or {}
+
+
+@pytest.mark.parametrize(
+    ("schedule", "target"),
+    [
+        ("10 * * * *", "2h"),
+        (None, "2h"),
+        ("* * * * *", "2h"),
+        ("@every 6h", "7h"),
+        ("@daily", "26h"),
+        ("0 1,22 * * *", "23h"),
+        ("0 8-18 * * mon-fri", "68h"),
+        ("@weekly", None),
+        ("0 0 29 2 *", None),
+        ("0 0 30 2 *", None),
+        ("(hidden)", None),
+    ],
+)
+def test_the_target_covers_the_longest_gap_and_is_never_above_the_default(schedule: object, target: str | None) -> None:
+    assert read_written(schedule).get(TARGET) == target
+
+
+def test_what_deletes_is_a_comment_that_is_valid_once_it_is_uncommented() -> None:
+    assert read_written("@hourly").keys() == {TARGET, HISTORY}
+    _heading, *lines = safe_settings.format_safe_settings("@hourly", ())
+    uncommented = yaml.safe_load("\n".join(line.lstrip("# ") for line in lines))
+    assert "dsm_max_age" in uncommented
+    assert setup_check.check_variables({"store1": uncommented}, {}) == []
+
+
+def test_what_is_set_elsewhere_is_not_overridden() -> None:
+    assert read_written("@hourly", TARGET, HISTORY) == {}
+
+
+@pytest.mark.parametrize(
+    ("schedule", "given", "proposed"),
+    [
+        ("@hourly", [None, ""], ["2h"]),
+        ("@hourly", [None, "3d"], []),
+        ("@hourly", [0], []),
+        ("@daily", ["2d", "2h"], ["26h"]),
+        ("@weekly", [None], ["182h"]),
+        ("", [None], []),
+    ],
+)
+def test_a_target_is_proposed_if_none_is_set_or_it_cannot_be_met(
+    schedule: str, given: list[object], proposed: list[str]
+) -> None:
+    assert [line.partition(f"{TARGET}: ")[2] for line in safe_settings.advise_on_target(schedule, given)] == proposed
+
+
+def test_an_existing_file_that_is_written_again_gets_no_settings_that_it_lacked() -> None:
+    old = "ansible_become: true\n"
+    new = "\n".join([old, *safe_settings.format_safe_settings("@hourly", ())])
+    assert safe_settings.omit_unless_present(new, old) == old
+    assert safe_settings.omit_unless_present(new, new) == new
