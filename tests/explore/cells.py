@@ -30,7 +30,6 @@ PREPARE = _command(f"prepare_dr_node -e dsm_confirm={DR_NODE}")
 SERVE = _command(f"fail_over -e dsm_confirm={DR_NODE} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"")
 #: What the first day sets at its end, and the command that its first page asks the vendor for
 SETTINGS = {
-    "dsm_target_data_loss": 2 * HOUR,
     "dsm_rehearsal_host": DR_NODE,
     "dsm_fail_when": "at_risk",
     "dsm_version_argv": ["dsm-release"],

@@ -27,6 +27,8 @@ def new_site(top: Path) -> GuideSite:
     site = GuideSite(top)
     site.groups["dsm_dr_nodes"] = list(DR_NODES)
     site.variables["dsm_version_argv"] = ["dsm-release"]
+    # It would keep backups that the guards of pruning have to keep.
+    site.variables["dsm_keep_history"] = None
     return site
 
 
