@@ -89,6 +89,13 @@ options:
     type: list
     elements: str
     default: []
+  isolation:
+    description:
+      - Private. For O(state=ended) of a rehearsal, what is known of the isolation of the node.
+      - It has the C(way) of isolating, whether a restore C(has_run), and the reasons that were C(accepted).
+    type: dict
+    default: {}
+    version_added: 0.5.0
   not_proved:
     description: What was not proved.
     type: list
@@ -240,6 +247,7 @@ def argument_spec() -> dict[str, t.Any]:
         "backup": {"type": "str"},
         "problem": text,
         "findings": {"type": "dict", "default": {}},
+        "isolation": {"type": "dict", "default": {}},
         "objects": {"type": "int"},
         "proved": texts,
         "not_proved": texts,
@@ -287,6 +295,7 @@ def update_drill_record(context: ModuleContext) -> ModuleOutcome:
     elif params["state"] == "ended":
         more = {key: params[key] for key in ("proved", "not_proved", "objects", "version")}
         found = drill_record.end_record(earlier, now, nodes=nodes, problem=params["problem"], **more)
+        found = drill_record.add_isolation(found, params["isolation"])
         found["log"] = _read_event_log_head(store)
     elif params["state"] == "redirected":
         found = redirection.record_redirection_try(earlier, now, params["problem"], params["findings"])

@@ -159,6 +159,18 @@ def end_record(
     return _add_summary(record)
 
 
+def add_isolation(drill: Drill, check: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the record of a rehearsal with what its restore has found out about the isolation of the node.
+
+    :param check: ``dsm_isolation`` as ``way``, whether a restore ``has_run``, and the reasons that were ``accepted``
+    """
+    if not check.get("has_run") or not is_rehearsal(drill):
+        return dict(drill)
+    doubts = [reason["message"] for reason in check.get("accepted") or () if reason["code"].startswith("ISOLATION_")]
+    way = "firewall" if check.get("way") == "firewall" else "site"
+    return {**drill, "isolation": {"by": way, "doubts": list(dict.fromkeys(doubts))}}
+
+
 def add_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
     """Return the record of a recovery with who has made its cluster production, if the event log has that."""
     restored = None

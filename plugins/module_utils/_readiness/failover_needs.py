@@ -161,7 +161,7 @@ def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
         else:
             yield FailoverNeed(what, WORKED, "This run has found it.", format_utc_time(known.now))
     if not directories and all(way != delivery_tries.PULL for way, _place in places):
-        note = "No run has recorded a try. check_setup lists a bucket, and ship_backups reads every source."
+        note = "No run has recorded a try. check_setup lists a bucket, and ship_backups reads every delivery host."
         yield FailoverNeed("The store's pull from dsm_recovery_sources", UNTRIED, note)
 
 

@@ -19,10 +19,11 @@ from .formatting import (
     coerce_text,
     coerce_texts,
     format_seconds,
+    format_sentence,
     parse_timestamp,
     render_time,
 )
-from .heading import describe_drill_kind, is_drill, is_rehearsal, read_verdict
+from .heading import describe_drill_kind, is_drill, is_rehearsal, read_verdict, was_isolated
 from .html_parts import render_list_section, render_omitted_count, render_section, render_state_item, render_table
 from .markup import Child, Html, join_html, render_tag, render_wrappable_name
 
@@ -36,15 +37,6 @@ _RESULTS = {
     "untried": ("unknown", "untried"),
     "untriable": ("skipped", "no run can try it"),
 }
-#: First words of messages that can be capitalised. Any other one may be the name of a host or of a variable.
-_ORDINARY_BEGINNING = re.compile(r"(an?|backups|check|from|it|no|nothing|only|production|that|the|there|too|without)\s")
-
-
-def _format_sentence(message: str) -> str:
-    """Return a message as a sentence: with a full stop, and with a capital unless it begins with a name."""
-    if _ORDINARY_BEGINNING.match(message):
-        message = message[0].upper() + message[1:]
-    return message if message.endswith((".", "?", "!")) else f"{message}."
 
 
 def render_to_do_list(document: Record) -> Html | None:
@@ -110,7 +102,7 @@ def _render_fact(fact: Record) -> Html:
         remedy = f"Remedy: {remedy}"
     return render_state_item(
         coerce_text(fact.get("state")),
-        render_tag("p", _format_sentence(message)),
+        render_tag("p", format_sentence(message)),
         _render_remedy(remedy),
         render_tag("p", *about, ". ", render_tag("code", code), class_="soft small"),
     )
@@ -127,7 +119,7 @@ def render_failover_needs(document: Record) -> Html | None:
                 render_tag("span", coerce_text(need.get("what"), "unknown"), class_="name"),
                 render_tag("span", draw_icon(state), " ", word, class_=f"{state} whole"),
                 render_time(need["worked_at"], clock=False) if need.get("worked_at") else "no record",
-                render_tag("span", _format_sentence(note) if note else "", class_="name soft small"),
+                render_tag("span", format_sentence(note) if note else "", class_="name soft small"),
             )
         )
     if not rows:
@@ -204,6 +196,20 @@ def _render_proof_expiry(document: Record) -> Child:
     return join_html(" Proof expires on ", render_time(first, clock=False), ".")
 
 
+def _describe_isolation(rehearsal: Record) -> str:
+    """Say how the node was isolated and how that was checked, or why that is not proved."""
+    node, isolation = coerce_text(rehearsal.get("node"), "the node"), coerce_record(rehearsal.get("isolation"))
+    if was_isolated(rehearsal):
+        means = "its own firewall" if isolation.get("by") == "firewall" else "the commands or tasks of the site"
+        return (
+            f"The DR node {node} was isolated by {means}. This was checked on it right before the restore: "
+            "its connections to the API of production's nodes got no answer, and the service name did not point to it."
+        )
+    doubts = " ".join(coerce_texts(isolation.get("doubts")))
+    why = f"The run was told to accept that {doubts}" if doubts else "The record has no result of that check."
+    return f"That {node} was isolated. {why}"
+
+
 def render_proofs(document: Record) -> Html | None:
     """Show what was proved, and what was not."""
     proved = coerce_texts(document.get("proved"))
@@ -213,6 +219,8 @@ def render_proofs(document: Record) -> Html | None:
             (proved if one.get("result") == "worked" else not_proved).append(
                 coerce_text(one.get("message"), "no message")
             )
+    if is_drill(document) and is_rehearsal(document):
+        (proved if was_isolated(document) else not_proved).append(_describe_isolation(document))
     if not is_drill(document):
         unsure = [
             fact for fact in coerce_records(document.get("facts")) if coerce_text(fact.get("source")) not in SOURCES
@@ -223,11 +231,9 @@ def render_proofs(document: Record) -> Html | None:
         )
         not_proved += coerce_texts(last.get("not_proved"))
     return join_html(
-        render_list_section(
-            "What was proved", [render_state_item("good", _format_sentence(claim)) for claim in proved]
-        ),
+        render_list_section("What was proved", [render_state_item("good", format_sentence(claim)) for claim in proved]),
         render_list_section(
             "What was not proved",
-            [render_state_item("unknown", _format_sentence(claim)) for claim in dict.fromkeys(not_proved)],
+            [render_state_item("unknown", format_sentence(claim)) for claim in dict.fromkeys(not_proved)],
         ),
     )

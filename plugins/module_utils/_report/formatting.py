@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import math
+import re
 import typing as t
 from datetime import datetime, timezone
 
@@ -16,6 +17,11 @@ from .markup import Html, render_tag
 
 UNKNOWN = "unknown"
 Record = t.Mapping[str, t.Any]
+#: First words of messages that can be capitalised. Any other one may be the name of a host or of a variable.
+_ORDINARY_BEGINNING = re.compile(
+    r"(after|all|an?|backups|canary|check|clients|each|every|from|if|its?|no|nothing|one|only|production|pruning"
+    r"|retention|that|the|there|this|too|without)\s"
+)
 
 
 def coerce_record(value: t.Any) -> Record:
@@ -104,3 +110,10 @@ def format_size(value: t.Any) -> str:
 def format_count(amount: int, singular: str, many: str = "") -> str:
     """Format a number with its noun: ``1 node``, ``3 nodes``."""
     return f"{amount:,} {singular if amount == 1 else many or singular + 's'}"
+
+
+def format_sentence(message: str) -> str:
+    """Return a message as a sentence: with a full stop, and with a capital unless it begins with a name."""
+    if _ORDINARY_BEGINNING.match(message):
+        message = message[0].upper() + message[1:]
+    return message if message.endswith((".", "?", "!")) else f"{message}."

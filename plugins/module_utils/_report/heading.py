@@ -66,6 +66,11 @@ def is_restored_unchecked(drill: Record) -> bool:
     return is_only_unproved and not is_rehearsal(drill)
 
 
+def was_isolated(drill: Record) -> bool:
+    """Return whether the node of a rehearsal has passed the check of its isolation."""
+    return coerce_record(drill.get("isolation")).get("doubts") == []
+
+
 def describe_drill_kind(drill: Record) -> str:
     """Return what a drill was, with its scenario: ``Rehearsal (region lost)``."""
     scenario = coerce_text(drill.get("scenario"))

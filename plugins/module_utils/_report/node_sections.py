@@ -17,6 +17,7 @@ from .formatting import (
     format_size,
     render_time,
 )
+from .heading import is_rehearsal, was_isolated
 from .html_parts import render_list_section, render_omitted_count, render_section, render_state_item, render_table
 from .markup import Html, join_html, render_tag, render_wrappable_name
 
@@ -97,16 +98,25 @@ def render_nodes_by_datacenter(document: Record) -> Html | None:
     stay = [(node, "good", "before and after") for node in after if coerce_text(node.get("name")) in names[0]]
     gone = [(node, "gone", "only before") for node in before if coerce_text(node.get("name")) not in names[1]]
     new = [(node, "new", "only after") for node in after if coerce_text(node.get("name")) not in names[0]]
-    intro = f"{format_count(len(before), 'node')} before, {format_count(len(after), 'node')} after."
+    intro = f"Production had {format_count(len(before), 'node')} before, {format_count(len(after), 'node')} after."
     differences = [
         render_tag("li", difference) for difference in coerce_texts(document.get("differences"))[:MOST_NODES]
     ]
     return render_section(
         "Nodes before and after",
         render_tag("ul", differences) if differences else None,
-        _draw_node_map(stay + gone + new),
+        _draw_node_map(stay + gone + new + _describe_rehearsing_node(document)),
         intro=intro,
     )
+
+
+def _describe_rehearsing_node(drill: Record) -> list[tuple[Record, str, str]]:
+    """Return the node of a rehearsal, for a box of its own."""
+    if not is_rehearsal(drill):
+        return []
+    version = coerce_record(drill.get("versions")).get("node")
+    node = {"name": drill.get("node"), "role": "dr", "version": version, "datacenter": "Outside of production"}
+    return [(node, "good", "isolated") if was_isolated(drill) else (node, "unknown", "isolation not proved")]
 
 
 def _describe_liveness(node: Record) -> tuple[str, str]:

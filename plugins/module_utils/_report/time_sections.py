@@ -17,6 +17,8 @@ from .formatting import (
     coerce_records,
     coerce_text,
     format_seconds,
+    format_sentence,
+    format_time,
     parse_timestamp,
     render_time,
 )
@@ -24,7 +26,7 @@ from .html_parts import render_omitted_count, render_section
 from .markup import Html, join_html, render_tag
 
 SPENT = {
-    "vendor": "DSM commands",
+    "vendor": "Creating, restoring and wiping, with their checks",
     "own": "Copying and checking",
     "people": "Waiting for people",
     "waiting": "Waiting for DSM",
@@ -124,11 +126,17 @@ def _render_steps(steps: list[Record], document: Record) -> Html | None:
     )
     shown = [placed[index] for index in sorted(weighed[:MOST_STEPS])]
     lines = [_render_step((start - first) / total, length / total, step) for start, length, step in shown]
-    ends = [render_time(format_utc_time(seconds)) for seconds in (first, first + total)] if begins is not None else []
-    axis = render_tag("p", *ends, class_="axis soft small") if ends else None
+    axis = _render_axis(first, first + total) if begins is not None else None
     return join_html(
         axis, render_tag("ol", lines, class_="steps"), render_omitted_count(len(shown), len(placed), "short steps")
     )
+
+
+def _render_axis(start: float, end: float) -> Html:
+    """Show both ends of the timeline to the second, because they may lie in one minute."""
+    times = map(format_utc_time, (start, end))
+    labels = [render_tag("time", f"{format_time(at, clock=False)}, {at[11:19]} UTC", datetime=at) for at in times]
+    return render_tag("p", labels, class_="axis soft small")
 
 
 def _render_step(start: float, length: float, step: Record) -> Html:
@@ -155,7 +163,11 @@ def render_upcoming_problems(document: Record) -> Html | None:
     if not events:
         return None
     lines = [
-        render_tag("li", render_time(event.get("at")), render_tag("span", coerce_text(event.get("message"))))
+        render_tag(
+            "li",
+            render_time(event.get("at")),
+            render_tag("span", format_sentence(coerce_text(event.get("message"), "no message"))),
+        )
         for event in events[:MOST_STEPS]
     ]
     return render_section(

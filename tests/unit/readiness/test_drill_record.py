@@ -172,3 +172,17 @@ def test_metrics_leave_out_what_is_not_known() -> None:
     assert text.endswith("# EOF\n") and text.count("# TYPE kmsops_dsm_readiness_level gauge") == 1
     assert 'kmsops_dsm_readiness_level{cluster="other"} 1' in text
     assert text.count("\nkmsops_dsm_readiness_last_passed_drill_timestamp_seconds{") == 1
+
+
+@pytest.mark.parametrize(
+    ("has_run", "accepted", "is_proved"),
+    [(True, "VERSION", True), (True, "ISOLATION_UNPROVED", False), (False, "VERSION", False)],
+)
+def test_the_page_says_isolated_only_if_that_check_has_passed(has_run: bool, accepted: str, is_proved: bool) -> None:
+    check = {"way": "firewall", "has_run": has_run, "accepted": [{"code": accepted, "message": "it was rejected."}]}
+    record = drill_record.add_isolation(drill_record.end_record(*played(), proved=["canary"], nodes=NODES), check)
+    proved, _heading, not_proved = page.render_report_page(record).partition("What was not proved")
+    assert ("dr1 was isolated by its own firewall" in proved) is is_proved
+    assert ("DR node, isolated" in proved) is is_proved
+    assert ("That dr1 was isolated" in not_proved) is not is_proved
+    assert ("it was rejected" in not_proved) is (accepted == "ISOLATION_UNPROVED")
