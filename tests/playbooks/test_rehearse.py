@@ -19,6 +19,8 @@ def test_a_rehearsal_restores_in_isolation_and_leaves_the_node_as_it_was(prepare
     assert played.code == 0, played.output
     modules = [module for module, _host in played.ran(*CHANGES)]
     assert modules == ["isolate", "cluster_create", "restore", "cluster_reset", "unisolate"]
+    (record,) = prepared.file("store1", STORE).glob("*/drills/*.json")
+    assert json.loads(record.read_text())["isolation"] == {"by": "firewall", "doubts": []}
     assert prepared.cluster_on("dr1") == "" and not prepared.world.hosts["dr1"].isolated
     assert not list(prepared.file("dr1", "/var/lib/kmsops-staging").iterdir())
     assert prepared.events("restored", "proved", "trial_reset") == [

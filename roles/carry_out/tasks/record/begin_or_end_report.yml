@@ -50,6 +50,10 @@
     proved: >-
       {{ ['canary ' ~ __carry_out_canary_name ~ ' of ' ~ carry_out_proof.written_at
           ~ ': its keys decrypt, sign and compute MACs'] if carry_out_proof.sequence is defined else [] }}
+    isolation:
+      way: "{{ 'dsm_isolation' | kmsops.fortanix_dsm._setting }}"
+      has_run: "{{ __carry_out_restored.restored_id is defined and __carry_out_restored is changed }}"
+      accepted: "{{ carry_out_created.accepted | default([]) + __carry_out_restored.accepted | default([]) }}"
     not_proved: [that three nodes work together, that clients reach the recovery]
     run: "{{ omit if __carry_out_rehearses else __carry_out_run_time }}"
   delegate_to: "{{ __carry_out_store_host }}"
