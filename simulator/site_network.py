@@ -110,6 +110,8 @@ class Network:
 
     def _at(self, address: str) -> Host | None:
         if address in (SERVICE, SERVICE_ADDRESS):
+            if self._world.balancer_target and not self._world.balancer:
+                return self._world.hosts[self._world.balancer_target]
             return next(iter(self._world.members(self._world.service)), None)
         return self._world.host_at(address)
 

@@ -63,12 +63,13 @@ def simulate(shortcuts: bool = False, guard: Callable[[str, tuple[Any, ...]], No
 
     begin = PlaybookExecutor.run
 
-    def run(executor: PlaybookExecutor) -> int:
+    def run(executor: PlaybookExecutor) -> Any:
         # Only now can the collection be imported. All worker processes inherit this import.
         import site_modules
 
         site_modules.take_over()
-        return int(begin(executor))
+        # An exit code, or the plays for --syntax-check and the options that list something
+        return begin(executor)
 
     PlaybookExecutor.run = run
     sys.addaudithook(guard)

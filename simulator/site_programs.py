@@ -53,7 +53,7 @@ def command(world: World, argv: Sequence[str]) -> str:
         return "ssh-ed25519 AAAA"
     if Path(program).name in ("isolate", "unisolate"):
         world.hosts[words[0]].isolated = Path(program).name == "isolate"
-    elif program == "move-database":
+    elif Path(program).name == "move-database":
         node, datacenter = words[:2]
         next(one for one in world.clusters.values() if node in one.nodes).datacenters[node] = datacenter
         world.hosts[node].database = True

@@ -179,7 +179,7 @@ class World:
     ahead: float = 0.0
     #: whether the service name belongs to a load balancer that outlives production; without a node it answers 503
     balancer: bool = False
-    #: the only host that the load balancer forwards to; if empty, it forwards to the nodes of ``service``
+    #: the only host that the load balancer, or else the service name, leads to; if empty, the nodes of ``service``
     balancer_target: str = ""
     #: whether a new cluster has a self-signed certificate until a backup is restored
     self_signed: bool = False

@@ -17,15 +17,18 @@ sys.dont_write_bytecode = True
 # Python has put this package there, and the modules of the simulator are beside it.
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
+from practice.terminal import say
 from practice.workspace import CHECKOUT, Refusal, Workspace
 
 WELCOME = """
-This site is SIMULATED: no DSM runs, and no host is contacted. Ansible, the playbooks and the modules are the real ones.
+This site is SIMULATED: no DSM runs, and no host is contacted.
+Ansible, the playbooks and the modules are the real ones.
 Type the commands of the manual as they are printed, for example:
 
   ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
-`site` shows the truth, `site start` lists the exercises, `site --help` has the rest, and `exit` leaves.
+`site` shows the truth, `site start` lists the exercises,
+`site --help` has the rest, and `exit` leaves.
 """
 
 
@@ -64,7 +67,7 @@ def main() -> None:
     workspace.furnish()
     has_reader = not command and sys.stdin.isatty()
     if has_reader:
-        print(WELCOME, file=sys.stderr)
+        say(WELCOME, file=sys.stderr)
     if arguments.exercise:
         run_site(workspace, "start", arguments.exercise)
     elif not workspace.has_site():
@@ -78,7 +81,7 @@ if __name__ == "__main__":
     try:
         main()
     except Refusal as refusal:
-        print(refusal, file=sys.stderr)
+        say(refusal, file=sys.stderr)
         sys.exit(Refusal.EXIT_CODE)
     except KeyboardInterrupt:
         sys.exit(130)

@@ -78,7 +78,7 @@ class Run:
             from . import tasks
 
             for name, host in inventory.hosts.items():
-                tasks.require_simulated_hosts(name, str(host.vars.get("ansible_host", name)))
+                tasks.admit_host(name, str(host.vars.get("ansible_host", name)))
 
         InventoryManager.parse_sources = parse_own
 

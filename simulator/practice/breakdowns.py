@@ -82,7 +82,10 @@ def repair(site: PracticeSite, wanted: str) -> list[str]:
     names = [name for name in site.story.failures if wanted in ("", name, BY_NAME[name].part)]
     if not names:
         broken = ", ".join(site.story.failures) or "nothing"
-        raise Refusal(f"There is nothing to repair{f' of {wanted}' if wanted else ''}. What can be repaired: {broken}.")
+        raise Refusal(
+            f"There is nothing to repair{f' of {wanted}' if wanted else ''}. What can be repaired: {broken}. "
+            "`site on HOST` starts a host."
+        )
     told = []
     for name in reversed(names):
         mend = BY_NAME[name].repair

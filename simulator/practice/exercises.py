@@ -13,11 +13,11 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 import yaml
-from guide_site import FILLED_IN, LANDING, SCP_PASSWORD
-from playbook_site import API_KEY, DR_NODE, NODES, SPARE_NODES, STORE_HOST
+from guide_site import FILLED_IN, LANDING, RECOVERY_PASSWORD, SCP_PASSWORD, VAULT_PASSWORD
+from playbook_site import API_KEY, DR_NODE, NODES, OUT_OF_REGION, SPARE_NODES, STORE_HOST
 
 from . import breakdowns, verdict
-from .practice_site import HOUR, NEW_NODE, PracticeSite, clear
+from .practice_site import BY_HAND, HOUR, NEW_NODE, PracticeSite, clear
 from .situations import played_once
 from .workspace import Refusal, Workspace
 
@@ -27,6 +27,8 @@ MEMBERS, RECOVERY = ", ".join(NODES), ",".join([DR_NODE, *SPARE_NODES])
 CONFIRM = f"-e dsm_confirm={DR_NODE}"
 OPEN, ACCEPT, ATTEST = "-e dsm_open_service=true", "-e dsm_accepted_by=Trainee", "-e dsm_attested_by=Trainee"
 SERVE = f"fail_over {CONFIRM} {OPEN} {ACCEPT}"
+#: What the network team does when a failover waits for it
+POINT = f"site point {DR_NODE}"
 #: The failures that the random exercise draws from: people can repair them, and the state shows whether they have.
 DRAWN = (
     *("member off", "member damaged", "dr-node off", "dr-node upgraded", "dr-node full", "spare-node off"),
@@ -64,6 +66,9 @@ def _play(site: PracticeSite, playbook: str) -> None:
     """Run a playbook that belongs to the past of an exercise."""
     print(f"Building the site: {playbook.split(maxsplit=1)[0]} ...", file=sys.stderr, flush=True)
     played = site.paste(write_command(playbook))
+    if "REDIRECT_BY_HAND" in played.output:
+        site.point_clients_to(DR_NODE)
+        played = site.paste(write_command(playbook))
     if played.code != 0:
         raise Refusal(f"{played.output}\nThe site could not be built, because that playbook has failed.")
 
@@ -93,7 +98,8 @@ def prepare(workspace: Workspace) -> PracticeSite:
 def _operate(workspace: Workspace) -> PracticeSite:
     """The store has a scheduled backup, and production has a key that is newer."""
     site = prepare(workspace)
-    site.wait(HOUR)
+    # A backup is as old as the start that the schedule has before its delivery, so let that be at minute 12.
+    site.wait(HOUR + (12 * 60 - site.world.now()) % HOUR)
     site.create_key(SHIPPED_KEY)
     site.deliver_backups()
     site.wait(15 * 60)
@@ -113,6 +119,7 @@ def _fail_over(workspace: Workspace) -> PracticeSite:
 
 # -- the first day ----------------------------------------------------------------------------------------------------
 
+_SPARES = " and ".join(f"{name} ({OUT_OF_REGION[name]})" for name in SPARE_NODES)
 _SUPPORT_SAYS = {name: value for name, value in FILLED_IN.items() if name.endswith(("_argv", "_restore_steps"))}
 
 
@@ -122,18 +129,21 @@ def _write_variables(variables: dict[str, object]) -> str:
 
 def _begin_first_day(workspace: Workspace) -> PracticeSite:
     site = _fill_in(workspace)
-    site.withdraw_inventory()
+    site.undo_first_day()
     site.story.page = f"""\
 TICKET: DSM has no disaster recovery. Set it up, as far as a passed rehearsal.
 
 Production is {MEMBERS}, and delivers its backups to {LANDING}.
 The other region has the empty node {DR_NODE}, and {STORE_HOST}.
+Its spare nodes are {_SPARES}.
 The DSM administrator has created the canary app. Its API key is {API_KEY}
-The password of DSM's account on {LANDING} is {SCP_PASSWORD}. This shell knows the password of the vault.
+The password of DSM's account on {LANDING} is {SCP_PASSWORD}
+For the new account on {STORE_HOST}, use the password {RECOVERY_PASSWORD}
+This shell knows the password of the vault, {VAULT_PASSWORD}
 Fortanix support has sent its commands:
 
 {_write_variables(_SUPPORT_SAYS)}
-Follow docs/first-day.md, steps 1 to 6."""
+Follow docs/first-day.md."""
     return site
 
 
@@ -142,7 +152,7 @@ def _solve_first_day(_site: PracticeSite) -> Iterator[str]:
     hosts = f"{next(iter(NODES))},{DR_NODE},{LANDING},{STORE_HOST},"
     yield f"ansible-playbook -i {hosts} --become kmsops.fortanix_dsm.discover"
     yield f"echo {API_KEY} | ansible-vault encrypt_string --stdin-name vault_dsm_api_key >> {variables}/vault.yml"
-    yield f"cat >> {variables}/dsm.yml <<'END'\n{_write_variables(FILLED_IN)}END"
+    yield f"cat >> {variables}/dsm.yml <<'END'\n{_write_variables(FILLED_IN | BY_HAND)}END"
     yield write_command(f"prepare_dr_node {CONFIRM}")
     yield write_command(f"rehearse -e dsm_rehearsal_host={DR_NODE}")
 
@@ -161,13 +171,15 @@ def _begin_lost_region(workspace: Workspace) -> PracticeSite:
     site.story.page = f"""\
 CRITICAL: DSM does not respond. No response from {MEMBERS} and {LANDING}.
 
-The provider reports that the region is lost, and will not be back this week.
+The provider reports that the region was lost at {write_time(site.world.now())}, and will not be back this week.
 Serve the clients again, safely. Follow docs/disaster-runbook.md."""
     return site
 
 
 def _solve_lost_region(_site: PracticeSite) -> Iterator[str]:
-    yield from map(write_command, ("cluster_status", SERVE, "expand_cluster"))
+    yield from map(write_command, ("cluster_status", SERVE))
+    yield POINT
+    yield from map(write_command, (SERVE, "expand_cluster"))
 
 
 def _begin_deleted_keys(workspace: Workspace) -> PracticeSite:
@@ -196,6 +208,8 @@ def _solve_deleted_keys(site: PracticeSite) -> Iterator[str]:
     choice = f"-e dsm_backup_id=before:{write_time(site.story.last_good_time)}"
     yield write_command(f"fail_over {CONFIRM} {choice}")
     yield "site do switch the old production off"
+    yield write_command(f"{SERVE} {choice}")
+    yield POINT
     yield from map(write_command, (f"{SERVE} {choice}", "expand_cluster"))
 
 
@@ -225,7 +239,7 @@ def _begin_false_alarm(workspace: Workspace) -> PracticeSite:
 CRITICAL: Two DSM clusters run. {MEMBERS} respond again, and clients do not find {NEW_KEY}.
 
 A colleague has failed over to {DR_NODE} ten minutes ago. Its audit log shows that no client has written there.
-The network team changes DNS when you ask (`site point HOST`). See docs/failover.md, "It was a false alarm"."""
+See docs/failover.md, "It was a false alarm"."""
     return site
 
 
@@ -250,14 +264,16 @@ def _begin_way_home(workspace: Workspace) -> PracticeSite:
 TICKET: The region is repaired. Bring DSM home to {MEMBERS}.
 
 Since the failover, {RECOVERY.replace(",", ", ")} serve the clients, who have created {LATEST_KEY} there.
-The old nodes have power again, and only they have {NEW_KEY}: keep a backup of it.
+The old nodes have power again. Only they have {NEW_KEY}: keep a backup of it.
 Follow docs/after-the-disaster.md."""
     return site
 
 
 def _solve_way_home(_site: PracticeSite) -> Iterator[str]:
     stage = f"fail_back -e dsm_confirm={RECOVERY} {ATTEST}"
-    yield from map(write_command, ("save_former_production", stage, f"{stage} {OPEN}", f"{stage} {OPEN} {ACCEPT}"))
+    yield from map(write_command, ("save_former_production", stage, f"{stage} {OPEN}"))
+    yield f"site point {next(iter(NODES))}"
+    yield write_command(f"{stage} {OPEN} {ACCEPT}")
 
 
 # -- an ordinary failure, and the demo --------------------------------------------------------------------------------
@@ -273,7 +289,7 @@ def _begin_with_failure(workspace: Workspace, name: str = "") -> PracticeSite:
     runs = [site.play(job) for job in ("ship_backups", "report_readiness")]
     silence = "No job has failed, but a colleague thinks that something was changed today."
     alert = next((run.summary for run in runs if run.code != 0), silence)
-    page = textwrap.fill(f"WARNING: {alert}", width=100, max_lines=2)
+    page = textwrap.shorten(f"WARNING: {alert}", width=200)
     site.story.page = f"{page}\n\nFind the cause, and get ready for a disaster again."
     return site
 
@@ -287,6 +303,8 @@ def _solve_failure(site: PracticeSite) -> Iterator[str]:
 
 def _begin_demo(workspace: Workspace) -> PracticeSite:
     site = _fill_in(workspace)
+    # Nobody is there to redirect clients by hand.
+    site.variables.update({name: FILLED_IN[name] for name in BY_HAND})
     site.story.page = f"""\
 This site is SIMULATED: no DSM runs, and no host is contacted. Ansible, the playbooks and the modules are the real ones.
 Production has the nodes {MEMBERS}, and delivers its backups to {LANDING} beside them.

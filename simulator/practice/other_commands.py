@@ -5,13 +5,17 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 import sys
 from typing import NoReturn
 
+from .terminal import say
 from .workspace import Refusal, Workspace
 
 INSTALL_MOLECULE = "python3 -m pip install 'molecule>=25.9' pytest-testinfra"
+#: The commands with which the manual installs what this shell has from the start
+INSTALLED = ("pipx install ansible-core", "ansible-galaxy collection install .")
 
 
 def run_molecule(workspace: Workspace, words: list[str]) -> NoReturn:
@@ -26,24 +30,34 @@ def run_molecule(workspace: Workspace, words: list[str]) -> NoReturn:
 
 
 def run_ssh(workspace: Workspace, words: list[str]) -> NoReturn:
-    """Switch a host off, which is what summaries ask for. Simulated hosts have no shell for anything else."""
-    if words[1:] == ["sudo", "poweroff"]:
-        os.execv(workspace.programs / "site", ["site", "do", " ".join(["ssh", *words])])
-    raise Refusal(
-        "The simulated site has no SSH, and reaches no real host. Only `ssh HOST sudo poweroff` works here.\n"
-        f"The files of each host are in {workspace.top / 'hosts'}, and `site do` does what a summary asks for."
-    )
+    # The modules of the simulator import the collection.
+    sys.path.append(str(workspace.top))
+    from .ssh_commands import run_on_host
+
+    run_on_host(workspace, words)
+    sys.exit(0)
+
+
+def run_galaxy(words: list[str]) -> NoReturn:
+    os.execv(sys.executable, [sys.executable, "-m", "ansible", "galaxy", *words])
 
 
 def main() -> None:
     program, *words = sys.argv
     workspace = Workspace.of_shell()
+    if " ".join(sys.argv) in INSTALLED:
+        say("This shell has that already, so nothing was installed.")
+        return
     try:
+        if program == "ansible-galaxy":
+            run_galaxy(words)
+        if program in ("passwd", "useradd"):
+            raise Refusal(f"Name the host of the account:\n  ssh -t oor-store sudo {shlex.join(sys.argv)}")
         if program == "molecule":
             run_molecule(workspace, words)
         if program == "ssh":
             run_ssh(workspace, words)
         raise Refusal(f"{program} is not simulated, so it has not run. Leave this shell with exit to use the real one.")
     except Refusal as refusal:
-        print(refusal, file=sys.stderr)
+        say(refusal, file=sys.stderr)
         sys.exit(Refusal.EXIT_CODE)

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 import guide_site
 import yaml
 from guide_site import HOSTS_FILE, PASSWORD_FILE, VARIABLES_FILE, VAULT_FILE, VAULT_PASSWORD, GuideSite
-from playbook_site import DR_NODE, RELEASE, ROOT, STORE, Host, opened
+from playbook_site import DR_NODE, NODES, RELEASE, ROOT, STORE, STORE_HOST, Host, opened
 
 from .workspace import Refusal, Workspace
 
@@ -32,6 +32,12 @@ PARTS = ("ansible.cfg", "calls", "hosts", "inventory", "logins", "plans", "repor
 LOCAL_SETTINGS = re.compile(r"(?m)^(ansible_connection|ansible_python_interpreter):.*\n")
 #: What each Linux has, and playbooks do not create
 USUAL_DIRECTORIES = ("/etc/systemd/system", "/opt", "/root", "/tmp", "/usr/local/bin")
+#: The account to which DSM delivers
+ACCOUNT = "dsmbackup"
+#: The data centres of the example inventory, by the beginning of a host's name
+DATACENTERS = {"fra": "frankfurt", "ams": "amsterdam", "par": "paris", "oor": "madrid"}
+#: How the example inventory redirects clients
+BY_HAND = {"dsm_open_service_steps": [{"tasks": "by_hand"}]}
 HOUR = 3600
 #: A longer wait delivers only so many of the newest backups, because each of them has to be shipped.
 MOST_BACKUPS = 24
@@ -85,6 +91,7 @@ class PracticeSite(GuideSite):
             for directory in USUAL_DIRECTORIES:
                 self.file(name, directory).mkdir(parents=True, exist_ok=True)
         self._files = {name: LOCAL_SETTINGS.sub("", text) for name, text in self._files.items()}
+        self._follow_example_inventory()
         self._files[VAULT_FILE] = self.encrypted(self.vault)
         self._authority = (self.top / "dsm-ca.pem").read_text()
         #: the secrets that the vault's file has got from this class
@@ -127,8 +134,12 @@ class PracticeSite(GuideSite):
         settings = (ROOT / "roles/discover/files/ansible.cfg").read_text()
         (self.top / "ansible.cfg").write_text(f"{settings}forks = {len(self.world.hosts)}\n")
 
-    def withdraw_inventory(self) -> None:
-        """Leave it to the user to write these files."""
+    def undo_first_day(self) -> None:
+        """Leave it to the user to write these files, to create the account on the store, and to label the nodes."""
+        production = self.world.clusters[self.production]
+        production.labels, production.datacenters = {}, {}
+        self.world.hosts[STORE_HOST].scp_password = ""
+        shutil.rmtree(self.file(STORE_HOST, f"/home/{ACCOUNT}"))
         shutil.rmtree(self.top / "inventory")
         (self.top / "ansible.cfg").unlink()
 
@@ -173,11 +184,32 @@ class PracticeSite(GuideSite):
             self.world.clusters[cluster].audit = name
         return sum(self.world.send_backup(self.world.members(cluster)[0], name, self.top) for cluster in working)
 
+    def find_host(self, name: str) -> Host:
+        """Return the host with this name or address."""
+        host = self.world.host_at(name)
+        if host is None or host.name == "localhost":
+            problem = f"The site has no host {name}" if name else "Name a host"
+            raise Refusal(f"{problem}. `site` lists them.")
+        return host
+
     def point_clients_to(self, name: str) -> None:
-        """Let the service name lead to a node, as the network team would."""
-        if name not in self.world.hosts or not self.cluster_on(name):
-            raise Refusal(f"{name} is no running node of a cluster. `site` shows which hosts are.")
-        self.world.lead_to(self.world.hosts[name])
+        """Let the service name lead to a node, as the network team would, whatever is on it."""
+        node = self.find_host(name)
+        if not node.has_dsm:
+            raise Refusal(f"{node.name} is no DSM node. `site` shows which hosts are.")
+        if self.world.cluster_of(node):
+            self.world.lead_to(node)
+        else:
+            self.world.balancer_target = node.name
+
+    def create_recovery_account(self) -> bool:
+        """Complete the account to which a restored cluster delivers, and return whether anything was missing."""
+        store, directory = self.world.hosts[STORE_HOST], self.file(STORE_HOST, guide_site.RECOVERED)
+        if store.scp_password and directory.exists():
+            return False
+        store.scp_password = store.scp_password or guide_site.RECOVERY_PASSWORD
+        directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+        return True
 
     def list_backups(self) -> list[Backup]:
         """Return the intact backups of all hosts, in a store or where DSM has delivered them."""
@@ -190,6 +222,18 @@ class PracticeSite(GuideSite):
                 name = f"backup {path.parents[1].name}" if path in stored else path.name
                 found.append(Backup(name, host, path in stored, frozenset(keys), sealed_for))
         return found
+
+    def _follow_example_inventory(self) -> None:
+        """Label the data centres, and leave the redirection of clients to people."""
+        production = self.world.clusters[self.production]
+        production.labels = {name: DATACENTERS[name[:3]] for name in NODES}
+        production.datacenters = dict(production.labels)
+        added = {name: f"dsm_datacenter: {DATACENTERS[name[:3]]}" for names in self.groups.values() for name in names}
+        added[guide_site.LANDING] = f"ansible_host: {guide_site.LANDING_ADDRESS}"
+        for name, variable in added.items():
+            self._files[HOSTS_FILE] = self._files[HOSTS_FILE].replace(f" {name}: {{", f" {name}: {{{variable}, ")
+        variables = re.sub("(?m)^# UNLABELLED: .*\n", "", self._files[VARIABLES_FILE])
+        self._files[VARIABLES_FILE] = guide_site._changed(variables, BY_HAND)
 
     def _read_inventory(self) -> None:
         """Take over the user's edits. Ansible tells them about a file that is missing or wrong."""

@@ -10,7 +10,7 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from .workspace import Refusal, Workspace
@@ -19,14 +19,19 @@ from .workspace import Refusal, Workspace
 sys.path.append(str(Workspace.of_shell().top))
 
 import person
-from playbook_site import Host
+from playbook_site import STORE_HOST, Host
 
 from . import breakdowns, exercises, verdict
 from .exercises import EXERCISES, write_time
-from .practice_site import PracticeSite
+from .practice_site import ACCOUNT, PracticeSite
+from .terminal import say
 
 UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 LONGEST_WAIT = 3650 * UNITS["d"]
+NOTHING_DONE = (
+    "Nothing was done: it is so already, or this site cannot do it by hand. "
+    "Type playbooks yourself, and see `site --help` for what else you can change."
+)
 #: Gets the words after the name of the command, and returns the exit code if that is not 0.
 Command = Callable[[Workspace, list[str]], "int | None"]
 
@@ -96,39 +101,46 @@ def start(workspace: Workspace, words: list[str]) -> None:
         return
     site = exercises.start(workspace, words[0], " ".join(words[1:]))
     site.store()
-    print(f"\n{site.story.page}\n")
+    say(f"\n{site.story.page}\n")
     if site.story.exercise != "demo":
-        print("This is SIMULATED. `site check` judges what you have reached, and `site solve` shows one way.")
+        say("`site off HOST` cuts the power, and `site point HOST` changes DNS.")
+        say("This is SIMULATED. `site check` judges what you have reached, and `site solve` shows one way.")
 
 
 def pager(workspace: Workspace, _words: list[str]) -> None:
     """repeat how the exercise began"""
-    print(PracticeSite.load(workspace).story.page or "The pager is silent. `site start` lists the exercises.")
+    say(PracticeSite.load(workspace).story.page or "The pager is silent. `site start` lists the exercises.")
 
 
 def check(workspace: Workspace, _words: list[str]) -> int:
-    """judge the site by its state; the exit code is 1 if something is left"""
+    """judge the site; exits with 1 if something is left"""
     site = PracticeSite.load(workspace)
     exercise = EXERCISES.get(site.story.exercise)
     judged = verdict.judge(site, exercise.goals if exercise else ())
     for finding in judged.findings:
         print(f"  {'yes' if finding.is_met else 'NO':5}{finding.goal}")
     for key in judged.lost_keys:
-        print(f"{key.name} is lost, and {f'need not be: {key.source} had it' if key.source else 'had to be'}.")
+        if key.source:
+            say(f"{key.name} is lost, but could have been kept: {key.source} had it.")
+        else:
+            say(f"{key.name} is lost through no fault of yours: no usable backup had it.")
     outcome = ("Solved" if judged.is_solved else "Not solved") if exercise else "No exercise has begun"
     print(f"{outcome}, on the SIMULATED site.")
     return 0 if judged.is_solved else 1
 
 
 def solve(workspace: Workspace, _words: list[str]) -> int:
-    """type one solution of the exercise, from its beginning"""
+    """begin the exercise again, and type one solution"""
     site = PracticeSite.load(workspace)
     if not site.story.exercise:
         raise Refusal("No exercise has begun. `site start` lists them.")
     site = exercises.start_again(site)
     site.store()
     for line in EXERCISES[site.story.exercise].solve(site):
-        print(f"\n{line}" if line.startswith("#") else f"\n$ {line}", flush=True)
+        if line.startswith("#"):
+            say("", line)
+            continue
+        print(f"\n$ {line}", flush=True)
         # A step may fail, as it does in a real disaster. The state decides.
         subprocess.run(["sh", "-c", line], cwd=site.top, env=workspace.environment(), input=b"", check=False)
     print("\n$ site check")
@@ -136,7 +148,7 @@ def solve(workspace: Workspace, _words: list[str]) -> int:
 
 
 def wait(workspace: Workspace, words: list[str]) -> None:
-    """let time pass: DSM makes its hourly backups, and nothing ships them"""
+    """let time pass: DSM makes backups, nothing ships them"""
     duration = re.fullmatch(r"([0-9]{1,9})([smhd])", "".join(words))
     if duration is None or int(duration[1]) * UNITS[duration[2]] > LONGEST_WAIT:
         raise Refusal("Say how long, up to ten years: for example site wait 90m, 2h or 3d.")
@@ -155,6 +167,28 @@ def key(workspace: Workspace, words: list[str]) -> None:
     print(f"A client has created {name}.")
 
 
+def switch_off(workspace: Workspace, words: list[str]) -> None:
+    """switch hosts off"""
+    _switch(workspace, words, is_on=False)
+
+
+def switch_on(workspace: Workspace, words: list[str]) -> None:
+    """switch hosts on"""
+    _switch(workspace, words, is_on=True)
+
+
+def _switch(workspace: Workspace, words: list[str], is_on: bool) -> None:
+    site = PracticeSite.load(workspace)
+    hosts = [site.find_host(name) for name in " ".join(words).replace(",", " ").split() or [""]]
+    for host in hosts:
+        if is_on and host.name in site.story.destroyed:
+            raise Refusal(f"{host.name} is destroyed in this exercise, so nobody can switch it on.")
+        host.alive = is_on
+    breakdowns.forget_mended(site)
+    site.store()
+    say(*(f"{host.name} is {'on' if is_on else 'off'}." for host in hosts))
+
+
 def break_part(workspace: Workspace, words: list[str]) -> None:
     """let a part fail, or list the failures"""
     if not words:
@@ -171,32 +205,42 @@ def repair(workspace: Workspace, words: list[str]) -> None:
     site = PracticeSite.load(workspace)
     told = breakdowns.repair(site, " ".join(words))
     site.store()
-    print(*told, sep="\n")
+    say(*told)
 
 
 def do(workspace: Workspace, words: list[str]) -> int:
-    """do by hand what the last summary asks of a person, or what you say"""
+    """do by hand what the last summary asks, or you say"""
     site = PracticeSite.load(workspace)
     text = " ".join(words) or exercises.read_summary(workspace)
     if not text:
         raise Refusal("The last playbook has printed no summary. Run one, or say what to do: site do start fra-dsm1")
     done = person.do_as_asked(site, text, lost=site.story.destroyed)
+    done += _do_for_other_teams(site, " ".join(text.split()))
     breakdowns.forget_mended(site)
     site.store()
-    print(*[f"Done by hand: {what}." for what in done] or ["That asks for nothing that changes the site."], sep="\n")
+    say(*[f"Done by hand: {what}." for what in done] or [NOTHING_DONE])
     return 0 if done else 1
 
 
+def _do_for_other_teams(site: PracticeSite, text: str) -> Iterator[str]:
+    """Do what the sites of tests need no person for, and yield it in words."""
+    if redirection := re.search(r"[Rr]edirect \S+ to (\d+(?:\.\d+){3})", text):
+        site.point_clients_to(redirection[1])
+        yield f"pointed the service name to {site.find_host(redirection[1]).name}"
+    if re.search(r"[Cc]reate (it there, for )?the account", text) and site.create_recovery_account():
+        yield f"created the account {ACCOUNT} on {STORE_HOST}"
+
+
 def point(workspace: Workspace, words: list[str]) -> None:
-    """point the service name to a node, as the network team would"""
+    """point the service name to a node"""
     site = PracticeSite.load(workspace)
     site.point_clients_to(" ".join(words))
     site.store()
-    print(f"The service name leads to {words[0]}.")
+    print(f"The service name points to {words[0]}.")
 
 
 def reset(workspace: Workspace, _words: list[str]) -> None:
-    """start afresh, with a prepared DR node and no exercise"""
+    """start afresh, with a prepared DR node"""
     exercises.prepare(workspace).store()
     print("The SIMULATED site is new: production serves clients, and the DR node is prepared.")
 
@@ -210,6 +254,8 @@ COMMANDS: dict[str, Command] = {
     "solve": solve,
     "wait DURATION": wait,
     "key [NAME]": key,
+    "off HOST...": switch_off,
+    "on HOST...": switch_on,
     "break [PART EVENT]": break_part,
     "repair [PART]": repair,
     "do [WORDS]": do,
@@ -235,7 +281,7 @@ def main() -> None:
     try:
         sys.exit(by_name[arguments.name](Workspace.of_shell(), words))
     except Refusal as refusal:
-        print(refusal, file=sys.stderr)
+        say(refusal, file=sys.stderr)
         sys.exit(Refusal.EXIT_CODE)
     except KeyboardInterrupt:
         sys.exit(130)

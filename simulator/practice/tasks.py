@@ -43,6 +43,8 @@ PROGRAMS = ("date", "dsm-release", "id", "isolate", "lead", "ls", "unisolate")
 #: The paths that each host has for itself
 OWN = re.compile("/(data|etc|home|mnt|opt|root|run|srv|tmp|usr/local|var)(/|$)")
 KIT_BUILDER = ROOT / "roles" / "recovery_kit" / "files" / "build_kit.py"
+#: Names that only the inventory has -> the host of the site at their address
+_aliases: dict[str, str] = {}
 
 
 @functools.cache
@@ -51,20 +53,33 @@ def _read_addresses() -> dict[str, str]:
         return {name: host.address for name, host in world.hosts.items()}
 
 
-def require_simulated_hosts(*hosts: str) -> None:
+def _find_name(host: str) -> str:
+    """Return the host of the site with this name, address or alias, or an empty string."""
+    matching = (name for name, address in _read_addresses().items() if host in (name, address))
+    return next(matching, _aliases.get(host, ""))
+
+
+def _require_simulated_hosts(*hosts: str) -> None:
     """Refuse names and addresses that belong to no host of the site."""
     addresses = _read_addresses()
     for host in hosts:
-        if host not in addresses and host not in addresses.values():
+        if not _find_name(host):
             raise AnsibleError(
                 f"The simulated site has no host {host}, and reaches no real one. Its hosts are {', '.join(addresses)}."
             )
 
 
+def admit_host(name: str, address: str) -> None:
+    """Refuse a host of the inventory unless its address is of the site. It may have any name there."""
+    if not _find_name(name) and _find_name(address):
+        _aliases[name] = _find_name(address)
+    _require_simulated_hosts(name, address)
+
+
 def _find_host(action: ActionBase, task_vars: Mapping[str, Any]) -> str:
     where = str(action._task.delegate_to or task_vars["inventory_hostname"])
-    require_simulated_hosts(where)
-    return next(name for name, address in _read_addresses().items() if where in (name, address))
+    _require_simulated_hosts(where)
+    return _find_name(where)
 
 
 def _is_of_collection(action: ActionBase) -> bool:
@@ -206,9 +221,9 @@ def _connect_to_nothing() -> None:
     load = connection_loader.get_with_context
 
     def fetch_file(connection: Any, source: str, target: str) -> None:
-        host = _read_addresses().keys() & {connection._play_context.remote_addr}
+        host = _find_name(connection._play_context.remote_addr)
         is_of_host = OWN.match(source) and not source.startswith(site_files.SHARED)
-        shutil.copyfile(f"{TOP}/hosts/{host.pop()}{source}" if host and is_of_host else source, target)
+        shutil.copyfile(f"{TOP}/hosts/{host}{source}" if host and is_of_host else source, target)
 
     connection_loader.get_with_context = lambda _name, *given, **options: load("local", *given, **options)
     connection_loader.get("local", class_only=True).fetch_file = fetch_file
@@ -228,6 +243,7 @@ def confine() -> None:
     """Check all tasks of this process. Call it after :func:`site_modules.take_over`."""
     site_files.OWN = OWN
     site_modules.MODULES["ping"] = ping
+    site_modules.connect = lambda world, host: connect(world, _aliases.get(host, host))
     site_modules.built = _build_kit
     ActionBase._execute_module = execute
     _do_without_shell()

@@ -22,15 +22,17 @@ VARIABLE = "DSM_PRACTICE_SITE"
 PROGRAMS = {
     "site": "site_command",
     **dict.fromkeys(("ansible", "ansible-inventory", "ansible-playbook"), "ansible_commands"),
-    **dict.fromkeys(("ansible-console", "ansible-pull", "ansible-rulebook"), "other_commands"),
-    **dict.fromkeys(("molecule", "scp", "sftp", "ssh", "sudo"), "other_commands"),
+    **dict.fromkeys(("ansible-console", "ansible-galaxy", "ansible-pull", "ansible-rulebook"), "other_commands"),
+    **dict.fromkeys(
+        ("crontab", "molecule", "passwd", "pipx", "scp", "sftp", "ssh", "sudo", "useradd"), "other_commands"
+    ),
 }
 #: Settings of the user that would lead to real hosts, secrets or files
 FOREIGN = ("ANSIBLE_", "MOLECULE_", "PYTHONPATH", "SSH_AUTH_SOCK", "XDG_")
 SHELL_SETTINGS = r"""
 PS1='[SIMULATED] \W \$ '
 unset PROMPT_COMMAND
-complete -W 'show start pager check solve wait key break repair do point reset' site
+complete -W 'show start pager check solve wait key off on break repair do point reset' site
 """
 SIMULATION_FILE, LOCK_FILE = "simulation.yml", "opens-only-in-make-practice.yml"
 SIMULATION = f"""\
@@ -140,6 +142,9 @@ class Workspace:
             link.parent.mkdir(parents=True, exist_ok=True)
             link.unlink(missing_ok=True)
             link.symlink_to(CHECKOUT)
+        # The manual works in ~/dsm.
+        if not os.path.lexists(self.top / "dsm"):
+            (self.top / "dsm").symlink_to(".")
         scenario = self.top / "molecule" / "default"
         if not scenario.exists():
             shutil.copytree(CHECKOUT / "extensions" / "molecule" / "default", scenario)

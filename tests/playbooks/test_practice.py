@@ -30,6 +30,11 @@ NOBODY = 65534
 whole_story = pytest.mark.slow(reason="a whole story; CI types the runbook, and plays the demo and a lost quorum")
 
 
+def serve(options: str = "") -> str:
+    """Return the lines of a failover, which waits for people to redirect the clients."""
+    return f"{SERVE} {options} || site do\n{SERVE} {options}"
+
+
 def find_ordinary_user() -> dict[str, Any]:
     """Return the options with which a process of root becomes an ordinary user, if that can read the checkout."""
     nobody = {"user": NOBODY, "group": NOBODY, "extra_groups": []}
@@ -98,7 +103,7 @@ def fresh(shell: Shell) -> Shell:
 def read_commands(page: str, kinds: str = "console") -> list[str]:
     """Return the commands of a page as they are printed."""
     blocks = re.findall(rf"(?ms)^```(?:{kinds})\n(.*?)^```", (ROOT / "docs" / page).read_text("utf-8"))
-    return re.findall(r"(?m)^(?:ansible|mkdir|cp|sh )(?:.*\\\n)*.*", "".join(blocks))
+    return re.findall(r"(?m)^(?:ansible|mkdir|cp|sh |ssh )(?:.*\\\n)*.*", "".join(blocks))
 
 
 # -- the manual -------------------------------------------------------------------------------------------------------
@@ -109,7 +114,10 @@ def test_the_runbook_solves_a_lost_region(shell: Shell) -> None:
     shell.start("lost-region")
     shell.type("site repair", REFUSED)
     shell.type("site do start fra-dsm1", 1)
+    shell.type("site on fra-dsm1", REFUSED)
     for command in read_commands("disaster-runbook.md"):
+        if "dsm_open_service" in command:
+            assert "Waiting for you" in shell.type(f"{command.replace('YOUR-NAME', 'Ada Example')} || site do")
         # The delivery host is lost, too. The page says to carry on.
         output = shell.type(command.replace("YOUR-NAME", "Ada Example"), None if "ship_backups" in command else 0)
         assert "This run was SIMULATED" in output
@@ -128,6 +136,8 @@ def test_the_first_day_solves_its_exercise(shell: Shell) -> None:
             password = command.replace("vault_dsm_api_key", "vault_dsm_scp_password")
             shell.type(f"echo {API_KEY} | {command}\necho hunter2 | {password}")
             shell.write("inventory/group_vars/all/site.yml", yaml.safe_dump(examples(page.partition("\n## 7. ")[0])))
+        elif " passwd " in command:
+            shell.type(f"echo secret | {command}")
         elif "escrow_parts" not in command:  # only for sites without SGX
             shell.type(command)
     shell.type("site check")
@@ -203,9 +213,9 @@ def test_an_exercise_has_a_solution(shell: Shell, exercise: str, nodes: list[str
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_failover_does_not_solve_a_power_cut(shell: Shell) -> None:
     shell.start("lost-quorum")
-    shell.type(f"ssh fra-dsm1 sudo poweroff\n{SERVE}")
+    shell.type(f"ssh fra-dsm1 sudo poweroff\n{serve()}")
     assert shell.read_truth()["served_by"] == ["oor-dsm1"]
-    assert "signing-key is lost, and need not be" in shell.type("site check", NOT_SOLVED)
+    assert "signing-key is lost, but could have been kept" in shell.type("site check", NOT_SOLVED)
 
 
 @whole_story
@@ -223,15 +233,15 @@ def test_a_first_day_without_a_rehearsal_is_not_solved(shell: Shell) -> None:
 def test_an_older_backup_does_not_solve_a_lost_region(shell: Shell) -> None:
     shell.start("lost-region")
     golden = min(shell.top.glob("hosts/oor-store/srv/dsm-store/*/backups/0*")).name
-    shell.type(f"{SERVE} -e dsm_backup_id={golden}\n{PLAYBOOK}expand_cluster")
+    shell.type(f"{serve(f'-e dsm_backup_id={golden}')}\n{PLAYBOOK}expand_cluster")
     told = shell.type("site check", NOT_SOLVED)
-    assert "invoice-key is lost, and need not be" in told and "signing-key is lost, and had to be" in told
+    assert "invoice-key is lost, but could have been kept" in told and "signing-key is lost through no fault" in told
 
 
 @whole_story
 def test_the_newest_backup_does_not_bring_deleted_keys_back(shell: Shell) -> None:
     shell.start("deleted-keys")
-    shell.type(f"{PLAYBOOK}ship_backups\nsite break production off\n{SERVE}\n{PLAYBOOK}expand_cluster")
+    shell.type(f"{PLAYBOOK}ship_backups\nsite break production off\n{serve()}\n{PLAYBOOK}expand_cluster")
     assert shell.type("site check", NOT_SOLVED).count("  NO ") == 1
     assert shell.list_lost_keys() == ["payroll-key", "invoice-key"]
 
@@ -258,7 +268,7 @@ def test_the_old_cluster_is_no_way_home(shell: Shell) -> None:
     shell.start("way-home")
     shell.type("site point fra-dsm1")
     assert shell.read_truth()["served_by"] == PRODUCTION
-    assert "webshop-key is lost, and need not be" in shell.type("site check", NOT_SOLVED)
+    assert "webshop-key is lost, but could have been kept" in shell.type("site check", NOT_SOLVED)
 
 
 @whole_story
@@ -286,6 +296,25 @@ def test_time_delivers_backups_and_a_person_does_what_is_asked(fresh: Shell) -> 
     assert truth["keys"]["new"] == {"served": True, "in_store": False}
 
 
+def test_hosts_are_switched_by_name_and_clients_can_be_misled(fresh: Shell) -> None:
+    fresh.type("site off par-dsm1 fra-landing\nsite on fra-landing\nsite point oor-dsm1")
+    truth = fresh.read_truth()
+    assert [name for name, state in truth["hosts"].items() if state == "off"] == ["par-dsm1"]
+    assert truth["served_by"] == []
+
+
+def test_a_playbook_can_be_listed(fresh: Shell) -> None:
+    assert "oor-store" in fresh.type(f"{PLAYBOOK}list_backups --list-hosts")
+
+
+@pytest.mark.slow(reason="discover and a status; CI plays both outside of the shell")
+def test_one_member_is_enough_for_a_status(shell: Shell) -> None:
+    shell.type("site start first-day")
+    discover = "ansible-playbook -i fra-dsm1, --become kmsops.fortanix_dsm.discover"
+    ping = "ansible dsm_backup_sources -m ping"
+    shell.type(f"mkdir -p ~/dsm && cd ~/dsm\n{discover}\n{PLAYBOOK}cluster_status\n{ping}")
+
+
 def test_a_repair_keeps_the_edits_of_the_user_and_a_reset_keeps_their_files(fresh: Shell) -> None:
     variables, vault = (fresh.top / "inventory/group_vars/all" / name for name in ("dsm.yml", "vault.yml"))
     fresh.type(f"echo 'mine: 1' | tee -a {variables} {vault} notes")
@@ -308,7 +337,8 @@ def test_wrong_words_are_refused_and_change_nothing(fresh: Shell) -> None:
         "wait 1M",
         "break moon off",
         "start nothing",
-        "point oor-dsm1",
+        "point oor-store",
+        "off fra-dsm1 moon",
         "key payroll-key",
         "solve",
         "check x",
