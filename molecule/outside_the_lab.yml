@@ -5,4 +5,4 @@
 - name: Say how to run a story
   ansible.builtin.import_playbook: >-
     {{ undef(hint='The scenarios of this checkout run in the lab. What to do: sudo make story-' ~ lookup('env', 'MOLECULE_SCENARIO_NAME')
-                  ~ '. To rehearse on your own DR node, see docs/molecule.md.') }}
+                  ~ '. To rehearse on your own DR node, see docs/options/molecule.md.') }}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Every code of an error, a reason or a finding, with one sentence. `make pages` writes docs/codes.md from this.
+# Every code of an error, a reason or a finding, with one sentence. `make pages` writes docs/reference/codes.md from this.
 # A code has one meaning. If accepting it would risk something else in another place, that place needs a code of its own.
 ---
 Plans:

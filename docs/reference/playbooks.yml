@@ -35,7 +35,7 @@ sections:
     discover:
       does: >-
         Reads a cluster from one of its members, and writes its inventory. After a failover or a move, it updates the
-        groups. See [First day](first-day.md).
+        groups. See [First day](../first-day.md).
       changes:
         control host: >-
           Writes the inventory with the SSH host keys, and keeps your changes to it. With a new inventory, it also
@@ -44,7 +44,7 @@ sections:
     check_setup:
       does: >-
         Checks the inventory, its variables and each host, and reports all problems at once. It also estimates the size
-        of a backup. See [First day](first-day.md).
+        of a backup. See [First day](../first-day.md).
       changes:
         destination of `dsm_recovery_backup`: Writes a test file, and removes it.
       variables:
@@ -60,7 +60,7 @@ sections:
     configure_backup:
       does: >-
         Sets the schedule and the destination of DSM's backups. It first compares `config.yaml` on all nodes. See
-        [First day](first-day.md).
+        [First day](../first-day.md).
       changes:
         production: >-
           Sets the backup sections of `config.yaml`, and keeps the former file as `config.yaml.previous`. On one node,
@@ -79,7 +79,7 @@ sections:
     prepare_dr_node:
       does: >-
         Gives the DR node its own sealed copy of the master key, so that it can decrypt the backups. A node that is
-        prepared stays as it is. See [First day](first-day.md) and [Upgrades](upgrades.md).
+        prepared stays as it is. See [First day](../first-day.md) and [Upgrades](upgrades.md).
       changes:
         production: >-
           Lets the DR node join, takes a backup, and removes the node again. Its sealed master key stays in the
@@ -95,7 +95,7 @@ sections:
     awx_setup:
       does: >-
         Sets up AWX to run these playbooks, with schedules and approvals. It contacts no host of the inventory. See
-        [AWX](awx.md).
+        [AWX](../options/awx.md).
       changes:
         AWX: Creates or updates projects, an inventory, credentials, job templates, workflows and schedules.
       variables: [AWX]
@@ -104,7 +104,7 @@ sections:
     ship_backups:
       does: >-
         Pulls new backups from the delivery hosts or buckets into the store, and verifies them. The first run sets up
-        the store. See [Backups](backups.md).
+        the store. See [Daily operation](../daily-operation.md#backups).
       changes:
         store: >-
           Adds the backups. Installs a Python environment, an SSH key and, if you ask for them, timers and an account
@@ -136,7 +136,7 @@ sections:
     prune_backups:
       does: >-
         Applies the retention policy, and says of each backup why it stays or goes. It always keeps the last backup that
-        each DR node can decrypt. See [Backups](backups.md).
+        each DR node can decrypt. See [Retention](retention.md).
       changes:
         store: "**Deletes** expired backups and abandoned transfers, and further backups if the next one would not fit."
       variables:
@@ -145,14 +145,14 @@ sections:
     clean_sources:
       does: >-
         Frees space on the delivery hosts. Before it deletes a backup there, it reads every byte of the copy in the
-        store. See [Backups](backups.md).
+        store. See [Daily operation](../daily-operation.md#backups).
       changes:
         delivery host: "**Deletes** old backups that the store has."
       variables: [dsm_source_clean_older_than, dsm_source_clean_keep, dsm_backup_source, dsm_recovery_sources]
     replicate_backups:
       does: >-
         Pulls the backups of the store into a second store, and repairs damaged copies there. Deletions are not
-        replicated. See [Backups](backups.md).
+        replicated. See [A second store](../options/second-store.md).
       changes:
         second store: Sets it up like the first, adds missing backups and pins, and replaces damaged copies.
         store: Adds the second store's key, which can only read the store, to `authorized_keys` of root.
@@ -188,7 +188,7 @@ sections:
     report_readiness:
       does: >-
         Reports whether production could be recovered now, from which backup, and whether that meets your RPO and RTO.
-        See [Readiness](readiness.md) and [Evidence](evidence.md).
+        See [Readiness](readiness.md) and [Evidence](../options/evidence.md).
       changes:
         control host: Writes `readiness.html`, if `dsm_report_directory` is set.
         store: Writes metrics, a JSON file and a signature, if you ask for them.
@@ -198,7 +198,7 @@ sections:
     build_recovery_kit:
       does: >-
         Builds an archive with which a fresh host recovers DSM without AWX, Git or DNS. See
-        [Recovery kit](recovery-kit.md).
+        [Recovery kit](../options/recovery-kit.md).
       changes:
         store: Adds the kit, and deletes all but the last three.
         controller: Keeps the Python wheels in `~/.cache/kmsops-recovery-kit`.
@@ -209,14 +209,14 @@ sections:
     cluster_status:
       does: >-
         Shows who serves clients, what works and why, and the command that comes next. See the
-        [runbook](disaster-runbook.md) and [Quorum](quorum.md).
+        [runbook](../disaster-runbook.md) and [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_backup_id, dsm_nodetool_argv]
     fail_over:
       does: >-
         Restores a backup on the isolated DR node, by default the newest one that decrypts there, and checks its keys.
         With `dsm_open_service`, it then redirects clients. With `dsm_accepted_by`, the restored cluster becomes
-        production. See the [runbook](disaster-runbook.md) and [Failover](failover.md).
+        production. See the [runbook](../disaster-runbook.md) and [Failover](../failover.md).
       changes:
         DR node: >-
           Copies the backup there, isolates the node, creates a cluster and restores. For clients, it lifts the
@@ -236,7 +236,7 @@ sections:
     expand_cluster:
       does: >-
         Grows the restored cluster to three nodes, one at a time. It takes spare nodes first, then other DR nodes. See
-        [Failover](failover.md).
+        [Failover](../failover.md).
       changes:
         spare nodes, other DR nodes: >-
           **Wipes** a cluster that is left on them, if [the rules](safety.md) allow that. Joins them to the restored
@@ -248,7 +248,7 @@ sections:
     abort_recovery:
       does: >-
         Cancels a recovery after a false alarm. It refuses unless production has a quorum, and the service name points
-        to no node of the recovery. See [Failover](failover.md).
+        to no node of the recovery. See [Failover](../failover.md).
       changes:
         nodes of the recovery: "**Wipes** them, and lifts their isolation."
         store: Adds a last backup of the recovery, if clients can have reached it and one can be taken.
@@ -260,7 +260,7 @@ sections:
     save_former_production:
       does: >-
         Saves the keys that only the former production has. Run it first when the old site has power again. See
-        [After the disaster](after-the-disaster.md).
+        [Failing over and back](../failover.md#after-the-failover).
       changes:
         former production: Starts a backup.
         store: Adds that backup and pins it, and adds those that still wait at the old delivery host.
@@ -268,7 +268,7 @@ sections:
     fail_back:
       does: >-
         Moves the running cluster back to the nodes at home, in three runs and without a restore. See
-        [After the disaster](after-the-disaster.md).
+        [Failing over and back](../failover.md#after-the-failover).
       changes:
         nodes at home: >-
           Takes a last backup of the former production, **wipes** its nodes, and joins them to the running cluster.
@@ -284,7 +284,7 @@ sections:
     move_production:
       does: >-
         Moves the running cluster to the hosts in `dsm_move_to`, in the same three runs as `fail_back`. See
-        [After the disaster](after-the-disaster.md).
+        [Moves](moves.md).
       changes:
         hosts in `dsm_move_to`: Joins them to the cluster. Those of a former production are **wiped** first.
         production: >-
@@ -309,12 +309,12 @@ sections:
     recover_nodes:
       does: >-
         Waits until all nodes have rejoined by themselves after an outage, and are healthy. It fails with the name of
-        each missing node, and the reason. See [Quorum](quorum.md).
+        each missing node, and the reason. See [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_rejoin_timeout, dsm_nodetool_argv]
     replace_node:
       does: >-
-        Replaces a node that will not come back. It refuses while the cluster has no quorum. See [Quorum](quorum.md).
+        Replaces a node that will not come back. It refuses while the cluster has no quorum. See [Quorum](../options/quorum.md).
       changes:
         production: Removes the broken node, and repairs the database.
         new node: "**Wipes** a cluster that is left on it, if [the rules](safety.md) allow that. Joins it to the cluster."
@@ -326,7 +326,7 @@ sections:
     quorum_watch:
       does: >-
         Installs a watcher that reports when the cluster loses or regains its quorum. The watcher never changes a
-        cluster, and never starts a recovery. See [Quorum](quorum.md).
+        cluster, and never starts a recovery. See [Quorum](../options/quorum.md).
       changes:
         hosts in `dsm_watch_group`: >-
           Installs or removes the timer `kmsops-quorum-watch` and its program. New settings are tried with a test
@@ -336,13 +336,13 @@ sections:
          dsm_watch_metrics]
     simulate_quorum:
       does: >-
-        Shows which failures of nodes and data centres a layout survives. It contacts no host. See [Quorum](quorum.md).
+        Shows which failures of nodes and data centres a layout survives. It contacts no host. See [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_layout, dsm_labelled]
     label_datacenters:
       does: >-
         Labels each node with its data centre, so that reads go on without a quorum. See
-        [Read-only mode](read-only-mode.md).
+        [Read-only mode](../options/read-only-mode.md).
       changes:
         production: >-
           Sets the node label `datacenter`. Where a database is in another data centre, it moves it with the vendor's
@@ -351,7 +351,7 @@ sections:
     read_only_probe:
       does: >-
         Tries which operations work without a quorum, and lists those that differ from the vendor's documentation. See
-        [Read-only mode](read-only-mode.md).
+        [Read-only mode](../options/read-only-mode.md).
       changes:
         DSM: >-
           Creates, changes and deletes its own objects, `kmsops-probe-*`. With a user, it also adds and removes a
@@ -379,7 +379,7 @@ sections:
       variables: [dsm_second_store_timers]
     report_failover:
       does: >-
-        Ends the workflow of a failover in [AWX](awx.md). It shows how each step ended and the state of the site, and
+        Ends the workflow of a failover in [AWX](../options/awx.md). It shows how each step ended and the state of the site, and
         fails unless clients were redirected and a person has accepted the cluster.
       changes: {}
       variables: [dsm_accepted_by, dsm_attested_by]

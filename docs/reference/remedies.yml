@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# What to do about the codes that people meet. `make pages` puts this at the top of docs/codes.md.
+# What to do about the codes that people meet. `make pages` puts this at the top of docs/reference/codes.md.
 # A code needs a row if it can be accepted anywhere, or if a guide names it.
 ---
 Reasons that you can accept:
-  API_KEY_MISSING: Create the [canary app](first-day.md#2-create-the-canary-app-and-a-vault), and set `dsm_api_key`.
+  API_KEY_MISSING: Create the [canary app](../first-day.md#2-create-the-canary-app-and-a-vault), and set `dsm_api_key`.
   ARGUMENT_MISSING: Run `check_appliance`, and paste the arguments that it prints into `dsm_appliance`.
   AUDIT_AMONG_BACKUPS: Give `dsm_audit_backup` a directory of its own, or name its files in `dsm_backup_exclude`.
   AUDIT_LOG_LOST: Set `dsm_audit_backup`. If you accept this, a restored cluster has no audit history.
@@ -23,7 +23,7 @@ Reasons that you can accept:
   CONFIG_MISSING: Put production's file on the node, or accept that of another DR node or spare node.
   CONTROL_HOST_MISSING: Set `dsm_control_host` to a host that stays, such as the store.
   COPIES_NOT_SHOWN: Check that each node owns 100 % in `nodetool status KEYSPACE`.
-  COPIES_UNKNOWN: Check the [replication](after-the-disaster.md#copies-of-the-data) yourself before you accept this.
+  COPIES_UNKNOWN: Check the [replication](moves.md#copies-of-the-data) yourself before you accept this.
   CREATOR_SILENT: Run module `cluster_info` on that node in the same play.
   CRON_TIME_ZONE: Write the schedule in UTC, without `TZ=` or `CRON_TZ=`.
   DATACENTER_MISSING: Set `dsm_datacenter` for the host.
@@ -41,17 +41,17 @@ Reasons that you can accept:
   IS_IT_OFF: Switch the old production off, or make sure that it is, and give your name with `dsm_accepted_by`.
   JOIN_UNKNOWN: Give module `restore` the `sealed_for` of the backup, or accept this to try it.
   KEY_DID_NOT_OPEN: >-
-    Repeat the run, which tries an older backup next. Or use another DR node, or [record a rotation](upgrades.md#after-a-rotation-of-the-master-key).
-  LARGE_EXPIRY: Check the [retention settings](backups.md#a-large-expiry-waits). If you accept this, `prune_backups` deletes the held backups at once.
+    Repeat the run, which tries an older backup next. Or use another DR node, or [record a rotation](../daily-operation.md#after-a-rotation-of-the-master-key).
+  LARGE_EXPIRY: Check the [retention settings](retention.md#a-large-expiry-waits). If you accept this, `prune_backups` deletes the held backups at once.
   LATE: Check that DSM delivers, and run `ship_backups`. In a disaster, carry on with `fail_over`.
-  LEDGER_BROKEN: Repair [the event log](troubleshooting.md#the-event-log-is-damaged).
+  LEDGER_BROKEN: Repair [the event log](../troubleshooting.md#the-event-log-is-damaged).
   LEDGER_MISSING: Run module `ledger` on the store in the same play. Accept this if you have no store.
   LEDGER_ROLLED_BACK: Keep the present `ledger.jsonl`, and restore its newest copy. That of a second store is another log, so do not use it.
   MEMBERSHIP_CHANGING: Let the other run finish, or repeat it if it was interrupted.
   MEMBER_SILENT: Start that node. If you accept this, run `abort_recovery` again when it is back.
   NEWER_BACKUP: >-
     Try a newer backup, if one is left. If its data is corrupt, repeat your `dsm_backup_id` instead. After a long outage, give `dsm_disaster_at`.
-    If you accept this, [all later writes](failover.md#the-gate-before-clients) are lost. A rehearsal cannot accept it.
+    If you accept this, [all later writes](recovery.md#the-check-for-data-loss) are lost. A rehearsal cannot accept it.
   NEWER_RECOVERY: Redirect clients to the other recovery.
   NODE_NAME_UNKNOWN: Correct the name.
   NODE_UNKNOWN: Find out whose cluster that is, and whether clients use it.
@@ -62,7 +62,7 @@ Reasons that you can accept:
   NO_SPACE: Free space on the node. For the copy of a database, set `kept_path` to a directory beside `database_path`, where hard links need none.
   OLDER_THAN_JOIN: Use a later backup, or the DR node that this one was made for.
   ONLY_COPY: Find out whether clients wrote there. If they did, keep that recovery.
-  OTHER_BACKUP_RESTORED: Leave out `dsm_backup_id` to keep it, or [start over](failover.md#it-was-the-wrong-backup).
+  OTHER_BACKUP_RESTORED: Leave out `dsm_backup_id` to keep it, or [start over](../failover.md#it-was-the-wrong-backup).
   OTHER_STORE: Mount the disk of the store, or use the other one with `dsm_store_group`.
   PARTIAL_LABELS: Add the node to the inventory. If you accept this, local quorums are wrong until it has a label.
   PARTS_MISSING: Check that DSM has delivered all parts, and the `layout` of `dsm_backup_source`.
@@ -71,24 +71,24 @@ Reasons that you can accept:
   PLATFORM: Use the machine that the backup was made for. While production runs, prepare the node again.
   PRODUCTION_ELSEWHERE: Clients may use that node after a failover that this store has missed. Find out before you accept it, or they lose what they wrote.
   PRODUCTION_RESTORED: If another person has finished the failover on another DR node, wipe your own recovery with the printed `abort_recovery`.
-  REDIRECTS_AWAY: Set [`dsm_home_service_steps`](after-the-disaster.md#which-steps-redirect-clients).
+  REDIRECTS_AWAY: Set [`dsm_home_service_steps`](moves.md#which-steps-redirect-clients).
   REDIRECT_FAILED: Repair the step, and repeat the run. Accept this if you have done the rest by hand.
-  RELABEL: Follow [the steps that move a database](read-only-mode.md#label-the-data-centres).
+  RELABEL: Follow [the steps that move a database](../options/read-only-mode.md#label-the-data-centres).
   RELABEL_STEPS_MISSING: Set it. Accept this only if you carry out the vendor's steps yourself, before any of the named nodes restarts.
   REPLACED_DATA: Use a DR node that was prepared for the current production.
   RETENTION_UNCLEAR: Write the age with a clear unit, such as `30d` or `6min`, and no `dsm_keep_within` beyond `dsm_max_age`.
   RETIRED_MEMBER: Run `save_former_production` first, then give your name with `dsm_attested_by`.
   RING_UNKNOWN: Repair `nodetool status` first.
-  SAME_DATACENTER: Use a host in another region, such as a [second store](backups.md#a-second-store).
+  SAME_DATACENTER: Use a host in another region, such as a [second store](../options/second-store.md).
   SCHEMA_CHANGED: Take the backup again when the upgrade has ended.
   SCHEMA_SPLIT: Wait until `nodetool describecluster` shows one schema.
-  SECRETS_ENCRYPTED: Decrypt [the secrets](backups.md#sites-without-sgx) first.
-  SECRETS_INVALID: Decrypt [the secrets](backups.md#sites-without-sgx) again, with a certificate and a key that match.
-  SECRETS_MISSING: Put [the secrets](backups.md#in-a-disaster) on the DR node, or into the vault.
+  SECRETS_ENCRYPTED: Decrypt [the secrets](../options/without-sgx.md) first.
+  SECRETS_INVALID: Decrypt [the secrets](../options/without-sgx.md) again, with a certificate and a key that match.
+  SECRETS_MISSING: Put [the secrets](../options/without-sgx.md#in-a-disaster) on the DR node, or into the vault.
   SECRETS_NOT_KEPT: Set `dsm_secrets_bundle`, and run `escrow_parts` once the store has a backup.
   SECRETS_NOT_RESTORED: Add a step with `{secrets}` to `dsm_restore_steps`.
   SERVICE_ANSWERS: Find out which cluster that is before you accept this.
-  SHARED_DIRECTORY: Give the recovery [a directory of its own](first-day.md#7-before-the-first-disaster), or take a new backup.
+  SHARED_DIRECTORY: Give the recovery [a directory of its own](../first-day.md#7-before-the-first-disaster), or take a new backup.
   SOURCE_EMPTY: Check the `path` of `dsm_backup_source`, and that DSM makes backups.
   SOURCE_SKIPPED: If production delivers there now, accept `SHARED_DIRECTORY` once. Otherwise run `save_former_production`.
   SOURCE_UNREADABLE: Give the account of the store read access. For a bucket, check its name and that `endpoint` is its API.
@@ -98,22 +98,22 @@ Reasons that you can accept:
   STORE_UNREADABLE: Use the second store with `-e dsm_store_group=dsm_second_store`. If you accept this, repeat the run when the store is back.
   STRANDED_MEMBER: Its database may be newer than any backup. Use another DR node if you can, or ask the vendor. Accepting this wipes it.
   STRAY_FILE: Let DSM deliver each backup into one directory, and correct `path` so that each match is one backup.
-  SUSPECT: Find out why the backup is unlike the others. If it is good, [clear it](troubleshooting.md#a-backup-is-suspect).
+  SUSPECT: Find out why the backup is unlike the others. If it is good, [clear it](../troubleshooting.md#a-backup-is-suspect).
   SUSPECT_NO_ROOM: If the delivery is good, accept this, run `prune_backups`, and ship it again in the same way.
   TEMPLATE_MISSING: Set the variable that the message names. For a command of the vendor, it names the article, too.
   TOKEN_EXPIRED: Check the clock of the host, and create a new token.
-  TOO_FEW_COPIES: Set [`dsm_replication_steps`](after-the-disaster.md#copies-of-the-data).
+  TOO_FEW_COPIES: Set [`dsm_replication_steps`](moves.md#copies-of-the-data).
   TOO_FEW_SPARES: Add hosts to `dsm_spare_nodes`.
   TOO_FEW_WITNESSES: Run module `cluster_info` on all members in the same play, at most two minutes earlier.
   TOO_SMALL: If it is no backup, add its name to `dsm_backup_exclude`.
   UNFINISHED_PART: Have the delivery completed or repeated.
-  UNLABELLED: Run [`label_datacenters`](read-only-mode.md#label-the-data-centres).
+  UNLABELLED: Run [`label_datacenters`](../options/read-only-mode.md#label-the-data-centres).
   UNPACKS_TOO_LARGE: Accept this if your backups do compress that well.
   UNVERIFIED: Run `verify_backups`.
   VARIABLE_TYPE: Write it as [Variables](variables.md) shows, and put numbers and words such as `NO` in quotes.
   VERSION: Install the right release on the DR node, or use another DR node. See [Upgrades](upgrades.md).
   VERSION_UNKNOWN: Set `dsm_version_argv` to a command that prints the release of an empty node, or compare the releases yourself.
-  WAS_OPENED: Find out whether clients wrote there. Only then run the printed command with [its token](failover.md#the-token).
+  WAS_OPENED: Find out whether clients wrote there. Only then run the printed command with [its token](recovery.md#wiping-a-recovery).
   WRITES_MISSING: Start more than half of its nodes, and run `save_former_production`. For a recovery, accepting this skips its last backup.
   ZERO_LENGTH_PART: Accept this if that file is meant to be empty.
 
@@ -129,15 +129,17 @@ Other refusals and errors:
   CONFIG_EMPTIED: Copy the file from another member, or decrypt an earlier bundle in `config/` of the store.
   CONFIRM_MISSING: Add `-e dsm_confirm=HOST`, as the summary prints it.
   CONNECTION_LOST: Check the network and the proxy, and repeat the run. The transfer resumes.
-  DAMAGED: Repair it from the [second store](backups.md#a-second-store), or restore another backup.
+  CORRUPT: Run `verify_backups`, and then `ship_backups`, which fetches the backup again if the delivery host still has it.
+  DAMAGED: Repair it from the [second store](../options/second-store.md), or restore another backup.
   DELIVERY_FAILED: Repair [what it names](readiness.md#the-destination-of-a-restored-cluster), and run `check_setup`.
   FILE_EXISTS: Move your file away, or add `-e dsm_discover_replace=true`.
   FILE_UNUSABLE: Make the file readable, or rename it if its name has a line break.
+  FORMER_PRODUCTION_DELIVERS: Check whether that cluster still runs, and give production [a directory of its own](backups.md#whose-backup-is-it).
   HOST_UNREACHABLE: Repair the connection. If that host runs your commands and is lost, name another one in `dsm_control_host`.
   INVENTORY_OUTDATED: Run `discover`, or change the groups as the message prints them.
   KEPT_COPY_LOST: Set the key of `dsm_appliance` that the message names. The run has stopped before it wipes another node.
   KEY_ROTATED: Use a DR node that was prepared after the rotation. While production runs, prepare this one again.
-  LABELLED_LATE: Move the database with [`dsm_relabel_steps`](read-only-mode.md#label-the-data-centres) before that node restarts.
+  LABELLED_LATE: Move the database with [`dsm_relabel_steps`](../options/read-only-mode.md#label-the-data-centres) before that node restarts.
   LEFTOVER: Check that it is the right host, then wipe it with module `cluster_reset`. Never reset it by hand.
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED: Wait until the other run has ended.
@@ -146,8 +148,8 @@ Other refusals and errors:
   NODE_IN_USE: Find out who works on that node, and see its state with `cluster_status`. Or choose another host.
   NODE_MACHINE: Install `dmidecode` on the node, or rehearse. Or [attest it](readiness.md#where-each-fact-comes-from).
   NODE_RELEASE: Set `dsm_version_argv`, or rehearse. Or [attest it](readiness.md#where-each-fact-comes-from).
-  NOT_ALL_DATA: Raise the [replication factor](after-the-disaster.md#copies-of-the-data) until each node owns 100 %.
-  NOT_ISOLATED: Correct [the isolation](isolation.md), so that the node reaches no address of production.
+  NOT_ALL_DATA: Raise the [replication factor](moves.md#copies-of-the-data) until each node owns 100 %.
+  NOT_ISOLATED: Correct [the isolation](../options/isolation.md), so that the node reaches no address of production.
   NOT_SEALED: Use the DR node that the backup was made for.
   NOT_SERVING: >-
     Repeat the run to wait for another `dsm_start_timeout`. If the log of DSM says that the master key does not decrypt, add the printed option with
@@ -156,12 +158,12 @@ Other refusals and errors:
   OTHER_NODE_DOWN: Start that node. If it is lost as well, add `-e dsm_also_dead=NAME`, and replace it next.
   PLAIN_SECRETS: Encrypt these secrets with `ansible-vault`, or set `dsm_recovery_kit_password_file`.
   PRODUCTION_SILENT: Run `cluster_status`.
-  QUORUM_LOST: Start other nodes first. If [too many are lost](quorum.md#when-too-many-nodes-are-lost), fail over.
-  REDIRECTION: Correct the [task file or its settings](redirection.md), and rehearse again.
+  QUORUM_LOST: Start other nodes first. If [too many are lost](../options/quorum.md#when-too-many-nodes-are-lost), fail over.
+  REDIRECTION: Correct the [task file or its settings](../options/redirection.md), and rehearse again.
   REDIRECT_BY_HAND: Have your network team make that change, then run the same command again.
   REHEARSAL_NOT_ALLOWED: Set it to `true`, if a working copy of production's keys may run on the DR node.
   SCP_INCOMPLETE: Add the setting to `dsm_backup` or `dsm_recovery_backup`. Mostly it is the password.
-  SECRETS_EXPOSED: Put the secrets into [the vault](backups.md#sites-without-sgx), rehearse, and then delete the file.
+  SECRETS_EXPOSED: Put the secrets into [the vault](../options/without-sgx.md), rehearse, and then delete the file.
   SERIAL_MISMATCH: Check that this is the right machine. If its hardware was replaced, correct `dsm_serial`.
   SERVICE_UNREACHABLE: Check the redirection. If the store does not reach DSM as clients do, set `dsm_client_host`.
   SOURCE_CHANGED: Repeat the run.
@@ -173,5 +175,5 @@ Other refusals and errors:
   VARIABLE_UNREADABLE: >-
     Add `--ask-vault-pass`. If the password is lost, give each secret with `-e`, or leave it empty:
     `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. The run then says what you accept without it.
-    Without SGX, also [put the secrets on the DR node](backups.md#in-a-disaster), and add `-e dsm_secrets_content=`.
+    Without SGX, also [put the secrets on the DR node](../options/without-sgx.md#in-a-disaster), and add `-e dsm_secrets_content=`.
   WORKFLOW_RUNS: Run `awx_setup` again when the workflow has ended.

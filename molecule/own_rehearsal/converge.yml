@@ -8,11 +8,11 @@
 - name: Ship the scheduled backup
   ansible.builtin.import_playbook: kmsops.fortanix_dsm.ship_backups
 
-- name: Follow docs/molecule.md
+- name: Follow docs/options/molecule.md
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Run the commands of docs/molecule.md
+    - name: Run the commands of docs/options/molecule.md
       ansible.builtin.command:
         argv: ["{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/type"]
       changed_when: true

@@ -15,7 +15,7 @@ options:
   appliance:
     description:
       - What differs on this appliance from what the collection assumes, in the format of the variable
-        C(dsm_appliance). The playbook C(check_appliance) prints it, and C(docs/appliance.md) lists its keys.
+        C(dsm_appliance). The playbook C(check_appliance) prints it, and C(docs/reference/appliance.md) lists its keys.
       - An option of the module that has the same meaning as a key wins, unless it has its default.
     type: dict
     default: {}

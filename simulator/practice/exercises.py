@@ -251,7 +251,7 @@ TICKET: The region is repaired. Bring DSM home to {MEMBERS}.
 
 Since the failover, {RECOVERY.replace(",", ", ")} serve the clients, who have created {LATEST_KEY} there.
 The old nodes have power again, and only they have {NEW_KEY}: keep a backup of it.
-Follow docs/after-the-disaster.md."""
+Follow docs/failover.md, "When the old site has power again"."""
     return site
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 import signal
@@ -28,7 +29,7 @@ from playbook_site import API_KEY, NODES, Site, opened
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
+PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
 FENCED = re.compile(r"```console\n(.*?)```", re.DOTALL)
 #: Names on the pages, and on the simulated site
 NAMES = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "fra-landing": LANDING, "oor-store": "store1"}
@@ -98,7 +99,7 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
 
 @pytest.mark.slow(reason="a rehearsal and a whole disaster; CI plays the runbook")
 def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepared: Site) -> None:
-    told = succeeded(prepared, commands("docs/readiness.md")[:1])
+    told = succeeded(prepared, commands("docs/daily-operation.md")[:1])
     assert succeeded(prepared, printed(told)).startswith("Passed on dr1")
     prepared.lose_production()
     wait, plan, *_others = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
@@ -168,9 +169,10 @@ def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None
     (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", last_step.replace("oor-dsm1", "dr1"))
     prepared.variables.update(yaml.safe_load(settings))
     prepared.deliver_scheduled("scheduled")
-    prepared.share_wheels()
+    # The page asks for a rehearsal of a scheduled backup first. Until then, readiness is at risk.
+    succeeded(prepared, [commands("docs/first-day.md")[-2], *commands("docs/daily-operation.md", "Rehearsals")])
     jobs = re.findall(r"(?m)^[\d *]+ chronic ansible-playbook (\S+)$", last_step)
-    assert len(jobs) == 7
+    assert len(jobs) == 6
     succeeded(prepared, [["ansible-playbook", "-i", "inventory", job] for job in jobs])
 
 
@@ -201,8 +203,13 @@ def test_every_link_leads_to_a_page_and_its_heading() -> None:
     assert broken == []
 
 
-@pytest.mark.core
-def test_the_sidebar_of_the_site_has_every_guide() -> None:
-    guides = {page.stem for page in (ROOT / "docs").glob("*.md")} - {"architecture", "lab"}
-    contents = (ROOT / ".ci/docs").read_text("utf-8").partition("\nCONTENTS = {")[2].partition("}")[0]
-    assert set(re.findall(r'"([a-z-]+)"', contents)) == guides
+@pytest.mark.slow(reason="two more runs of roles that CI plays")
+def test_a_script_gets_the_backups_the_status_and_the_verdict_as_json(prepared: Site) -> None:
+    (playbook,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/reference/output.md").read_text("utf-8"))
+    (prepared.top / "export.yml").write_text(playbook)
+    succeeded(prepared, commands("docs/reference/output.md", "JSON for scripts"))
+    (backup,) = json.loads((prepared.top / "backups.json").read_text())
+    assert backup["id"] and backup["verified"] and backup["pairs"]
+    status = json.loads((prepared.top / "status.json").read_text())
+    assert (status["state"], status["writable"], len(status["nodes"])) == ("full", True, 3)
+    assert json.loads(prepared.file("store1", "/srv/readiness.json").read_text())["verdict"] == "at_risk"

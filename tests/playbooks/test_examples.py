@@ -69,7 +69,7 @@ def test_a_node_joins_leaves_is_wiped_and_gets_a_new_cluster(prepared: Site) -> 
 
 @pytest.mark.core
 def test_the_vendors_nine_steps_end_with_three_nodes_that_have_the_keys(site: GuideSite) -> None:
-    (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs" / "interface.md").read_text("utf-8"))
+    (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/options/own-playbooks.md").read_text("utf-8"))
     assert re.findall(r"name: (\d)\. ", example) == list("123456789") and "accept" not in example
     site.isolate_by_commands()
     site.deliver_scheduled("from before the join")

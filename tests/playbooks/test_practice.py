@@ -128,7 +128,7 @@ def test_the_first_day_solves_its_exercise(shell: Shell) -> None:
             password = command.replace("vault_dsm_api_key", "vault_dsm_scp_password")
             shell.type(f"echo {API_KEY} | {command}\necho hunter2 | {password}")
             shell.write("inventory/group_vars/all/site.yml", yaml.safe_dump(examples(page.partition("\n## 7. ")[0])))
-        elif "escrow_parts" not in command:  # only for sites without SGX
+        else:
             shell.type(command)
     shell.type("site check")
     assert_reaches_nothing(shell)
@@ -138,6 +138,7 @@ def test_the_first_day_solves_its_exercise(shell: Shell) -> None:
 def test_the_scheduled_jobs_of_the_first_day_run(fresh: Shell) -> None:
     last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
     fresh.write("inventory/group_vars/all/zz.yml", re.findall(r"(?s)```yaml\n(.*?)```", last_step)[0])
+    fresh.type(f"site wait 1h\n{PLAYBOOK}ship_backups\n{PLAYBOOK}rehearse")
     fresh.type("\n".join(re.findall(r"(?m)^[\d *]+ chronic (.*)$", last_step)))
 
 
@@ -145,7 +146,7 @@ def test_the_scheduled_jobs_of_the_first_day_run(fresh: Shell) -> None:
 def test_the_scenario_of_molecule_passes_as_its_page_says(fresh: Shell) -> None:
     pytest.importorskip("molecule", reason="tests/compat/run installs ansible-core alone")
     fresh.write("inventory/group_vars/all/site.yml", "dsm_rehearsal_host: oor-dsm1")
-    fresh.type("\n".join(read_commands("molecule.md")))
+    fresh.type("\n".join(read_commands("options/molecule.md")))
     assert 'errors="0" failures="0"' in (fresh.top / "rehearsal-junit.xml").read_text()
 
 
@@ -160,7 +161,7 @@ def assert_readme_quotes(output: str) -> None:
     """The README shows lines of this output, in their order. ``[...]`` stands for those that it leaves out."""
     (quoted,) = re.findall(r"(?s)```text\n(.*?)```", (ROOT / "README.md").read_text("utf-8"))
     rest = mask_times_and_ids(output)
-    for line in quoted.replace("[...]\n", "").splitlines():
+    for line in quoted.replace("[...]\n", "").replace("\\\n", "").splitlines():
         _before, found, rest = rest.partition(mask_times_and_ids(line))
         assert found, f"README.md quotes what the demo does not print there: {line}"
 

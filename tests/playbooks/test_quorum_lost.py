@@ -61,7 +61,7 @@ def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
     limit = threading.Timer(MOST_SECONDS, rulebook.kill)
     limit.start()
     try:
-        manual = (ROOT / "docs" / "quorum.md").read_text(encoding="utf-8")
+        manual = (ROOT / "docs/options/quorum.md").read_text(encoding="utf-8")
         (documented,) = re.findall(r"^dsm_watch_notify_argv: (\[curl, .+\])$", manual, re.MULTILINE)
         documented = documented.replace("203.0.113.5:5000", f"127.0.0.1:{port}")
         refused = Watcher(api, tmp_path, notify_argv=yaml.safe_load(documented))

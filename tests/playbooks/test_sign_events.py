@@ -35,7 +35,7 @@ def page(site: Site, pattern: str = "drill-*") -> Path:
 
 
 def audit(site: Site, *reports: Path) -> tuple[int, str]:
-    """Follow docs/evidence.md. Returns the exit code and the output."""
+    """Follow docs/options/evidence.md. Returns the exit code and the output."""
     (evidence,) = site.file("store1", STORE).glob("*/evidence")
     command = [sys.executable, "-I", SCRIPT, evidence.parent, f"{site.top / 'key'}.pub", *reports]
     done = subprocess.run(command, capture_output=True, text=True, check=False)

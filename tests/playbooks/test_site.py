@@ -27,16 +27,13 @@ from guide_site import (
 from playbook_site import API_KEY, ROOT, STORE, Site
 from site_playbook import watch
 
-#: Variables that the guide names for some sites only, or for jobs that a recovery does not need
+#: What the guide names besides: variables of some sites, those that discover writes, and a group
 OPTIONAL = {
-    "dsm_isolation_allow",
-    "dsm_audit_backup",
-    "dsm_backup_max_age",
-    "dsm_backup_source",
-    "dsm_confirm",
     "dsm_datacenter",
-    "dsm_escrow_recipients",
-    "dsm_report_directory",
+    "dsm_isolation_allow",
+    "dsm_keep_history",
+    "dsm_spare_nodes",
+    "dsm_target_data_loss",
     "dsm_version_argv",
 }
 

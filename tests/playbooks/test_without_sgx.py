@@ -103,7 +103,7 @@ def first_day(tmp_path_factory: pytest.TempPathFactory) -> FirstDay:
             site, f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN={person} -keyout {person}.key -out {person}.pem"
         )
 
-    on_a_member, settings, into_the_vault = read_blocks("backups.md", "Sites without SGX")
+    on_a_member, settings, into_the_vault = read_blocks("options/without-sgx.md", "Keep the secrets")
     site.variables.update(yaml.safe_load(settings))
     site.variables["dsm_backup"] = {**site.setting("dsm_backup"), "cron_schedule": "40 * * * *"}
     type_in_shell(site, on_a_member + into_the_vault)
@@ -111,10 +111,12 @@ def first_day(tmp_path_factory: pytest.TempPathFactory) -> FirstDay:
     assert checked.codes == {"SECRETS_NOT_KEPT"} and "after prepare_dr_node" in checked.summary
     too_early = site.play("escrow_parts")
     assert too_early.code != 0 and too_early.command_with("prepare_dr_node -e dsm_confirm=dr1")
-    for step in ("4. ", "5. ", "6. "):
-        played = type_playbooks(site, *read_blocks("first-day.md", step))
+    for step in ("4. ", "5. "):
+        type_playbooks(site, *read_blocks("first-day.md", step))
+    type_playbooks(site, *read_blocks("options/without-sgx.md", "Put them into the store"))
+    played = type_playbooks(site, *read_blocks("first-day.md", "6. "))
     assert played.summary.startswith("Passed on dr1")
-    type_playbooks(site, *read_blocks("recovery-kit.md", "Recover without AWX"))
+    type_playbooks(site, *read_blocks("options/recovery-kit.md", "Recover without AWX"))
     return FirstDay(site, files_before)
 
 
@@ -154,14 +156,14 @@ def test_the_secrets_in_the_store_replace_a_vault_whose_password_is_lost(site: G
     site.vault_is_open = False
     (site.top / "secrets.cms").unlink()
     (serve,) = read_blocks("disaster-runbook.md", "3. ")
-    (remedy,) = re.findall(r"(?m)^\| `VARIABLE_UNREADABLE`.*", (ROOT / "docs/codes.md").read_text("utf-8"))
+    (remedy,) = re.findall(r"(?m)^\| `VARIABLE_UNREADABLE`.*", (ROOT / "docs/reference/codes.md").read_text("utf-8"))
     at_any_site, without_sgx = re.findall(r"`(-e .*?)`", remedy)
     refused = site.paste(f"{serve} {at_any_site}")
     assert "dsm_secrets_content is in a vault" in refused.summary and without_sgx in refused.summary
     assert not refused.ran("cluster_create")
 
     # The simulated hosts have no shell for the first command, which lists the bundles.
-    _listing, commands = "".join(read_blocks("backups.md", "In a disaster")).split("\n", 1)
+    _listing, commands = "".join(read_blocks("options/without-sgx.md", "In a disaster")).split("\n", 1)
     (bundle,) = site.file("store1", STORE).glob("*/secrets/*")
     type_in_shell(site, commands.replace("CLUSTER", bundle.parents[1].name).replace("NEWEST", bundle.name))
     refused = site.paste(f"{serve} {at_any_site} {without_sgx}")
@@ -173,7 +175,7 @@ def test_the_secrets_in_the_store_replace_a_vault_whose_password_is_lost(site: G
 def test_the_removal_leaves_only_what_the_page_keeps(first_day: FirstDay, site: GuideSite) -> None:
     escrowed = site.play("escrow_parts", dsm_escrow_recipients=[str(site.top / "first.pem")])
     assert escrowed.code == 0, escrowed.output
-    status, schedules, labels, hosts, controller = read_blocks("requirements.md", "Remove it")
+    status, schedules, labels, hosts, controller = read_blocks("reference/installation.md", "Remove it")
     type_playbooks(site, status, schedules)
     marks = site.world.clusters[site.production].marks
     assert {f"{label}-" for of_node in marks.values() for label in of_node} <= set(labels.split())
@@ -181,7 +183,7 @@ def test_the_removal_leaves_only_what_the_page_keeps(first_day: FirstDay, site: 
     type_in_shell(site, hosts + controller)
 
     changed = {name for name, _content in read_files(site).items() ^ first_day.files_before.items()}
-    page = (ROOT / "docs/requirements.md").read_text("utf-8")
+    page = (ROOT / "docs/reference/installation.md").read_text("utf-8")
     kept = re.findall("`/?(.*?)`", page.partition("**Keep each")[2].partition("**")[0])
     # DSM has delivered backups, and the vendor's reset leaves files of kubeadm.
     kept += [BACKUP["scp"]["path"].strip("/"), "etc/kubernetes/tmp"]

@@ -19,7 +19,7 @@ HERE = Path(__file__).resolve().parent
 RELEASES = sorted(HERE.glob("interface-*.json"))
 
 
-#: Not needed any more, as docs/codes.md tells users.
+#: Not needed any more, as docs/reference/codes.md tells users.
 DONE_INSTEAD = set(code_table.sections()[code_table.RETIRED])
 #: No codes of a module: one of the former command for a copy by hand, and a name of sysconf.
 DONE_INSTEAD |= {"ANOTHER_BACKUP", "SC_PAGE_SIZE"}

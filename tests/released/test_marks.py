@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/interface.md and ansible-doc agree on what is for people, what is a building block, and what is deprecated."""
+"""docs/options/own-playbooks.md and ansible-doc agree on what is for people, a building block, or deprecated."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from playbook_files import read_with_imports
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, FOR_USERS
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = (ROOT / "docs" / "interface.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/options/own-playbooks.md").read_text(encoding="utf-8")
 SPECS = {path.parts[-3]: path for path in ROOT.glob("roles/*/meta/argument_specs.yml")}
 MODULES = {path.stem: path for path in ROOT.glob("plugins/modules/*.py")}
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the table of codes, finds the codes in the source, and makes the text of docs/codes.md."""
+"""Reads the table of codes, finds the codes in the source, and makes the text of docs/reference/codes.md."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from typing import Any
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "docs" / "codes.yml"
-REMEDIES = ROOT / "docs" / "remedies.yml"
-PAGE = ROOT / "docs" / "codes.md"
+TABLE = ROOT / "docs/reference/codes.yml"
+REMEDIES = ROOT / "docs/reference/remedies.yml"
+PAGE = ROOT / "docs/reference/codes.md"
 #: The heading of codes that were released, and that the source does not have
 RETIRED = "Codes that nothing raises any more"
 
@@ -56,7 +56,7 @@ _HEAD = """\
 <!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 {licence}: GPL-3.0-or-later
-Written by `make pages` from docs/codes.yml and docs/remedies.yml.
+Written by `make pages` from docs/reference/codes.yml and docs/reference/remedies.yml.
 -->
 # Codes
 
@@ -79,7 +79,7 @@ def remedies() -> dict[str, dict[str, str]]:
 
 
 def page() -> str:
-    """Return the text of docs/codes.md. Each code has one row, with its remedy if it has one."""
+    """Return the text of docs/reference/codes.md. Each code has one row, with its remedy if it has one."""
     lines = [_HEAD.format(licence="SPDX-License-Identifier").rstrip()]
     meanings = {code: sentence for rows in sections().values() for code, sentence in rows.items()}
     for heading, rows in remedies().items():

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+import textwrap
 from pathlib import Path
 from typing import Any
 
@@ -25,13 +27,23 @@ MARK = "<!-- `make pages` writes the rest. -->\n"
 def generated() -> dict[Path, str]:
     """Return the text that each generated file should have."""
     return {
-        ROOT / "docs/variables.md": _after_mark("docs/variables.md", _variable_tables()),
-        ROOT / "docs/appliance.md": _after_mark("docs/appliance.md", _guess_tables()),
+        ROOT / "docs/reference/variables.md": _after_mark("docs/reference/variables.md", _variable_tables()),
+        ROOT / "docs/reference/appliance.md": _after_mark("docs/reference/appliance.md", _guess_tables()),
         code_table.PAGE: code_table.page(),
         playbook_table.PAGE: playbook_table.write_page(),
         ROOT / "roles/recovery_kit/files/disaster-runbook.md": (ROOT / "docs/disaster-runbook.md").read_text("utf-8"),
         ROOT / "changelogs/changelog.yaml": changelog.as_yaml((ROOT / "CHANGELOG.md").read_text("utf-8")),
+        **{path: _add_example(path) for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml"))},
     }
+
+
+def _add_example(specification: Path) -> str:
+    """Return the specification of a role with the example of its README, which ansible-doc then shows."""
+    (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (specification.parents[1] / "README.md").read_text("utf-8"))
+    key = "    examples: |  # `make pages` copies this from the README.\n"
+    text = re.sub(re.escape(key) + r"(?:(?: {6}.*)?\n)+", "", specification.read_text("utf-8"))
+    options = text.index("\n    options:", text.index("\n  main:\n")) + 1
+    return text[:options] + key + textwrap.indent(example, " " * 6) + text[options:]
 
 
 def _after_mark(page: str, lines: list[str]) -> str:
@@ -77,7 +89,7 @@ def _guess_tables() -> list[str]:
     for key in appliance_guesses.KEYS.values():
         default = format_inline_yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
         lines.append(f"| `{key.name}` | `{default}` | {key.setting} |")
-    lines += ["", "## Other guesses", "", "| name | the guess | setting |", "|---|---|---|"]
+    lines += ["", "## Other assumptions", "", "| name | assumption | setting |", "|---|---|---|"]
     others = [guess for guess in appliance_guesses.GUESSES if not guess.kind]
     return lines + [f"| `{guess.name}` | {guess.assumes} | {guess.setting or 'none'} |" for guess in others]
 

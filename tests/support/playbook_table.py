@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the table of playbooks, and makes the text of docs/playbooks.md."""
+"""Reads the table of playbooks, and makes the text of docs/reference/playbooks.md."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ import yaml
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import SUBJECTS
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "docs" / "reference.yml"
-PAGE = ROOT / "docs" / "playbooks.md"
+TABLE = ROOT / "docs/reference/playbooks.yml"
+PAGE = ROOT / "docs/reference/playbooks.md"
 
-#: The heading of docs/variables.md under which each variable stands
+#: The heading of docs/reference/variables.md under which each variable stands
 HEADING_OF = {variable.name: heading for heading, rows in SUBJECTS.items() for variable in rows}
 
 _HEAD = """\
 <!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 {licence}: GPL-3.0-or-later
-Written by `make pages` from docs/reference.yml.
+Written by `make pages` from docs/reference/playbooks.yml.
 -->
 # Playbooks
 
@@ -48,18 +48,18 @@ These variables describe the site, and the entries do not repeat them: {variable
 
 
 def read_table() -> dict[str, Any]:
-    """Return the contents of docs/reference.yml."""
+    """Return the contents of docs/reference/playbooks.yml."""
     return dict(yaml.safe_load(TABLE.read_text("utf-8")))
 
 
 def expand_headings(names: list[str]) -> set[str]:
-    """Return the variables of a list, in which a heading of docs/variables.md stands for all under it."""
+    """Return the variables of a list, in which a heading of docs/reference/variables.md stands for all under it."""
     under_headings = {variable.name for name in names for variable in SUBJECTS.get(name, ())}
     return under_headings | set(names) - set(SUBJECTS)
 
 
 def write_page() -> str:
-    """Return the text of docs/playbooks.md."""
+    """Return the text of docs/reference/playbooks.md."""
     table = read_table()
     lines = [_HEAD.format(licence="SPDX-License-Identifier"), "| subject | playbooks |", "|---|---|"]
     for heading, entries in table["sections"].items():

@@ -11,7 +11,7 @@ import runpy
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE, SAFETY = ((ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8") for name in ("architecture", "safety"))
+PAGE, SAFETY = ((ROOT / f"docs/reference/{name}.md").read_text("utf-8") for name in ("architecture", "safety"))
 
 
 def test_every_path_of_the_page_exists() -> None:

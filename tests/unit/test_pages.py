@@ -1,17 +1,70 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Generated files are current, and all files name the same release and the same example site."""
+"""The manual keeps its shape, generated files are current, and all files name the same release and example site."""
 
 from __future__ import annotations
 
 import re
 
 import pages
+import pytest
 import yaml
 from pages import ROOT
 
 FOR_DEVELOPERS = ("architecture", "lab")
-MANUAL = [ROOT / "README.md", *(page for page in sorted(ROOT.glob("docs/*.md")) if page.stem not in FOR_DEVELOPERS)]
+MANUAL = [ROOT / "README.md", *(page for page in sorted(ROOT.glob("docs/**/*.md")) if page.stem not in FOR_DEVELOPERS)]
+GUIDE = (
+    "how-it-works",
+    "install",
+    "first-day",
+    "inventory",
+    "daily-operation",
+    "disaster-runbook",
+    "failover",
+    "troubleshooting",
+)
+
+
+def read_guide() -> str:
+    return "".join((ROOT / f"docs/{name}.md").read_text("utf-8") for name in GUIDE)
+
+
+def test_the_guide_has_eight_pages_and_the_readme_lists_them_in_their_order() -> None:
+    assert {page.stem for page in ROOT.glob("docs/*.md")} == set(GUIDE)
+    (row,) = re.findall(r"(?m)^\| \*\*Guide\*\* .*", (ROOT / "README.md").read_text("utf-8"))
+    assert tuple(re.findall(r"\(docs/(.*?)\.md\)", row)) == GUIDE
+
+
+def test_the_guide_has_at_most_10000_words() -> None:
+    assert len(read_guide().split()) <= 10_000, "move what is not the ordinary case to an option or the reference"
+
+
+def test_the_guide_uses_the_words_of_its_glossary() -> None:
+    prose = re.sub(r"(?s)```.*?```|`.*?`|\]\(.*?\)", "", read_guide())
+    others = r"(?i)\b(?:drill|trial|template|ledger|gate|token|guess|testimony|source|standby|fence|guest)(?:e?s)?\b"
+    assert re.findall(others, prose) == []
+
+
+@pytest.mark.parametrize("folder", ["docs/options", "docs/reference"])
+def test_the_readme_of_a_folder_lists_its_pages(folder: str) -> None:
+    listed = re.findall(r"(?m)^\| \[.*?\]\(([\w-]+\.md)\)", (ROOT / folder / "README.md").read_text("utf-8"))
+    assert sorted([*listed, "README.md"]) == sorted(page.name for page in (ROOT / folder).glob("*.md"))
+
+
+def test_every_page_that_the_code_names_exists() -> None:
+    folders = ("awx", "examples", "extensions", "playbooks", "plugins", "roles", "simulator")
+    files = [path for name in folders for path in (ROOT / name).rglob("*") if path.is_file() and path.suffix != ".pyc"]
+    # The heading of a section may follow, in quotes.
+    mention = re.compile(r"""\b(docs/[\w/-]+\.md)(?:, ['"]([\w ]+)['"])?""")
+    named = {found for path in files for found in mention.findall(path.read_text("utf-8", errors="replace"))}
+    assert len(named) > 10
+    assert [page for page, _heading in named if not (ROOT / page).is_file()] == []
+    assert [heading for page, heading in named if f"# {heading}" not in (ROOT / page).read_text("utf-8")] == []
+
+
+def test_github_cuts_off_no_line_of_the_readme() -> None:
+    blocks = re.findall(r"(?s)```.*?```", (ROOT / "README.md").read_text("utf-8"))
+    assert max(len(line) for block in blocks for line in block.splitlines()) <= 88
 
 
 def test_generated_files_are_current() -> None:

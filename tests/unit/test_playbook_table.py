@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/reference.yml describes every playbook, and knows the variables that it and its role read."""
+"""docs/reference/playbooks.yml describes every playbook, and knows the variables that it and its role read."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ def test_an_entry_lists_the_variables_that_its_playbook_reads() -> None:
 
 
 def test_an_entry_lists_the_variables_that_are_defaults_of_its_role() -> None:
-    """docs/interface.md names the playbooks of each role."""
-    page = (ROOT / "docs/interface.md").read_text("utf-8")
-    rows = re.findall(r"(?m)^\| \[`(\w+)`\]\(\.\./roles/.*\| (`.+`) \|$", page)
+    """docs/options/own-playbooks.md names the playbooks of each role."""
+    page = (ROOT / "docs/options/own-playbooks.md").read_text("utf-8")
+    rows = re.findall(r"(?m)^\| \[`(\w+)`\]\(\.\./\.\./roles/.*\| (`.+`) \|$", page)
     assert rows
     for role, playbooks in rows:
         listed = set().union(*(LISTED[name] for name in re.findall(r"\w+", playbooks)))

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FilterModule
 
 ROOT = Path(__file__).resolve().parents[2]
-MANUAL = (ROOT / "docs" / "quorum.md").read_text(encoding="utf-8")
+MANUAL = (ROOT / "docs/options/quorum.md").read_text(encoding="utf-8")
 EXAMPLE = '{"dsm_layout": {"paris": 3, "madrid": 2}}'
 #: number of characters that ansible.builtin.debug adds to each line
 AROUND = len('        "",')

@@ -16,7 +16,7 @@ TEXTS = {
     "summaries": sorted(ROOT.glob("tests/playbooks/outputs/*/*.txt")),
     "guides": [
         page
-        for pattern in ("README.md", "docs/*.md", "roles/*/README.md")
+        for pattern in ("README.md", "docs/**/*.md", "roles/*/README.md")
         for page in sorted(ROOT.glob(pattern))
         if page.name not in FOR_DEVELOPERS
     ],

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# docs/quorum.md tells how to run this.
+# docs/options/quorum.md tells how to run this.
 - name: Reports of quorum_watch
   hosts: all
   sources:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Rehearses the recovery on your own DR node, and checks the result. Copy this directory to molecule/default beside your
-# inventory, and run `sh molecule/default/run.sh`. It needs molecule 25.9 or newer. See docs/molecule.md of the collection.
+# inventory, and run `sh molecule/default/run.sh`. It needs molecule 25.9 or newer. See docs/options/molecule.md of the collection.
 prerun: false
 dependency:
   name: shell

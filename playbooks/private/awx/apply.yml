@@ -251,7 +251,7 @@
       kmsops.fortanix_dsm.show:
         msg: >-
           Warning: with the role Execute in the organization, {{ __dsm_awx_held[0].names | join(', ') }} can restore, redirect clients and wipe
-          nodes without an approval. What to do: unless that is meant, give them this role in the workflows instead (docs/awx.md).
+          nodes without an approval. What to do: unless that is meant, give them this role in the workflows instead (docs/options/awx.md).
       when: __dsm_awx_held | length > 0
 
     - name: Show which SSH host keys jobs lack

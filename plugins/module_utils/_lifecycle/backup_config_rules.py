@@ -67,7 +67,7 @@ def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
         f"{path} has none of the settings of the cluster: it is empty, or only has backup sections. Applying it "
         "could erase the configuration of the cluster",
         "Restore the whole file from another member of the cluster or from the encrypted copy in the store "
-        "(docs/backups.md says how to open it). Check that the disk is not full, then run this again.",
+        "(docs/reference/backups.md says how to open it). Check that the disk is not full, then run this again.",
     )
 
 

@@ -28,9 +28,9 @@ Params = t.Mapping[str, t.Any]
 _HOW_TO_GET_THEM = (
     "Decrypt the newest bundle.cms below secrets/ in the store, and copy the result there with mode 0600: "
     "openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml "
-    "(docs/backups.md, 'Sites without SGX', has all commands)."
+    "(docs/options/without-sgx.md has all commands)."
 )
-_HOW_TO_CORRECT_THEM = "Put the decrypted secrets into it (docs/backups.md, 'Sites without SGX')."
+_HOW_TO_CORRECT_THEM = "Put the decrypted secrets into it (docs/options/without-sgx.md)."
 #: The value of a secret, which Kubernetes writes in base64
 _VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
 

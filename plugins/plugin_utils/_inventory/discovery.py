@@ -75,7 +75,8 @@ _QUESTIONS = {
 }
 _EXIT_CODE_OF_TIMEOUT = 124
 _BUCKET_LINES = (
-    "# The bucket that DSM delivers to: UNKNOWN, see docs/buckets.md. Its settings in config.yaml stay as they are.",
+    "# The bucket that DSM delivers to: UNKNOWN, see docs/options/buckets.md.",
+    "# Its settings in config.yaml stay as they are.",
     "# dsm_backup_source:",
     "#   bucket: {type: s3, name: dsm-backups, region: eu-west-1}",
     "#   path: /backups/*",
@@ -387,7 +388,7 @@ def format_variables_file(
     if _delivers_to_bucket(found.backup):
         lines += ["", *_BUCKET_LINES]
     if appliance:
-        lines += ["", "# What differs from the guesses of the collection (docs/appliance.md):"]
+        lines += ["", "# What differs from the guesses of the collection (docs/reference/appliance.md):"]
         lines += map(_add_review_comment, appliance)
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
@@ -415,7 +416,9 @@ def list_appliance_todos(appliance: t.Sequence[str]) -> list[str]:
             f"a question: {'; '.join(arguments)}"
         )
     if any(map(_RECOVERY_ADDRESS.match, appliance)):
-        steps.append("Set recovery_address in dsm_appliance to a free address at the DR site (docs/appliance.md)")
+        steps.append(
+            "Set recovery_address in dsm_appliance to a free address at the DR site (docs/reference/appliance.md)"
+        )
     return steps
 
 

@@ -108,7 +108,7 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
     reasons = Reasons(check_unknown_keys(place, entry, keys))
     for key in shape.required:
         if not entry.get(key):
-            reasons.add("VARIABLE_MISSING", f"{place} lacks {key}", "add it as docs/variables.md describes")
+            reasons.add("VARIABLE_MISSING", f"{place} lacks {key}", "add it as docs/reference/variables.md describes")
     for key, choices in shape.choices.items():
         if entry.get(key) and entry[key] not in choices:
             reasons.add("VARIABLE_TYPE", f"{key} in {place} is none of its choices", f"write {' or '.join(choices)}")

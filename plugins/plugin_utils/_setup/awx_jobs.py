@@ -60,7 +60,7 @@ def explain_unread_steps(nodes: Data) -> list[str]:
         why = f"AWX responds to the credential of this job with HTTP {nodes['status']}"
     else:
         why = "AWX does not respond at the address in the credential of this job"
-    return [f"Who has approved is not known here, because {why} (docs/awx.md)."]
+    return [f"Who has approved is not known here, because {why} (docs/options/awx.md)."]
 
 
 def explain_failed_import(result: Data, output: t.Sequence[Data]) -> str:

@@ -30,7 +30,8 @@ _USUAL_ARGUMENTS = "-C -o ControlMaster=auto -o ControlPersist=60s"
 _PATTERN = re.compile(r"[\w.:%\[\]-]+", re.ASCII)
 _OF_ANY_JOB = "so a job gives passwords, config.yaml and join tokens to any machine that responds"
 HOW_TO_GET_KEYS = (
-    f"run discover where people run playbooks, push {FILE} of the inventory to Git, and run awx_setup (docs/awx.md)"
+    f"run discover where people run playbooks, push {FILE} of the inventory to Git, and run awx_setup "
+    "(docs/options/awx.md)"
 )
 UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. What to do: {HOW_TO_GET_KEYS}."
 

@@ -13,6 +13,18 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Cancel the recovery
+        hosts: oor-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.abort_recovery
+            vars:
+              abort_recovery_members: [fra-dsm1, ams-dsm1, par-dsm1]
+              abort_recovery_hosts: [oor-dsm1, oor-dsm2]
+              abort_recovery_store: oor-store
+              abort_recovery_confirm: oor-dsm1
+              abort_recovery_attested_by: Ada Example
     options:
       abort_recovery_members:
         description: Inventory hosts of the production members.

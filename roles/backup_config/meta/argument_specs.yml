@@ -10,6 +10,12 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Configure the backups of production
+        hosts: fra-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.backup_config
     options:
       backup_config_path:
         description:

@@ -11,6 +11,15 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Store an encrypted copy of config.yaml with the backups
+        hosts: my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.backup_parts
+            vars:
+              backup_parts_members: [fra-dsm1, ams-dsm1, par-dsm1]
+              backup_parts_recipients: [keys/first-officer.pem, keys/second-officer.pem]
     options:
       backup_parts_members:
         description:

@@ -12,6 +12,15 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Delete backups older than 30 days, but keep seven verified copies
+        hosts: my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.backup_prune
+            vars:
+              backup_prune_keep: 7
+              backup_prune_max_age: 30d
     options:
       backup_prune_store:
         description:

@@ -11,6 +11,14 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Replicate backups to a second store
+        hosts: my_second_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.backup_replicate
+            vars:
+              backup_replicate_other: {name: oor-store, address: 203.0.113.50, user: root, path: /srv/dsm-store}
     options:
       backup_replicate_other:
         description:

@@ -10,6 +10,16 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Ship backups to the store
+        hosts: my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.backup_ship
+            vars:
+              backup_ship_members: [fra-dsm1, ams-dsm1, par-dsm1]
+              backup_ship_sources:
+                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
       backup_ship_members:
         description:
@@ -56,7 +66,7 @@ argument_specs:
             type: str
             required: true
           bucket:
-            description: The bucket that C(path) is in, in place of a host. See C(docs/buckets.md).
+            description: The bucket that C(path) is in, in place of a host. See C(docs/options/buckets.md).
             type: dict
           named_for:
             description: Private data from the playbooks, which can change at any time.

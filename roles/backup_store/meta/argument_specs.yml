@@ -12,6 +12,15 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Set up the store
+        hosts: my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.backup_store
+            vars:
+              backup_store_sources:
+                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
       backup_store_path:
         description:
@@ -69,7 +78,7 @@ argument_specs:
             type: str
             required: true
           bucket:
-            description: The bucket that C(path) is in, in place of a host. See C(docs/buckets.md).
+            description: The bucket that C(path) is in, in place of a host. See C(docs/options/buckets.md).
             type: dict
           audit_log:
             description: Whether backups of the audit log are delivered to the same place.

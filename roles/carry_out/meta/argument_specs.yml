@@ -8,6 +8,18 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Prepare oor-dsm1
+        hosts: oor-dsm1
+        gather_facts: false
+        tasks:
+          - name: Carry out the plan
+            ansible.builtin.include_role:
+              name: kmsops.fortanix_dsm.carry_out
+            vars:
+              carry_out_goal: {goal: prepare}
+              carry_out_confirm: oor-dsm1
+              carry_out_preflight: {confirm: true}
     options:
       carry_out_goal: {type: dict, required: true, description: Options of module C(kmsops.fortanix_dsm.plan).}
       carry_out_entry:

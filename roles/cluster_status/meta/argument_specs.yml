@@ -10,6 +10,15 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Show the status of the cluster
+        hosts: my_dsm_nodes:my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.cluster_status
+            vars:
+              cluster_status_nodes: "{{ groups.my_dsm_nodes }}"
+              cluster_status_store: oor-store
     options:
       cluster_status_nodes:
         description: Inventory hosts of the cluster nodes. Nodes that are down may stay in the list.

@@ -11,6 +11,12 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Read the cluster and write its inventory
+        hosts: my_dsm_nodes
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.discover
     options:
       <<: &shared
         discover_kubeconfig:

@@ -12,6 +12,18 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Prepare the DR node
+        hosts: oor-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.dr_node
+            vars:
+              dr_node_members: [fra-dsm1, ams-dsm1, par-dsm1]
+              dr_node_store: oor-store
+              dr_node_backup_sources:
+                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
+              dr_node_confirm: oor-dsm1
     options:
       dr_node_members:
         description:
@@ -67,7 +79,7 @@ argument_specs:
             type: str
             required: true
           bucket:
-            description: The bucket that C(path) is in, in place of a host. See C(docs/buckets.md).
+            description: The bucket that C(path) is in, in place of a host. See C(docs/options/buckets.md).
             type: dict
           audit_log:
             description: Whether backups of the audit log are delivered to the same place.

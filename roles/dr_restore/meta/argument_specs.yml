@@ -11,6 +11,17 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Restore a backup on the DR node
+        hosts: oor-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.dr_restore
+            vars:
+              dr_restore_store: oor-store
+              dr_restore_confirm: oor-dsm1
+              dr_restore_steps: "{{ my_restore_steps }}"
+              dr_restore_isolate_argv: [/opt/site/isolate, oor-dsm1]
     options:
       dr_restore_hosts:
         description: Inventory hosts that are DR nodes. Other hosts are refused. Not checked when empty.

@@ -10,6 +10,15 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Join spare nodes to the restored cluster
+        hosts: my_spare_nodes
+        serial: 1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.expand_cluster
+            vars:
+              expand_cluster_members: [oor-dsm1, oor-dsm2, oor-dsm3]
     options:
       expand_cluster_members:
         description: Inventory hosts that may belong to the restored cluster.

@@ -10,6 +10,13 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Join the node to the cluster
+        ansible.builtin.include_role:
+          name: kmsops.fortanix_dsm.join_node
+        vars:
+          join_node_member: fra-dsm1
+          join_node_peer: 192.0.2.11
     options:
       join_node_host: {type: str, description: Inventory host that joins. The host of the play if not set.}
       join_node_serving:

@@ -13,6 +13,16 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Label the nodes with their data centres
+        hosts: my_dsm_nodes[0]
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.label_datacenters
+            vars:
+              label_datacenters_nodes: [fra-dsm1, ams-dsm1, par-dsm1]
+              label_datacenters_labels: {fra-dsm1: frankfurt, ams-dsm1: amsterdam, par-dsm1: paris}
+              label_datacenters_steps: "{{ my_relabel_steps }}"
     options:
       label_datacenters_nodes:
         description: Inventory hosts of the cluster nodes.

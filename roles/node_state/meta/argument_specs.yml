@@ -10,6 +10,13 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Determine the state of the node
+        ansible.builtin.include_role:
+          name: kmsops.fortanix_dsm.node_state
+        vars:
+          node_state_members: [fra-dsm1, ams-dsm1, par-dsm1]
+          node_state_store: oor-store
     options:
       node_state_name:
         description:

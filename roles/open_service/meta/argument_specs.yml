@@ -12,6 +12,20 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Redirect clients to the restored cluster
+        hosts: oor-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.open_service
+            vars:
+              open_service_confirm: oor-dsm1
+              open_service_store: oor-store
+              open_service_members: [oor-dsm1, oor-dsm2, oor-dsm3]
+              open_service_production: [{name: fra-dsm1, address: 192.0.2.11, port: 443}]
+              open_service_accepted_by: Ada Example
+              open_service_steps:
+                - {name: move the service address, argv: [/opt/site/move-vip, oor-dsm1]}
     options:
       open_service_steps:
         description:

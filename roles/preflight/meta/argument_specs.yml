@@ -11,6 +11,13 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Run the preflight checks
+        ansible.builtin.include_role:
+          name: kmsops.fortanix_dsm.preflight
+        vars:
+          preflight_confirm: "{{ dsm_confirm }}"
+          preflight_confirm_required: true
     options:
       preflight_python:
         description:

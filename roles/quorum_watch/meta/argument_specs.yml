@@ -10,6 +10,19 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Watch the quorum from the store
+        hosts: oor-store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.quorum_watch
+            vars:
+              quorum_watch_endpoints:
+                - {name: fra-dsm1, address: 192.0.2.11}
+                - {name: ams-dsm1, address: 192.0.2.75}
+                - {name: par-dsm1, address: 192.0.2.139}
+              quorum_watch_references: ["203.0.113.1:22"]
+              quorum_watch_notify_argv: [mail, -s, "{message}", oncall@example.com]
     options:
       quorum_watch_state:
         description: Whether the timer should be installed or removed.

@@ -11,6 +11,14 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Report whether production could be recovered now
+        ansible.builtin.include_role:
+          name: kmsops.fortanix_dsm.readiness
+        vars:
+          readiness_members: [fra-dsm1, ams-dsm1, par-dsm1]
+          readiness_dr_nodes: [oor-dsm1]
+          readiness_store: oor-store
     options:
       readiness_members:
         description:

@@ -11,6 +11,15 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Wait until all nodes have rejoined
+        hosts: my_dsm_nodes:my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.recover_nodes
+            vars:
+              recover_nodes_nodes: "{{ groups.my_dsm_nodes }}"
+              recover_nodes_store: oor-store
     options:
       recover_nodes_nodes:
         description: Inventory hosts of the cluster nodes.

@@ -151,9 +151,11 @@ def add_collection(kit: Kit, root: Path, node: str) -> None:
         if is_of_site:
             continue
         kit.files[f"{COLLECTION}/{file.relative_to(root)}"] = data
-        if file.parent == root / "docs" and file.suffix == ".md":
-            page = kit_pages.documentation(data.decode("utf-8"), node, f"../{COLLECTION}")
-            kit.files[f"runbook/{file.stem}.html"] = page.encode()
+        if root / "docs" in file.parents and file.suffix == ".md":
+            name = file.relative_to(root / "docs")
+            source = "../" * len(name.parts) + f"{COLLECTION}/{file.parent.relative_to(root)}"
+            page = kit_pages.documentation(data.decode("utf-8"), node, source)
+            kit.files[f"runbook/{name.with_suffix('.html')}"] = page.encode()
     # Packages of distributions leave the documentation out, so the role has the runbook, too.
     runbook = kit_pages.without_links((HERE / f"{RUNBOOK}.md").read_text("utf-8"))
     kit.files.setdefault(f"runbook/{RUNBOOK}.html", kit_pages.documentation(runbook, node, "").encode())

@@ -33,17 +33,17 @@ def page(title: str, body: str) -> str:
     )
 
 
-def documentation(text: str, node: str, collection: str) -> str:
+def documentation(text: str, node: str, source: str) -> str:
     """Convert a page of ``docs/`` to HTML, with the commands of the kit.
 
     :param node: the DR node of this site, if it has one
-    :param collection: the path from the page to the collection
+    :param source: the path from the page to the folder of its Markdown file, in the collection
     """
     text = COMMAND.sub("./recover.sh ", re.sub(r"<!--.*?-->", "", text, flags=re.DOTALL))
     if node:
         text = text.replace(f" Replace `{EXAMPLE_NODE}` with your DR node.", "").replace(EXAMPLE_NODE, node)
     title = re.search(r"^# (.*)$", text, re.MULTILINE)
-    return page(title[1] if title else "", rendered(text, collection))
+    return page(title[1] if title else "", rendered(text, source))
 
 
 def without_links(text: str) -> str:
@@ -51,7 +51,7 @@ def without_links(text: str) -> str:
     return _LINK.sub(r"\1", text)
 
 
-def rendered(text: str, collection: str = "") -> str:
+def rendered(text: str, source: str = "") -> str:
     """Convert Markdown to HTML. It supports only the syntax that the documentation uses."""
     lines = text.strip().split("\n")
     out = []
@@ -67,19 +67,19 @@ def rendered(text: str, collection: str = "") -> str:
         elif line.startswith("#"):
             marks, _space, words = line.partition(" ")
             anchor = re.sub(r"[^\w -]", "", words.lower()).replace(" ", "-")
-            out.append(f'<h{len(marks)} id="{anchor}">{_inline(words, collection)}</h{len(marks)}>')
+            out.append(f'<h{len(marks)} id="{anchor}">{_inline(words, source)}</h{len(marks)}>')
         elif line.startswith("|"):
             while end < len(lines) and lines[end].startswith("|"):
                 end += 1
-            out.append(_table(lines[at:end], collection))
+            out.append(_table(lines[at:end], source))
         elif _ITEM.match(line):
             while end < len(lines) and (_ITEM.match(lines[end]) or lines[end].startswith("  ")):
                 end += 1
-            out.append(_list(lines[at:end], collection))
+            out.append(_list(lines[at:end], source))
         elif line.strip():
             while end < len(lines) and lines[end].strip() and not re.match(r"```|#|\|", lines[end]):
                 end += 1
-            out.append(f"<p>{_inline(' '.join(lines[at:end]), collection)}</p>")
+            out.append(f"<p>{_inline(' '.join(lines[at:end]), source)}</p>")
         at = end
     return "\n".join(out)
 
@@ -87,7 +87,7 @@ def rendered(text: str, collection: str = "") -> str:
 _ITEM = re.compile(r"(-|\d+\.) +")
 
 
-def _list(lines: Sequence[str], collection: str) -> str:
+def _list(lines: Sequence[str], source: str) -> str:
     kind = "ul" if lines[0].startswith("-") else "ol"
     items: list[str] = []
     for line in lines:
@@ -95,18 +95,18 @@ def _list(lines: Sequence[str], collection: str) -> str:
             items.append(_ITEM.sub("", line, count=1))
         else:
             items[-1] += f" {line.strip()}"
-    return f"<{kind}>" + "".join(f"<li>{_inline(item, collection)}</li>" for item in items) + f"</{kind}>"
+    return f"<{kind}>" + "".join(f"<li>{_inline(item, source)}</li>" for item in items) + f"</{kind}>"
 
 
-def _table(lines: Sequence[str], collection: str) -> str:
+def _table(lines: Sequence[str], source: str) -> str:
     rows = [re.split(r"(?<!\\)\|", line.strip().strip("|")) for line in lines]
-    cells = [[_inline(cell.strip().replace("\\|", "|"), collection) for cell in row] for row in rows]
+    cells = [[_inline(cell.strip().replace("\\|", "|"), source) for cell in row] for row in rows]
     head = "".join(f"<th>{cell}</th>" for cell in cells[0])
     body = "".join("<tr>" + "".join(f"<td>{cell}</td>" for cell in row) + "</tr>" for row in cells[2:])
     return f"<table><tr>{head}</tr>{body}</table>"
 
 
-def _inline(text: str, collection: str) -> str:
+def _inline(text: str, source: str) -> str:
     """Convert code, links and emphasis. Text in code is not interpreted."""
     codes: list[str] = []
 
@@ -117,18 +117,19 @@ def _inline(text: str, collection: str) -> str:
     text = re.sub(r"`([^`]+)`", aside, html.escape(text, quote=False))
     text = re.sub(r"\*\*(.+?)\*\*", r"<strong>\1</strong>", text)
     text = re.sub(r"(?<![\w*])\*([^*]+)\*(?![\w*])", r"<em>\1</em>", text)
-    text = _LINK.sub(lambda found: f'<a href="{html.escape(_target(found[2], collection))}">{found[1]}</a>', text)
+    text = _LINK.sub(lambda found: f'<a href="{html.escape(_target(found[2], source))}">{found[1]}</a>', text)
     return re.sub("\0(\\d+)\0", lambda found: codes[int(found[1])], text)
 
 
-def _target(link: str, collection: str) -> str:
-    """Map a link: pages of the documentation are in the same directory, other files in the collection."""
+def _target(link: str, source: str) -> str:
+    """Map a link: pages of the documentation have the same folders as HTML, other files are in the collection."""
     if re.match(r"\w+:|#", link):
         return link
     path, mark, anchor = link.partition("#")
-    if "/" not in path and path.endswith(".md"):
+    in_collection = posixpath.normpath(f"{source}/{path}")
+    if "/docs/" in in_collection and path.endswith(".md"):
         return f"{path[:-3]}.html{mark}{anchor}"
-    return posixpath.normpath(f"{collection}/docs/{path}") + mark + anchor
+    return in_collection + mark + anchor
 
 
 # -- this site --------------------------------------------------------------------------------------------------------

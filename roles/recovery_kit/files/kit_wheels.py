@@ -115,5 +115,5 @@ def download(target: Path, python: str, machine: str, wheelhouse: str) -> None:
             "WHEELS_MISSING",
             f"pip did not get the wheels for Python {python} on {machine}: {' '.join(lines[-1:]) or 'it said nothing'}",
             "connect the controller to a package index, or name a directory that has these wheels in "
-            "dsm_recovery_kit_wheelhouse (docs/recovery-kit.md)",
+            "dsm_recovery_kit_wheelhouse (docs/options/recovery-kit.md)",
         )

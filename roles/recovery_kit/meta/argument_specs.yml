@@ -11,6 +11,26 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Read how the hosts are reached
+        hosts: my_dr_nodes:my_store
+        gather_facts: false
+        tasks:
+          - name: Read the SSH host keys
+            ansible.builtin.include_role:
+              name: kmsops.fortanix_dsm.recovery_kit
+              tasks_from: look.yml
+
+      - name: Build the recovery kit
+        hosts: my_store
+        gather_facts: false
+        tasks:
+          - name: Build the recovery kit and keep it in the store
+            ansible.builtin.include_role:
+              name: kmsops.fortanix_dsm.recovery_kit
+            vars:
+              recovery_kit_dr_nodes: "{{ groups.my_dr_nodes }}"
+              recovery_kit_password_file: kit-password
     options:
       recovery_kit_production:
         description:

@@ -11,6 +11,17 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Rehearse the recovery
+        hosts: oor-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.rehearsal
+            vars:
+              rehearsal_members: [fra-dsm1, ams-dsm1, par-dsm1]
+              rehearsal_store: oor-store
+              rehearsal_allowed: true
+              rehearsal_confirm: oor-dsm1
     options:
       rehearsal_members:
         description:

@@ -12,6 +12,15 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Replace the broken node ams-dsm1
+        hosts: ams-dsm2
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.replace_node
+            vars:
+              replace_node_nodes: [fra-dsm1, ams-dsm1, par-dsm1, ams-dsm2]
+              replace_node_broken: ams-dsm1
     options:
       replace_node_nodes:
         description: Inventory hosts of the cluster nodes, including the new one.

@@ -12,6 +12,16 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Delete shipped backups that are older than a week
+        hosts: my_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.source_clean
+            vars:
+              source_clean_older_than: 7d
+              source_clean_sources:
+                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
       source_clean_store:
         description:

@@ -10,6 +10,13 @@ argument_specs:
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
+    examples: |  # `make pages` copies this from the README.
+      - name: Gather the cluster state from the members
+        ansible.builtin.include_role:
+          name: kmsops.fortanix_dsm.witnesses
+        vars:
+          witnesses_members: [fra-dsm1, ams-dsm1, par-dsm1]
+          witnesses_store: oor-store
     options:
       witnesses_members:
         description:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of docs/locked-copy.md, against a real S3 server with object lock."""
+"""The commands of docs/options/locked-copy.md, against a real S3 server with object lock."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_file import LedgerFile
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import await_that
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "locked-copy.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs/options/locked-copy.md"
 CREATE, CONFIG, COPY, LIST, RECOVER, _PLAYBOOKS = re.findall(r"(?ms)^```\w+\n(.*?)^```", PAGE.read_text("utf-8"))
 BUCKET, FINGERPRINT = "dsm-copy", "ab" * 32
 

@@ -265,7 +265,7 @@ def test_the_documented_command_delivers_json_with_an_old_curl() -> None:
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-    manual = (ROOT / "docs" / "quorum.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs/options/quorum.md").read_text(encoding="utf-8")
     (argv,) = (yaml.safe_load(text) for text in re.findall(r"`(\[curl, .+\])` \|", manual))
     argv[-1] = re.sub(r"^https://[^/]+", f"http://127.0.0.1:{server.server_port}", argv[-1])
     event = {"state": "down", "previous": "full", "message": "DSM is down", "next_step": "wait"}

@@ -47,6 +47,9 @@ def test_a_readme_shows_the_role_with_variables_that_it_has(role: Path) -> None:
     named = set(re.findall(rf"\b({role.name}_\w+):", example))
     assert f"kmsops.fortanix_dsm.{role.name}" in example and named <= set(options(role))
     assert f"ansible-doc -t role kmsops.fortanix_dsm.{role.name}`" in text
+    specs = yaml.safe_load((role / "meta" / "argument_specs.yml").read_text("utf-8"))["argument_specs"]
+    assert specs["main"]["examples"] == example, "run make pages"
+    assert set(re.findall(r"(?m)^## (.*)", text)) <= {"Example", "Outcome", "Properties"}, "rules go to docs/reference"
 
 
 def test_a_role_has_the_metadata_and_the_headers_that_ansible_expects(role: Path) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import html.parser
 import json
+import os
 import platform
 import re
 import subprocess
@@ -222,9 +223,17 @@ class Checker(html.parser.HTMLParser):
         assert self.open.pop() == tag
 
 
-@pytest.mark.parametrize("path", sorted((ROOT / "docs").glob("*.md")), ids=lambda path: path.stem)
-def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path) -> None:
-    page = kit_pages.documentation(path.read_text("utf-8"), "dr1", "..")
+@pytest.fixture(scope="module")
+def files_of_kit() -> dict[str, bytes]:
+    kit = Kit(Passwords(b"one", [], []))
+    build_kit.add_collection(kit, ROOT, "dr1")
+    return kit.files
+
+
+@pytest.mark.parametrize("path", sorted((ROOT / "docs").rglob("*.md")), ids=lambda path: path.stem)
+def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path, files_of_kit: dict[str, bytes]) -> None:
+    in_kit = "runbook" / path.relative_to(ROOT / "docs").with_suffix(".html")
+    page = files_of_kit[str(in_kit)].decode()
     checker = Checker()
     checker.feed(page)
     checker.close()
@@ -234,8 +243,8 @@ def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path) -> No
     for link in checker.links:
         name = link.partition("#")[0]
         if name and ":" not in name:
-            target = ROOT / name[3:] if name.startswith("../") else ROOT / "docs" / name.replace(".html", ".md")
-            assert target.exists(), link
+            target = os.path.normpath(in_kit.parent / name)
+            assert target in files_of_kit or (ROOT / Path(target).relative_to(build_kit.COLLECTION)).exists(), link
 
 
 def test_the_runbook_has_the_commands_of_the_kit() -> None:

@@ -231,7 +231,7 @@ def test_the_manual_page_shows_what_is_printed() -> None:
     for result in seen.values():
         for one in result["endpoints"]:
             one["name"] = names[list(SITES).index(one["name"])]
-    manual = (Path(__file__).resolve().parents[3] / "docs" / "quorum.md").read_text(encoding="utf-8")
+    manual = (Path(__file__).resolve().parents[3] / "docs/options/quorum.md").read_text(encoding="utf-8")
     assert "\n".join(decide(names, hostvars, seen)["report"][:-1]) in manual
 
 

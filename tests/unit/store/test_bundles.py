@@ -158,7 +158,7 @@ PRINTED = re.compile(r"openssl cms -decrypt[-.\w ]*")
 
 
 def test_each_person_opens_a_bundle_with_every_command_that_is_printed(tmp_path: Path) -> None:
-    pages = [path for kind in ("docs/*.md", "roles/**/*.yml", "plugins/**/*.py") for path in ROOT.glob(kind)]
+    pages = [path for kind in ("docs/**/*.md", "roles/**/*.yml", "plugins/**/*.py") for path in ROOT.glob(kind)]
     printed = {command for path in pages for command in PRINTED.findall(path.read_text("utf-8"))}
     assert len(printed) >= 3
     people = ("ada", "bo")

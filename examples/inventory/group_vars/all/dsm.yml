@@ -46,6 +46,8 @@ dsm_recovery_sources:                  # where the store finds these backups
 
 # For the scheduled jobs
 dsm_target_data_loss: 2h               # RPO: the newest backup in the store may be two hours old
+dsm_fail_when: at_risk                 # report_readiness fails at every risk
 dsm_max_age: 30d                       # the store keeps backups for 30 days
+dsm_keep_history: {daily: 14, weekly: 8, monthly: 12}  # and these for longer
 dsm_source_clean_older_than: 7d        # the delivery host keeps them for a week
 dsm_rehearsal_host: oor-dsm1           # scheduled rehearsals may wipe this node

@@ -147,7 +147,7 @@ def format_host_key_remedy(hosts: t.Iterable[str]) -> str:
     again = format_command(THIS_RUN, dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
     return (
         "What to do: if nobody has replaced or reinstalled these hosts, another machine may respond. Otherwise add "
-        f"their keys to the project (docs/awx.md), or trust those that they show to one launch: {again}"
+        f"their keys to the project (docs/options/awx.md), or trust those that they show to one launch: {again}"
     )
 
 

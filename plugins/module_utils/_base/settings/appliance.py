@@ -108,7 +108,7 @@ def check_appliance_keys(given: t.Any) -> list[Reason]:
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
         if key not in appliance_guesses.KEYS:
             near = difflib.get_close_matches(str(key), appliance_guesses.KEYS, 1, 0.6)
-            remedy = f"Did you mean {near[0]}?" if near else "use the keys in docs/appliance.md"
+            remedy = f"Did you mean {near[0]}?" if near else "use the keys in docs/reference/appliance.md"
             if str(key).startswith("dsm_") or key == "config_path":
                 variable = str(key) if str(key).startswith("dsm_") else f"dsm_{key}"
                 remedy = f"{variable} is a variable of its own: write it without indentation"
@@ -116,7 +116,9 @@ def check_appliance_keys(given: t.Any) -> list[Reason]:
         elif value is not None and (mistake := _check_value(key, value)):
             found.append(
                 Reason(
-                    "VARIABLE_TYPE", f"{format_appliance_keys(key)} {mistake}", "correct it as docs/appliance.md shows"
+                    "VARIABLE_TYPE",
+                    f"{format_appliance_keys(key)} {mistake}",
+                    "correct it as docs/reference/appliance.md shows",
                 )
             )
         elif isinstance(value, t.Mapping):

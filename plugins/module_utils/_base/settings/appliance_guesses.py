@@ -4,7 +4,8 @@
 
 """Everything that this collection assumes about an appliance, and the setting that corrects it. Pure.
 
-The defaults of ``dsm_appliance`` stand here and nowhere else. ``make pages`` lists them in ``docs/appliance.md``.
+The defaults of ``dsm_appliance`` stand here and nowhere else.
+``make pages`` lists them in ``docs/reference/appliance.md``.
 """
 
 from __future__ import annotations
@@ -145,7 +146,8 @@ GUESSES = (
         "The network interfaces of pods have the usual names.",
         "defaults of Flannel, Calico, Cilium, Weave and Docker",
         f"{TESTING} with the node's own firewall",
-        "Beginnings of these names, separated by blanks. The [isolation](isolation.md) does not filter there.",
+        "Beginnings of these names, separated by blanks. "
+        "The [isolation](../options/isolation.md) does not filter there.",
         TEXT,
         "cali cilium cni docker flannel kube- lxc tunl veth vxlan.calico weave",
     ),

@@ -17,7 +17,9 @@ OPTION = "--ask-vault-pass"
 OPEN_THE_VAULT = f"run this again with {OPTION}"
 #: The only secret that a recovery cannot do without. The store has a copy.
 SECRETS = "dsm_secrets_content"
-_FROM_THE_STORE = f"put the secrets on the DR node (docs/backups.md, 'In a disaster'), and add -e {SECRETS}="
+_FROM_THE_STORE = (
+    f"put the secrets on the DR node (docs/options/without-sgx.md, 'In a disaster'), and add -e {SECRETS}="
+)
 #: What ansible-core says about a value that it cannot decrypt, before and since 2.19
 _CLOSED = re.compile(
     r"no vault secrets|undecryptable|decryption failed|vault password must be specified", re.IGNORECASE

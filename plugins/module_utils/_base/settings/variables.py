@@ -4,7 +4,8 @@
 
 """Every ``dsm_*`` variable that playbooks and roles read, with its default. Pure.
 
-``plugin_utils/_settings/setting_lookup.py`` finds their values, and ``docs/variables.md`` is generated from this table.
+``plugin_utils/_settings/setting_lookup.py`` finds their values.
+``docs/reference/variables.md`` is generated from this table.
 """
 
 from __future__ import annotations
@@ -147,7 +148,7 @@ SUBJECTS = {
             None,
             OPEN,
             "`firewall` to isolate the DR node with its own firewall, or a file with your tasks. See "
-            "[Isolation](isolation.md).",
+            "[Isolation](../options/isolation.md).",
         ),
         Variable(
             "dsm_rehearsal_allowed",
@@ -162,7 +163,7 @@ SUBJECTS = {
             None,
             HIDDEN,
             "What redirects clients to the restored cluster, such as `[{tasks: by_hand}]`. Each step is a "
-            "[ready task file, your own one, or a command](redirection.md).",
+            "[ready task file, your own one, or a command](../options/redirection.md).",
             "fortanix-data-security-manager-high-availability-concepts-on-prem-only",
             runs_on="controller",
             scope=VariableScope.ONE_HOST,
@@ -345,14 +346,14 @@ SUBJECTS = {
             HIDDEN,
             "Directory on this host that DSM delivers backups to: `path`, and `name` (of this host), `address`, "
             "`port`, `user` and `layout`; also `host_key_file`, the public SSH host key, where it is not in "
-            "`/etc/ssh`. For a [bucket](buckets.md), `bucket` and `path`.",
+            "`/etc/ssh`. For a [bucket](../options/buckets.md), `bucket` and `path`.",
         ),
         Variable(
             "dsm_bucket_credentials",
             "dict",
             None,
             HIDDEN,
-            "Credentials that can only read, by the name of the [bucket](buckets.md). Keep them in a vault.",
+            "Credentials that can only read, by the name of the [bucket](../options/buckets.md). Keep them in a vault.",
         ),
         Variable(
             "dsm_audit_backup",
@@ -486,7 +487,7 @@ SUBJECTS = {
             None,
             OPEN,
             "Numbers of `daily`, `weekly` and `monthly` backups that [stay after they have expired]"
-            "(backups.md#thinned-history).",
+            "(retention.md#thinned-history).",
         ),
         Variable(
             "dsm_source_clean_older_than",
@@ -701,7 +702,7 @@ SUBJECTS = {
             DerivedDefault("`3d`"),
             OPEN,
             "Recovery point objective (RPO). Set it to at least the time between two backups. "
-            "A failover that gives up more [asks first](failover.md#the-gate-before-clients), with `0` for any known "
+            "A failover that gives up more [asks first](recovery.md#the-check-for-data-loss), with `0` for any known "
             "loss. For all else, `0` is the default. If hosts have different values, the shortest one counts.",
             scope=VariableScope.STRICTEST,
         ),
@@ -907,7 +908,8 @@ SUBJECTS = {
             "dict",
             None,
             HIDDEN,
-            "Changed times of [schedules in AWX](awx.md#5-rehearse), by their names: `every`, `day` and `at`. `false` "
+            "Changed times of [schedules in AWX](../options/awx.md#5-rehearse), by their names: "
+            "`every`, `day` and `at`. `false` "
             "disables one.",
         ),
         Variable(
@@ -973,7 +975,7 @@ SUBJECTS = {
             None,
             OPEN,
             "Time of the disaster in UTC. The recovery point, and the age that "
-            "[the gate](failover.md#the-gate-before-clients) checks, count up to it.",
+            "[a failover](recovery.md#the-check-for-data-loss) checks, count up to it.",
         ),
         Variable(
             "dsm_scenario",

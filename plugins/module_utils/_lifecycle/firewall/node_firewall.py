@@ -29,7 +29,7 @@ from .firewall_state import build_command_runner
 
 SECONDS_TO_CONFIRM = 120
 _PROGRAM = f"{guard.DIRECTORY}/guard.py"
-_OTHER_WAY = "Or isolate the node with the firewall of your site, see docs/isolation.md."
+_OTHER_WAY = "Or isolate the node with the firewall of your site, see docs/options/isolation.md."
 _UNIT = f"""\
 [Unit]
 Description=Isolation of this DR node from clients and production (kmsops.fortanix_dsm)

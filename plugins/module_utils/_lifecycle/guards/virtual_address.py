@@ -20,11 +20,11 @@ _IF_NOT_TAKEN = f"If no node takes the address from this file, set {format_appli
 REMEDY = (
     f"set {format_appliance_keys('recovery_address')} to a free address at the DR site, "
     "or replace the address in the file that "
-    f"{format_appliance_keys('recovery_config_path')} names (docs/appliance.md). {_IF_NOT_TAKEN}"
+    f"{format_appliance_keys('recovery_config_path')} names (docs/reference/appliance.md). {_IF_NOT_TAKEN}"
 )
 _REMEDY_FOR_DERIVED = (
     f"check that {format_appliance_keys('recovery_address')} is a free address at the DR site, and delete that file: "
-    f"the next run makes it again (docs/appliance.md). {_IF_NOT_TAKEN}"
+    f"the next run makes it again (docs/reference/appliance.md). {_IF_NOT_TAKEN}"
 )
 
 

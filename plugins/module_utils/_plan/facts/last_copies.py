@@ -71,8 +71,8 @@ def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
     return (
         f"The copy of the database of {join_names(hosts)} only decrypts with the Kubernetes secrets of its cluster, "
         "which "
-        "the wipe deletes. If they have changed since you put them aside, do that first (docs/backups.md, 'Sites "
-        "without SGX')."
+        "the wipe deletes. If they have changed since you put them aside, do that first "
+        "(docs/options/without-sgx.md)."
     )
 
 

@@ -16,7 +16,10 @@ from ..._lifecycle.survey import config_outline
 from ..._lifecycle.survey.config_outline import Outline
 
 _SETTING = format_appliance_keys("recovery_address")
-_BY_HAND = f"make the file by hand, and name it in {format_appliance_keys('recovery_config_path')} (docs/appliance.md)"
+_BY_HAND = (
+    f"make the file by hand, and name it in {format_appliance_keys('recovery_config_path')} "
+    "(docs/reference/appliance.md)"
+)
 
 
 class NodeConfigs(t.NamedTuple):

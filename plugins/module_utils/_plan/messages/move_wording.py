@@ -188,7 +188,7 @@ def _describe_restored_last_backup(host: str, site: Site) -> list[str]:
 def _describe_saved_last_backup(site: Site) -> list[str]:
     last = [backup.name for backup in site.backups if backup.is_last]
     kept = [f"The store keeps {name} as the last backup of the former production." for name in last[-1:]]
-    return [*kept, "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md)."]
+    return [*kept, "To reach the keys that only it has, restore it on an isolated node (docs/reference/moves.md)."]
 
 
 def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> str:

@@ -203,7 +203,7 @@ class RemedyAction(enum.Enum):
     PUT_CONFIG = (
         "put the config.yaml of production at {detail} on {hosts}, or save the one that is there as UTF-8. "
         "prepare_dr_node copies it while production runs. The store has an encrypted copy below config/ if "
-        "escrow_parts has run (docs/backups.md)"
+        "escrow_parts has run (docs/reference/backups.md)"
     )
     REPAIR_OR_LOSE = (
         "on {hosts}, see why its database is down (kubectl get pods)",

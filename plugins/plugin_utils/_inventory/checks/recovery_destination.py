@@ -128,7 +128,7 @@ def _check_keys_and_types(name: str, value: t.Any) -> list[Reason]:
 def _check_buckets(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
     for bucket in (source["bucket"] for source in recovery if isinstance(source.get("bucket"), t.Mapping)):
         if wrong := "; ".join(bucket_settings.check_bucket_settings(bucket)):
-            yield Reason("BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "write it as in docs/buckets.md")
+            yield Reason("BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "write it as in docs/options/buckets.md")
 
 
 def _build_config_section(option: t.Any) -> dict[str, t.Any] | None:

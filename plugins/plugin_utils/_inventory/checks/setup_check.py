@@ -256,7 +256,7 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
     without = "production runs without SGX, where a backup can only be decrypted with its Kubernetes secrets, and"
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
-        remedy = "encrypt them and set dsm_secrets_bundle (docs/backups.md), then store them"
+        remedy = "encrypt them and set dsm_secrets_bundle (docs/reference/backups.md), then store them"
         remedy += (
             f": {format_command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
         )
@@ -324,7 +324,9 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
     reasons = Reasons()
     for bucket in (source["bucket"] for source in sources if source.get("bucket")):
         if not isinstance(bucket, t.Mapping):
-            reasons.add("BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/buckets.md")
+            reasons.add(
+                "BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/options/buckets.md"
+            )
             continue
         name, wrong = (
             bucket_settings.format_bucket_address(bucket),
@@ -333,7 +335,7 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
         its = credentials.get(bucket.get("name")) if isinstance(credentials, t.Mapping) and not wrong else None
         lacking = [] if bucket.get("credentials_file") else bucket_settings.list_missing_credentials(bucket, its)
         if wrong:
-            reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "write it as in docs/buckets.md")
+            reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "write it as in docs/options/buckets.md")
         elif lacking:
             remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
             reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)

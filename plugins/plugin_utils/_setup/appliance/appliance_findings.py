@@ -289,11 +289,11 @@ def _check_recovery_address(answers: ApplianceAnswers, virtual: frozenset[str]) 
         return ApplianceFinding(key, EXPECTED, f"{settings.recovery_config_path} is used instead")
     if len(virtual) > 1:
         return ApplianceFinding(
-            key, DIFFERS, f"{path} has {addresses}, which takes a file of your own (docs/appliance.md)"
+            key, DIFFERS, f"{path} has {addresses}, which takes a file of your own (docs/reference/appliance.md)"
         )
     if virtual and not settings.recovery_address:
         seen = f"{path} would bring {addresses} to the DR node: set this to a free address at the DR site"
-        return ApplianceFinding(key, DIFFERS, f"{seen} (docs/appliance.md)")
+        return ApplianceFinding(key, DIFFERS, f"{seen} (docs/reference/appliance.md)")
     if not settings.recovery_address:
         return ApplianceFinding(key, EXPECTED, f"{path} has no virtual address to replace")
     if not virtual:
@@ -332,7 +332,7 @@ def _check_recovery_config(answers: ApplianceAnswers, virtual: frozenset[str]) -
     if would_take_an_address:
         hosts = ", ".join(would_take_an_address)
         addresses = ", ".join(sorted(frozenset().union(*taken.values())))
-        seen = f"{path} would bring {addresses} to {hosts}: write a file without it there (docs/appliance.md)"
+        seen = f"{path} would bring {addresses} to {hosts}: write a file without it there (docs/reference/appliance.md)"
         return ApplianceFinding(key, DIFFERS, seen, path)
 
     empty_dr_nodes = [node["host"] for node in answers.empty if node["host"] in answers.content.get("dr_nodes", ())]

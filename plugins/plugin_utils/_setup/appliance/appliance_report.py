@@ -62,7 +62,7 @@ def format_settings_yaml(content: Data, found: t.Sequence[ApplianceFinding]) -> 
         for finding in found
         if finding.name in appliance_guesses.KEYS and finding.verdict == DIFFERS and finding.value is None
     ]
-    lines += [f"  # {key}: UNKNOWN, see docs/appliance.md" for key in open_keys if key not in values]
+    lines += [f"  # {key}: UNKNOWN, see docs/reference/appliance.md" for key in open_keys if key not in values]
     return [f"{appliance.VARIABLE}:", *lines] if lines else []
 
 

@@ -48,7 +48,10 @@ def _check_taken_addresses(answers: ApplianceAnswers, after: Data) -> ApplianceF
     of_production = added & names.normalise_names(answers.config["addresses"]) if is_of_production else frozenset()
     taken = sorted(((held & answers.service_addresses) | of_production) - of_nodes)
     if taken:
-        seen = f"the new cluster has taken {', '.join(taken)}: give it an address of the DR site (docs/appliance.md)"
+        seen = (
+            f"the new cluster has taken {', '.join(taken)}: give it an address of the DR site "
+            "(docs/reference/appliance.md)"
+        )
         return ApplianceFinding(key, DIFFERS, seen)
     seen = f"the cluster has added {', '.join(sorted(added)) or 'no address'}"
     return ApplianceFinding(key, EXPECTED, seen)

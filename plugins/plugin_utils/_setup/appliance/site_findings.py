@@ -170,7 +170,9 @@ def _check_delivery(answers: ApplianceAnswers) -> ApplianceFinding:
         )
     keys = [key for key in answers.config["keys"] if key.startswith("backup.") and key.count(".") == 1]
     return ApplianceFinding(
-        "delivery", DIFFERS, f"there is no scp among {', '.join(keys)}: set dsm_backup_source (docs/backups.md)"
+        "delivery",
+        DIFFERS,
+        f"there is no scp among {', '.join(keys)}: set dsm_backup_source (docs/reference/backups.md)",
     )
 
 

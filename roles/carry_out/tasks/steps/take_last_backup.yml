@@ -43,7 +43,7 @@
 
     - name: Show which backup has the writes to the recovery
       kmsops.fortanix_dsm.show:
-        outcome: "The store keeps {{ __dsm_requested_backup }} as the last backup of the recovery. To fetch keys from it, see docs/after-the-disaster.md."
+        outcome: "The store keeps {{ __dsm_requested_backup }} as the last backup of the recovery. To fetch keys from it, see docs/reference/moves.md."
       when: __carry_out_step.of_recovery
   rescue:
     # The next plan decides whether the run may go on without it.

@@ -98,5 +98,5 @@ def test_discover_lets_the_store_read_a_bucket_and_keeps_the_audit_section() -> 
     found = discovery.build_inventory([node, store], {group: group for group in discovery.GROUPS})
     assert list(found.hosts["dsm_backup_sources"]) == list(found.hosts["dsm_store"]) == ["store1"]
     text = discovery.format_variables_file(found, (), {}, "/etc/dsm/config.yaml")
-    assert "docs/buckets.md" in text
+    assert "docs/options/buckets.md" in text
     assert "\ndsm_audit_backup:" in text

@@ -79,7 +79,9 @@ def test_a_value_that_only_a_person_knows_is_marked_as_unknown(content: dict[str
     content["hosts"]["dr1"]["help"]["create"] = "usage: sdkms-cluster create --self IP --config FILE --site NAME\n"
     found = appliance_report.list_findings(content)
     assert "--site NAME" in finding(content, "create_args").seen
-    assert "  # create_args: UNKNOWN, see docs/appliance.md" in appliance_report.format_settings_yaml(content, found)
+    assert "  # create_args: UNKNOWN, see docs/reference/appliance.md" in appliance_report.format_settings_yaml(
+        content, found
+    )
 
 
 def test_a_login_that_was_not_found_leaves_the_container_known(content: dict[str, Any]) -> None:
