@@ -48,6 +48,7 @@
     - name: Fail if something is missing
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_awx_problems }}"
+      no_log: false
       when: __dsm_awx_problems | length > 0
       vars:
         __dsm_awx_problems: "{{ __dsm_awx_kit | kmsops.fortanix_dsm.dsm_awx_problems(__dsm_awx_wish, __dsm_awx_site) }}"

@@ -32,6 +32,7 @@
         standing: "{{ __dsm_planned | kmsops.fortanix_dsm._format_site_standing(__dsm_dr_nodes) }}"
         warning: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
         msg: "{{ hostvars.localhost.__dsm_advice.notes | kmsops.fortanix_dsm._from_host }}"
+      no_log: false
 
 # With localhost, the run goes on to the status even if all other hosts fail here.
 - name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
@@ -50,6 +51,7 @@
         host: "{{ inventory_hostname }}"
         backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+      no_log: false
       when: inventory_hostname in __dsm_standby
       vars:
         __dsm_just_observed: true
@@ -59,6 +61,7 @@
       kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_report.notes }}"
         details: "{{ __dsm_report.details }}"
+      no_log: false
       run_once: true
       vars:
         __dsm_report: >-
@@ -88,6 +91,7 @@
         msg: >-
           {{ ({} if __dsm_is_silent_store else readiness_found)
              | kmsops.fortanix_dsm._format_recovery_verdict(inventory_hostname, __dsm_planned.state.production.works | default(false)) }}
+      no_log: false
 
 - name: Show the status of production
   hosts: >-

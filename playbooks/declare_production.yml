@@ -39,4 +39,5 @@
         answer: >-
           Production is {{ carry_out_plan.members | join(', ') }}. Now ship its backups: ansible-playbook -i inventory kmsops.fortanix_dsm.ship_backups.
           Then prepare each DR node: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
+      no_log: false
       when: carry_out_plan.reached

@@ -21,6 +21,7 @@
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:
         outcome: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time + __dsm_steps + __dsm_unread }}"
+      no_log: false
       vars: &unknown
         # The step that has redirected the clients passes it on.
         __dsm_time: "{{ [__dsm_time_to_serve | default('')] | select | list }}"
@@ -45,6 +46,7 @@
     - name: Fail unless clients were redirected
       ansible.builtin.fail:
         msg: "{{ 'dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true) }}"
+      no_log: false
       when: not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting)
       vars: *unknown
 
@@ -53,4 +55,5 @@
         msg: >-
           NOT_ACCEPTED: clients use the recovered cluster, but it makes no backups, because no person accepted it. What to do: launch the
           workflow again, and write who decides.
+      no_log: false
       when: "'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default('dsm_attested_by' | kmsops.fortanix_dsm._setting, true) | string | trim | length == 0"

@@ -47,6 +47,7 @@
         - name: Fail if a delivery host has another key than the store has pinned
           ansible.builtin.fail:
             msg: "{{ __dsm_changed_host_keys | join('\n') }}"
+          no_log: false
           when: __dsm_changed_host_keys | length > 0
       always:
         - name: Look again if the shipment has failed, or may have been that step

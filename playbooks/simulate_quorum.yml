@@ -24,8 +24,10 @@
     - name: Fail if the layout is invalid
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_simulation.reasons }}"
+      no_log: false
       when: __dsm_simulation.reasons | length > 0
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
         answer: "{{ __dsm_simulation.report }}"
+      no_log: false

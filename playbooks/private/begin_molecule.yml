@@ -22,6 +22,7 @@
     - name: Fail if the inventory or the name of the node is missing
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_problems[:1] }}"
+      no_log: false
       when: __dsm_problems | length > 0
       vars:
         __dsm_problems: "{{ __dsm_checks | selectattr('refuse') | list }}"

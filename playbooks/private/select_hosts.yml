@@ -22,6 +22,7 @@
         # Variables such as dsm_api_ca are written with it, and a controller that is not in the inventory lacks it.
         inventory_dir: >-
           {{ hostvars.localhost.inventory_dir | default(hostvars[(groups['all'] + ['localhost'])[0]].inventory_dir) | default(omit, true) }}
+      no_log: false
       # An inventory may have the controller as 127.0.0.1.
       delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
       delegate_facts: true
@@ -29,6 +30,7 @@
     - name: Fail if it is not clear where the playbook runs
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_problems }}"
+      no_log: false
       when: __dsm_problems | length > 0
       vars:
         __dsm_problems: "{{ hostvars.localhost.__dsm_selection.problems | kmsops.fortanix_dsm._from_host + [__dsm_excluded] | selectattr('refuse') | list }}"

@@ -17,6 +17,7 @@
             msg: >-
               AWX_REFUSES: {{ ansible_failed_result.msg }} What to do: check the address of AWX in CONTROLLER_HOST, and that
               CONTROLLER_OAUTH_TOKEN is a token of an administrator with the scope Write.
+          no_log: false
 
     - name: Read what AWX has
       ansible.builtin.set_fact:
@@ -49,6 +50,7 @@
     - name: Fail if jobs could not log in
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_awx.reasons }}"
+      no_log: false
       when: __dsm_awx.reasons | length > 0
 
     - name: Show what is new
@@ -115,6 +117,7 @@
             msg: >-
               NOTIFICATION_REFUSED: AWX does not save a notification of type {{ __dsm_awx.notification.type }} with these fields. What to do:
               compare dsm_awx_notification with what AWX asks for under Notifications, Add.
+          no_log: false
 
     - name: Create the projects, and let AWX read Git
       ansible.builtin.include_tasks: project.yml
@@ -179,11 +182,13 @@
         - name: Fail if there is none
           ansible.builtin.fail:
             msg: "{{ __dsm_awx_wish.inventory_path }} in Git has no host."
+          no_log: false
           when: __dsm_awx_hosts | length == 0
 
         - name: Show the hosts that are not in Git
           kmsops.fortanix_dsm.show:
             msg: "Warning: AWX has not found {{ __dsm_awx_unread | join(', ') }} in Git. What to do: push this inventory, and run this playbook again."
+          no_log: false
           when: __dsm_awx_unread | length > 0
           vars:
             __dsm_awx_unread: "{{ __dsm_awx_site.hosts | reject('in', __dsm_awx_hosts) | list }}"
@@ -194,6 +199,7 @@
               AWX_REFUSES: the hosts were not read: {{ ansible_failed_result | kmsops.fortanix_dsm._explain_failed_import(__dsm_awx_output) }}
               What to do: read the output of "{{ __dsm_awx.inventory_source }}" in AWX, correct the inventory in Git or dsm_awx_inventory_path,
               and run this playbook again.
+          no_log: false
           vars:
             __dsm_awx_output: >-
               {{ query('awx.awx.controller_api', 'inventory_updates/' ~ ansible_failed_result.id ~ '/stdout', query_params={'format': 'json'},
@@ -252,9 +258,11 @@
         msg: >-
           Warning: with the role Execute in the organization, {{ __dsm_awx_held[0].names | join(', ') }} can restore, redirect clients and wipe
           nodes without an approval. What to do: unless that is meant, give them this role in the workflows instead (docs/options/awx.md).
+      no_log: false
       when: __dsm_awx_held | length > 0
 
     - name: Show which SSH host keys jobs lack
       kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_awx.warnings }}"
+      no_log: false
       when: __dsm_awx.warnings | length > 0

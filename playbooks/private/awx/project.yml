@@ -25,3 +25,4 @@
         msg: >-
           AWX_REFUSES: "{{ __dsm_awx_project }}" was not updated: {{ ansible_failed_result.msg }} What to do: read the output of its last update
           in AWX, check dsm_awx_project_url and the credential for Git, and run this playbook again.
+      no_log: false

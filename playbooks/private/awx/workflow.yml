@@ -51,6 +51,7 @@
         msg: >-
           WORKFLOW_INCOMPLETE: AWX has not saved "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so it is not used. What to do: run
           this playbook again. If that does not help, compare the steps in AWX with playbooks/vars/awx_kit.yml.
+      no_log: false
       when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
       vars: *unfinished
 
@@ -90,6 +91,7 @@
             msg: >-
               WORKFLOW_RUNS: "{{ __dsm_awx_workflow.name }}" is running, so AWX keeps it as it is: {{ ansible_failed_result.msg }} Its schedules
               were not compared either. What to do: run this playbook again when the workflow has ended.
+          no_log: false
 
     - name: Give the new workflow its name
       awx.awx.workflow_job_template:

@@ -4,6 +4,7 @@
 - name: Fail if the cluster is too small because nodes could not join
   ansible.builtin.fail:
     msg: "{{ __dsm_shortfall | join('\n') }}"
+  no_log: false
   when: __dsm_shortfall | length > 0
   run_once: true
   vars:

@@ -5,6 +5,7 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_inventory_problems }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: __dsm_inventory_problems | length > 0
   run_once: true
   register: __dsm_inventory_checked
@@ -28,6 +29,7 @@
     msg: >-
       TAGS_LEAVE_NOTHING: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done. What to do: omit
       --tags and --skip-tags (in AWX the job tags).
+  no_log: false
   when: __dsm_inventory_checked is not defined
   run_once: true
   tags: always

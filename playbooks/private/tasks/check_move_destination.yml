@@ -4,6 +4,7 @@
 - name: Fail if it is not clear which hosts the move is about
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_checks | selectattr('refuse') | list }}"
+  no_log: false
   when: __dsm_checks | selectattr('refuse') | list | length > 0
   run_once: true
   vars:

@@ -8,9 +8,11 @@
     - name: Stop if a slip in the settings would delete too much
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_slips.reasons }}"
+      no_log: false
       when: __dsm_slips.reasons | length > 0
 
     - name: Warn of an age that may be meant to be longer
       kmsops.fortanix_dsm.show:
         warning: "{{ __dsm_slips.warnings }}"
+      no_log: false
       when: __dsm_slips.warnings | length > 0

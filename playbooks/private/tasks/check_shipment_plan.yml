@@ -6,9 +6,11 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_planned.refusals }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: __dsm_planned.refusals | length > 0
 
 - name: Show the steps
   kmsops.fortanix_dsm.show:
     plan: "{{ __dsm_planned.lines }}"
+  no_log: false
   when: ansible_check_mode and __dsm_planned.steps | length > 0

@@ -5,6 +5,7 @@
 - name: Fail if the files cannot be changed
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_config_problems }}"
+  no_log: false
   when: __dsm_config_problems | length > 0
   run_once: true
   vars:

@@ -5,6 +5,7 @@
 - name: Plan what clients need to use production
   kmsops.fortanix_dsm.plan:
     goal: status
+  no_log: false
   failed_when: false
   vars:
     __dsm_just_observed: true

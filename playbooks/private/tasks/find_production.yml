@@ -77,6 +77,7 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm._from_host }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: hostvars.localhost.__dsm_production.reasons | length > 0
   run_once: true
 
@@ -84,6 +85,7 @@
   kmsops.fortanix_dsm.show:
     warning: "{{ __dsm_is_urgent | ternary(__dsm_told, []) }}"
     msg: "{{ __dsm_is_urgent | ternary([], __dsm_told) }}"
+  no_log: false
   vars:
     __dsm_told: "{{ hostvars.localhost.__dsm_production.told | kmsops.fortanix_dsm._from_host }}"
     __dsm_is_urgent: "{{ hostvars.localhost.__dsm_production.urgent | kmsops.fortanix_dsm._from_host | length > 0 }}"

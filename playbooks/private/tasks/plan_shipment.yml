@@ -6,6 +6,7 @@
     goal: ship
     store: "{{ inventory_hostname }}"
     accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+  no_log: false
   vars:
     __dsm_just_observed: true
   register: __dsm_planned

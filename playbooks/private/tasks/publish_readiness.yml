@@ -43,4 +43,5 @@
     - name: Show the result
       kmsops.fortanix_dsm.show:
         answer: "{{ readiness_found.lines }}"
+      no_log: false
       failed_when: readiness_found.fails

@@ -14,6 +14,7 @@
         msg: >-
           NO_APPLIANCE: no host that has sdkms-cluster was read. {{ __dsm_appliance_report.unread | join('; ') }}
           What to do: name a member of the cluster and the DR node, and add --become.
+      no_log: false
       when: not __dsm_appliance_report.has_nodes
 
     - name: Write the answers to a file
@@ -22,7 +23,9 @@
     - name: Show the result
       kmsops.fortanix_dsm.show:
         answer: "{{ __dsm_appliance_report.summary }}"
+      no_log: false
 
     - name: Show the settings
       kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_appliance_report.to_paste + __dsm_answers_told }}"
+      no_log: false

@@ -4,6 +4,7 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ carry_out_plan.answer }}"
+  no_log: false
 
 - name: List what is done, and what is left until production is protected again
   ansible.builtin.include_role:

@@ -4,6 +4,7 @@
 - name: Fail if the test failed
   ansible.builtin.fail:
     msg: "{{ ([__dsm_test_problem] + carry_out_blocked | default([])) | join('\n') }}"
+  no_log: false
   when: __dsm_test_problem is defined
 
 - name: Report
@@ -23,6 +24,7 @@
     - name: Fail if a guess does not hold
       ansible.builtin.fail:
         msg: "{{ ([__dsm_verdict] + __dsm_findings + __dsm_appliance_report.to_paste + __dsm_answers_told) | join('\n') }}"
+      no_log: false
       when: not __dsm_appliance_report.holds
       vars:
         __dsm_verdict: >-
@@ -34,3 +36,4 @@
         answer: >-
           {{ ['Passed on ' ~ inventory_hostname ~ ': create and reset work, and the node is empty again.']
              + __dsm_findings + __dsm_answers_told }}
+      no_log: false

@@ -8,6 +8,7 @@
         message: the probe has three phases
         remedy: add -e dsm_probe_phase=prepare while writes work, probe once the cluster is read-only, and clean afterwards
         offers: [{text: while writes work, variables: {dsm_probe_phase: prepare}}]
+  no_log: false
   when: "'dsm_probe_phase' | kmsops.fortanix_dsm._setting | length == 0"
 
 - name: Run the requested phase of the probe
@@ -38,6 +39,7 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __dsm_probed.report }}"
+  no_log: false
 
 - name: Save the result as JSON
   ansible.builtin.copy:

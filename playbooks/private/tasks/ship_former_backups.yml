@@ -17,6 +17,7 @@
     - name: Show the result of that shipment
       kmsops.fortanix_dsm.show:
         answer: "The store now has these backups of the former production, too: {{ __dsm_new_backups | join(', ') }}."
+      no_log: false
       vars:
         __dsm_new_backups: "{{ backup_ship_backups | rejectattr('already') | selectattr('published') | map(attribute='id') | list }}"
       when: __dsm_new_backups | length > 0
@@ -24,3 +25,4 @@
     - name: Show why its waiting backups were not shipped
       kmsops.fortanix_dsm.show:
         msg: "Backups of the former production may still wait at its delivery host: {{ ansible_failed_result.msg | default('') }}"
+      no_log: false

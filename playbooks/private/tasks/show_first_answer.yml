@@ -28,6 +28,7 @@
 - name: Show the first answer
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_first_probe | kmsops.fortanix_dsm._format_first_answer(__dsm_nodes, __dsm_api_host) }}"
+  no_log: false
   vars:
     __dsm_shows_at_once: true
 

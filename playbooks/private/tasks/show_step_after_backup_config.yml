@@ -4,6 +4,7 @@
 - name: Show what comes next
   kmsops.fortanix_dsm.show:
     msg: "{{ __dsm_is_first_day | ternary(__dsm_on_the_first_day, __dsm_later) }}"
+  no_log: false
   vars:
     __dsm_is_first_day: "{{ hostvars.localhost.__dsm_production.generation | default(0) | kmsops.fortanix_dsm._from_host == 0 }}"
     __dsm_on_the_first_day: >-

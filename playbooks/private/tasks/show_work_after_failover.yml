@@ -21,6 +21,7 @@
 - name: Show how the inventory has to change
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_now.regrouping }}"
+  no_log: false
   when: __dsm_opens and not ansible_check_mode
   vars:
     __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"

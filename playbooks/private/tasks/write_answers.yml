@@ -5,6 +5,7 @@
 - name: Show details of each guess
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_appliance_report.details }}"
+  no_log: false
 
 - name: Write the file with the answers
   when: not ansible_check_mode

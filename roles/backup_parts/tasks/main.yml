@@ -37,6 +37,7 @@
 - name: Show the plan
   kmsops.fortanix_dsm.show:
     msg: "{{ backup_parts_store }}: store {{ __backup_parts_plan | join(' and ') }}"
+  no_log: false
 
 - name: Encrypt config.yaml on the member
   ansible.builtin.include_tasks:

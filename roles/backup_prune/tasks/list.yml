@@ -21,8 +21,10 @@
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
     details: "{{ __backup_prune_listed.table }}"
+  no_log: false
   when: __backup_prune_listed.table != __backup_prune_listed.summary
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __backup_prune_listed.summary }}"
+  no_log: false

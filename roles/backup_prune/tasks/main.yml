@@ -27,15 +27,18 @@
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
     details: "{{ __backup_prune_result.table }}"
+  no_log: false
 
 - name: Warn of settings that delete much
   kmsops.fortanix_dsm.show:
     warning: "{{ __backup_prune_result.cautions }}"
+  no_log: false
   when: __backup_prune_result.cautions | length > 0
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __backup_prune_result.summary }}"
+  no_log: false
 
 - name: Return the deleted backups
   ansible.builtin.set_fact:

@@ -4,6 +4,7 @@
 - name: Fail if the limit on bandwidth is not clear
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_replicate_limit_problems }}"
+  no_log: false
   when: __backup_replicate_limit_problems | length > 0
 
 - name: Replicate backups from the other store and repair damaged copies
@@ -37,6 +38,7 @@
 - name: Show the replicated backups and the newest backup of each site
   kmsops.fortanix_dsm.show:
     msg: "{{ __backup_replicate_result | kmsops.fortanix_dsm.dsm_replicate_report }}"
+  no_log: false
   when: __backup_replicate_result is not skipped
 
 - name: Return the newest backup of each site

@@ -7,6 +7,7 @@
       SHARED_DIRECTORY: {{ __backup_ship_attempt }} backups were requested, and each delivery may be one of the other cluster that delivers
       to {{ __backup_ship_from.places | join(', ') }}. They are kept, but nothing relies on them.
       What to do: give each cluster a directory of its own, and run this playbook again.
+  no_log: false
   when: __backup_ship_attempt | int >= __backup_ship_most_attempts
 
 - name: Show why another backup is taken
@@ -14,6 +15,7 @@
     msg: >-
       SHARED_DIRECTORY: backup {{ __backup_ship_report.in_doubt }} is kept as suspect, because another cluster that delivers to the same
       directory may have made it. Another backup was requested.
+  no_log: false
 
 - name: Take, ship and verify another backup
   ansible.builtin.include_tasks:

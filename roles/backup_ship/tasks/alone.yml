@@ -16,6 +16,7 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_ship_alone_reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: __backup_ship_alone_reasons | length > 0
 
 - name: Ship backups without querying the members

@@ -14,6 +14,7 @@
 - name: Fail if the limit on bandwidth is not clear
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_ship_limit_problems }}"
+  no_log: false
   when: __backup_ship_limit_problems | length > 0
 
 - name: Reset the results of an earlier backup in this play
@@ -56,6 +57,7 @@
     msg: >-
       CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was asked. What to do: give the role backup_ship_members and
       backup_ship_sources, or run the playbook ship_backups, which takes them from the groups of the inventory.
+  no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0
 
 - name: Fail if the cluster of the backups is unknown
@@ -63,12 +65,14 @@
     msg: >-
       CLUSTER_UNKNOWN: none of {{ __backup_ship_members | join(', ') }} responds, and the event log of the store names no cluster.
       What to do: start a cluster member, or set dsm_cluster_id.
+  no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0
 
 - name: Fail if only a former production delivers to the sources
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_ship_from.reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: __backup_ship_from.reasons | length > 0
 
 - name: Show what will be done
@@ -76,6 +80,7 @@
     plan: >-
       {{ 'backup_ship_now' | kmsops.fortanix_dsm._option | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from
       {{ __backup_ship_from.places | join(', ') }} and verifies them.
+  no_log: false
 
 # If the event log has no production yet, this cluster is recorded as the first one.
 - name: Label the nodes of production with its generation
@@ -140,6 +145,7 @@
     - name: Fail with the reason of the failed transfer
       ansible.builtin.fail:
         msg: "{{ __backup_ship_result.msg }} What to do: {{ __backup_ship_result.remedy | default('See the failed task above.') }}"
+      no_log: false
   always:
     - name: Verify every byte of the new backups in the store
       ansible.builtin.include_role:
@@ -165,6 +171,7 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __backup_ship_report.lines }}"
+  no_log: false
   when: not (__backup_ship_ahead | bool)
 
 - name: Return the shipped backups  # noqa: var-naming[no-role-prefix]
@@ -177,6 +184,7 @@
     msg: >-
       NOT_GOLDEN: none of {{ backup_ship_backups | map(attribute='id') | join(', ') }} was provably taken while
       {{ backup_ship_golden_for }} was a member, as when DSM is upgraded meanwhile. What to do: run this playbook again.
+  no_log: false
   when:
     - not ansible_check_mode
     - backup_ship_golden_for | length > 0

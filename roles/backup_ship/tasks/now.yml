@@ -4,6 +4,7 @@
 - name: Fail if no healthy member can take the backup
   ansible.builtin.fail:
     msg: "NO_HEALTHY_MEMBER: no healthy cluster member responds, so no backup can be started"
+  no_log: false
   when: witnesses_member | length == 0
 
 # Files that are delivered after this list was made belong to the new backup. Without the list, no backup counts as new.

@@ -19,3 +19,4 @@
         warning: >-
           Another store can read all files of {{ inventory_hostname }}, because ~root/.ssh/authorized_keys could not be
           changed there. Make that file and its directory writable, then run this again.
+      no_log: false

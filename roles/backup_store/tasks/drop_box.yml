@@ -52,6 +52,7 @@
           ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) }}). The new sshd configuration was
           removed, and sshd was not reloaded. What to do: include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config
           before any Match, which needs OpenSSH 8.2 or newer, then run this playbook again.
+      no_log: false
 
 - name: Reload sshd
   ansible.builtin.include_tasks:

@@ -7,6 +7,7 @@
 - name: Show the delivery hosts whose key has changed
   kmsops.fortanix_dsm.show:
     msg: "{{ __dsm_changed_host_keys }}"
+  no_log: false
   when: __dsm_changed_host_keys | length > 0
 
 - name: Show what will be done
@@ -14,6 +15,7 @@
     plan: >-
       {{ inventory_hostname }}: {{ backup_store_plan | map('extract', __backup_store_words) | join(', ')
                                    | default('the store is already set up, nothing to do', true) }}
+  no_log: false
 
 - name: Carry out the plan
   ansible.builtin.include_tasks:
@@ -26,6 +28,7 @@
 - name: Warn of the settings of the pruning timer
   kmsops.fortanix_dsm.show:
     warning: "{{ __backup_store_checked.warnings }}"
+  no_log: false
   when: __backup_store_checked.warnings | default([]) | length > 0
 
 # The timers need them, too. A second store pulls from no bucket.

@@ -26,10 +26,12 @@
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
     details: "{{ __backup_verify_result.table }}"
+  no_log: false
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __backup_verify_result.summary }}"
+  no_log: false
 
 - name: Return the verification results
   ansible.builtin.set_fact:

@@ -8,6 +8,7 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     outcome: "{{ carry_out_reported.drill.sentence }}"
+  no_log: false
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 
 # Clients do not wait for a page: a run that lets them in writes it afterwards.

@@ -70,6 +70,7 @@
 - name: Show the steps
   kmsops.fortanix_dsm.show:
     details: "{{ carry_out_plan.lines }}"
+  no_log: false
   when:
     - carry_out_goal.goal != 'status'
     - carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
@@ -153,6 +154,7 @@
     - name: Fail with the error of the step
       ansible.builtin.fail:
         msg: "{{ __carry_out_failure }}"
+      no_log: false
   always:
     - name: Write the page of a recovery that has no record of served clients
       ansible.builtin.include_tasks: record/write_report_page.yml

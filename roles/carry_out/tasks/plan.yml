@@ -24,6 +24,7 @@
     store: "{{ __carry_out_store }}"
     accept: "{{ carry_out_accept }}"
     after: "{{ __carry_out_after | default({}) }}"
+  no_log: false
   vars:
     __dsm_just_observed: true
     __dsm_backup_places: {stores: "{{ [__carry_out_store] + __carry_out_other_stores }}", sources: "{{ __carry_out_sources }}"}

@@ -5,3 +5,4 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ carry_out_plan.refusals }}"
     accepted: "{{ carry_out_accept }}"
+  no_log: false

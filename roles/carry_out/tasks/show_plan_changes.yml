@@ -4,3 +4,4 @@
 - name: Show what the plan did not say before
   kmsops.fortanix_dsm.show:
     details: "{{ carry_out_plan.news }}"
+  no_log: false

@@ -25,6 +25,7 @@
     warning: >-
       {{ __carry_out_delivery.reasons | kmsops.fortanix_dsm.dsm_sentences if __carry_out_delivery.worked is defined
          else 'The delivery to dsm_recovery_backup is untried, because its task has failed. check_setup finds mistakes in that variable.' }}
+  no_log: false
 
 - name: Write the page again
   ansible.builtin.include_tasks: record/write_report_page.yml

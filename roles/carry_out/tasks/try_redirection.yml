@@ -20,6 +20,7 @@
     - name: Fail if a task file cannot run on this controller
       ansible.builtin.fail:
         msg: "{{ __carry_out_unusable | kmsops.fortanix_dsm.dsm_sentences | join(' ') }}"
+      no_log: false
       when: __carry_out_unusable | length > 0
       vars:
         __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._check_redirect_steps(__carry_out_inventories) }}"
@@ -75,8 +76,10 @@
     msg: >-
       REDIRECT_FAILED: the keys decrypt on {{ inventory_hostname }}, but a failover could not redirect clients: {{ __carry_out_trial_problem }}
       No client was moved. What to do: repair that, then rehearse again.
+  no_log: false
   when: __carry_out_trial_problem | length > 0
 
 - name: Show that the redirection would work
   kmsops.fortanix_dsm.show:
     outcome: The redirection was tried without moving a client, and nothing failed.
+  no_log: false

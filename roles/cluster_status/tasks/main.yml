@@ -37,4 +37,5 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ cluster_status_found.report }}"
+  no_log: false
   run_once: true

@@ -32,13 +32,16 @@
 - name: Show the commands that only later steps need
   kmsops.fortanix_dsm.show:
     warning: "{{ __discover_commands.for_later }}"
+  no_log: false
   when: __discover_commands.for_later | length > 0
 
 - name: Fail if a command is invalid
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __discover_commands.blocking }}"
+  no_log: false
   when: __discover_commands.blocking | length > 0
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."
+  no_log: false

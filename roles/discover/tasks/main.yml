@@ -138,6 +138,7 @@
 - name: Fail if the inventory cannot be written
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __discover_found.reasons }}"
+  no_log: false
   run_once: true
   when: __discover_found.reasons | length > 0
 
@@ -195,4 +196,5 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __discover_found.told }}"
+  no_log: false
   run_once: true

@@ -41,6 +41,7 @@
 - name: Show how playbooks come to show their steps
   kmsops.fortanix_dsm.show:
     msg: "{{ (__discover_ansible_cfg is changed) | ternary(__discover_written_cfg, __discover_line_for_cfg) }}"
+  no_log: false
   run_once: true
   vars:
     __discover_written_cfg: >-

@@ -42,4 +42,5 @@
     - name: Fail if the run has to be signed
       ansible.builtin.fail:
         msg: "{{ ansible_failed_result.msg | default('') }} {{ ansible_failed_result.remedy | default('') }}"
+      no_log: false
       when: "'evidence_required' | kmsops.fortanix_dsm._option"

@@ -14,6 +14,7 @@
     msg: >-
       NO_HEALTHY_MEMBER: no node responds that has the global quorum, which is needed to change labels. What to do: see the cause and the next step:
       ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+  no_log: false
   when: witnesses_member | length == 0
 
 - name: Compare the labels with the inventory
@@ -36,6 +37,7 @@
 - name: Show the plan
   kmsops.fortanix_dsm.show:
     msg: "{{ label_datacenters_plan.report }}"
+  no_log: false
   # Check mode skips the moves, so it reports them as changes here.
   changed_when: ansible_check_mode and label_datacenters_plan.move | length > 0
 
@@ -43,6 +45,7 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ label_datacenters_plan.reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: label_datacenters_plan.reasons | length > 0
 
 - name: Label the nodes whose database stays where it is

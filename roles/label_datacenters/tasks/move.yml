@@ -33,6 +33,7 @@
           COMMAND_FAILED: a step of dsm_relabel_steps has failed for {{ __label_datacenters_move.node }}.
           {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands(__label_datacenters_move.steps) }}
           What to do: repair that, then run this again.
+      no_log: false
 
 - name: Wait until all nodes are healthy after the move
   ansible.builtin.include_tasks:

@@ -14,6 +14,7 @@
 - name: Fail if the node does not respond
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ carry_out_plan.state.reasons.prepare }}"
+  no_log: false
   when:
     - "'node_state_must_respond' | kmsops.fortanix_dsm._option"
     - carry_out_plan.state.kind == 'unknown'

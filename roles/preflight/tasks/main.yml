@@ -7,6 +7,7 @@
 - name: Show warnings
   kmsops.fortanix_dsm.show:
     msg: "{{ __preflight_warnings }}"
+  no_log: false
   when: __preflight_warnings | length > 0
 
 - name: Fail if a preflight check failed
@@ -14,4 +15,5 @@
     reasons: "{{ __preflight_reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
     notes: "{{ preflight_notes }}"
+  no_log: false
   when: __preflight_reasons | length > 0

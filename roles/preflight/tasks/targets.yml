@@ -5,4 +5,5 @@
 - name: Fail if the inventory has no host for this task
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __preflight_target_reasons }}"
+  no_log: false
   when: __preflight_target_reasons | length > 0

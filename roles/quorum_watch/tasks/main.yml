@@ -4,6 +4,7 @@
 - name: Fail if there are no nodes to watch
   ansible.builtin.fail:
     msg: "There are no nodes to watch. What to do: add the cluster members to the group dsm_nodes and set dsm_address for each."
+  no_log: false
   when:
     - quorum_watch_state == 'present'
     - quorum_watch_endpoints | length == 0
@@ -11,6 +12,7 @@
 - name: Fail if the quorum watcher cannot work as configured
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __quorum_watch_reasons }}"
+  no_log: false
   when:
     - quorum_watch_state == 'present'
     - __quorum_watch_reasons | length > 0

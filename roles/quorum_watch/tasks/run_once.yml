@@ -26,3 +26,4 @@
           ({{ __quorum_watch_log.stdout | default('', true) | trim | default(ansible_failed_result.msg, true) }}).
           What to do: correct that, then run this playbook again. The whole log:
           journalctl -u kmsops-quorum-watch on {{ inventory_hostname }}.
+      no_log: false

@@ -37,6 +37,7 @@
   kmsops.fortanix_dsm.plan:
     goal: status
     host: "{{ __readiness_node }}"
+  no_log: false
   loop: "{{ (__readiness_dr_nodes + __readiness_other_standby) | unique }}"
   loop_control:
     loop_var: __readiness_node
@@ -62,6 +63,7 @@
 - name: Determine what is set up around production
   kmsops.fortanix_dsm.plan:
     goal: status
+  no_log: false
   failed_when: false
   vars:
     __dsm_just_observed: true
@@ -135,4 +137,5 @@
 - name: Show details of a failover if production were lost now
   kmsops.fortanix_dsm.show:
     details: "{{ __readiness_takeovers | flatten }}"
+  no_log: false
   when: __readiness_takeovers | length > 0

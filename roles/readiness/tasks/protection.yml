@@ -26,4 +26,5 @@
 - name: Show what is done, and what is left
   kmsops.fortanix_dsm.show:
     details: "{{ __readiness_protection.protection }}"
+  no_log: false
   when: __readiness_protection.protection | default([]) | length > 0

@@ -70,11 +70,13 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
+  no_log: false
   run_once: true
   when: recover_nodes_missing | length == 0
 
 - name: Fail if nodes are missing
   ansible.builtin.fail:
     msg: "{{ __recover_nodes_told | join('\n') }}"
+  no_log: false
   run_once: true
   when: recover_nodes_missing | length > 0

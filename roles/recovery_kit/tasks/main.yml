@@ -14,6 +14,7 @@
     msg: >-
       STORE_EMPTY: the store {{ recovery_kit_store_path }} has no backups that a kit could recover. What to do: prepare a DR node,
       which ships the first one: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
+  no_log: false
   when: not __recovery_kit_log.known
 
 - name: Look for the site's programs on the hosts that run them
@@ -67,11 +68,13 @@
         msg: >-
           INTERNAL: the recovery kit was not built: {{ __recovery_kit_output.stderr_lines | default([]) | last | default('no reason given') }}
           What to do: report this, with the release of ansible-core.
+      no_log: false
       when: __recovery_kit_built.reasons is not defined
 
     - name: Fail if no recovery kit can be built
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __recovery_kit_built.reasons }}"
+      no_log: false
       when: __recovery_kit_built.reasons | length > 0
 
     - name: Keep the recovery kit in the store
@@ -98,10 +101,12 @@
     - name: Show details of the files of this site
       kmsops.fortanix_dsm.show:
         details: "{{ __recovery_kit_built.contents }}"
+      no_log: false
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
         answer: "{{ __recovery_kit_built.lines }}"
+      no_log: false
 
   always:
     - name: Delete the temporary directory on the controller

@@ -83,22 +83,26 @@
 - name: Show what the isolation has blocked
   kmsops.fortanix_dsm.show:
     outcome: "{{ carry_out_blocked }}"
+  no_log: false
   when: carry_out_blocked is defined
 
 - name: Warn of a large expiry that waits
   kmsops.fortanix_dsm.show:
     warning: "{{ carry_out_reported.cautions }}"
+  no_log: false
   when: carry_out_reported.cautions | default([]) | length > 0
 
 - name: Fail if the rehearsal failed
   ansible.builtin.fail:
     msg: "{{ [__rehearsal_problem, carry_out_unrecorded.msg | default('')] | select | join('\n') }}"
+  no_log: false
   when: __rehearsal_problem is defined
 
 # Without its record, a rehearsal proves nothing to an auditor.
 - name: Fail if the rehearsal is not recorded
   ansible.builtin.fail:
     msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ carry_out_unrecorded.msg }}"
+  no_log: false
   when: carry_out_unrecorded.msg is defined
 
 # After the record has ended, so that these tries neither count for the recovery time nor keep the node isolated.
@@ -123,4 +127,5 @@
 - name: Show that the redirection is untried
   kmsops.fortanix_dsm.show:
     msg: "Not tried: that clients can be redirected. A rehearsal tries task files, but no command, and nothing that people do by hand."
+  no_log: false
   when: carry_out_plan.around.redirection | length == 0 and not ansible_check_mode

@@ -33,4 +33,5 @@
 - name: Show the result, and what is left to do by hand
   kmsops.fortanix_dsm.show:
     answer: "{{ carry_out_plan.answer }}"
+  no_log: false
   when: not ansible_check_mode

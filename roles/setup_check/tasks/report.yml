@@ -4,6 +4,7 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __setup_check_report.told }}"
+  no_log: false
   run_once: true
   when: __setup_check_report.told | length > 0
 
@@ -11,5 +12,6 @@
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __setup_check_report.reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
   when: __setup_check_report.reasons | length > 0
   run_once: true

@@ -35,6 +35,7 @@
 - name: Show the plan
   kmsops.fortanix_dsm.show:
     msg: "{{ __source_clean_plan }}"
+  no_log: false
 
 - name: Carry out the plan
   when:
@@ -69,6 +70,7 @@
           NOT_PROVED: {{ __source_clean_unproved | join(', ') }} could not be fully verified on {{ source_clean_store }}. Nothing was
           deleted. What to do: see the verification results above, and do not set variables of role backup_verify on the
           command line.
+      no_log: false
       when: __source_clean_unproved | length > 0
 
     - name: Delete the verified backups from the delivery hosts
@@ -89,6 +91,7 @@
 - name: Show planned backups that were kept
   kmsops.fortanix_dsm.show:
     msg: "{{ __source_clean_outcome.stays }}"
+  no_log: false
   when: __source_clean_outcome.stays | length > 0
 
 - name: Return the deleted backups

@@ -26,6 +26,7 @@
         msg: >-
           COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_as_step]) }}
           What to do: repair that, then run this again.
+      no_log: false
       vars:
         __carry_out_as_step: {name: "{{ __carry_out_isolating.variable }}", argv: "{{ __carry_out_isolating_argv }}"}
   always:

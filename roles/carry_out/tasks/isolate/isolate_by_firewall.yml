@@ -53,6 +53,7 @@
 - name: Show what is wrong with dsm_isolation_allow
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_loaded.note }}"
+  no_log: false
   when: __carry_out_loaded.note | length > 0
 
 # A login may need more than the port of SSH, such as a directory service. Without this, the host removes the rules itself.
@@ -75,4 +76,5 @@
       HOST_UNREACHABLE: no new login to {{ __carry_out_firewall.host }} works while its firewall isolates it, so it removes the rules within
       {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._format_duration_setting }}. What to do: add the servers that a login needs, such as
       LDAP or Kerberos, to dsm_isolation_allow, then run this again.
+  no_log: false
   when: __carry_out_confirmed is unreachable

@@ -15,3 +15,4 @@
         msg: >-
           COMMAND_FAILED: in the file of dsm_isolation, {{ __carry_out_failed_task }}
           What to do: repair that, then run this again.
+      no_log: false

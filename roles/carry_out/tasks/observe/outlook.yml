@@ -14,6 +14,7 @@
   kmsops.fortanix_dsm.plan:
     goal: status
     store: "{{ __carry_out_store }}"
+  no_log: false
   failed_when: false
   vars:
     __dsm_just_observed: true
@@ -26,6 +27,7 @@
       next_step: >-
         {{ __carry_out_compared | kmsops.fortanix_dsm._find_next_step(
              __carry_out_status.state | default({}), groups.get(__carry_out_node_groups[1], []), groups.get(__carry_out_node_groups[2], [])) }}
+  no_log: false
   vars:
     __carry_out_compared: >-
       {{ {} if __carry_out_has_changed | default(false) else hostvars.localhost.__dsm_production | default({}) | kmsops.fortanix_dsm._from_host }}

@@ -70,5 +70,6 @@
 - name: Show that the run is not recorded
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_not_recorded }}"
+  no_log: false
   when: carry_out_reported.drill is not defined
   register: carry_out_unrecorded

@@ -24,6 +24,7 @@
     - name: Show the result
       kmsops.fortanix_dsm.show:
         outcome: "{{ __carry_out_served.drill.served.sentence }}"
+      no_log: false
 
     - name: Pass the time on to the report of the workflow
       ansible.builtin.set_stats:

@@ -28,6 +28,7 @@
 - name: Show that the recovery has no page
   kmsops.fortanix_dsm.show:
     warning: "The report could not be written to {{ __carry_out_report_directory }} on {{ carry_out_report_host }}. The store has its record."
+  no_log: false
   when:
     - carry_out_page is not skipped
     - carry_out_page.checksums is not defined

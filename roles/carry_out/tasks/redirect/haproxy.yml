@@ -35,6 +35,7 @@
     - name: Check that HAProxy can be switched
       ansible.builtin.fail:
         msg: "{{ __carry_out_switch.problem }}"
+      no_log: false
       when: __carry_out_switch.problem | length > 0
 
     # First, so that a backend whose new servers do not work keeps its old ones
@@ -98,6 +99,7 @@
     - name: Check that all servers are switched
       ansible.builtin.fail:
         msg: "{{ __carry_out_unswitched }}"
+      no_log: false
       when: __carry_out_unswitched | length > 0
       vars:
         __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._describe_unswitched_servers(__carry_out_health, __carry_out_disabled) }}"

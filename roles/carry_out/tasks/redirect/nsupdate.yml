@@ -19,11 +19,13 @@
     - name: Check the settings of dynamic DNS
       ansible.builtin.fail:
         msg: "{{ __carry_out_records.problem }}"
+      no_log: false
       when: __carry_out_records.problem | length > 0
 
     - name: Check that the DNS server has an address
       ansible.builtin.fail:
         msg: The controller cannot resolve {{ dsm_step.settings.server }}. Set server to its IP address.
+      no_log: false
       when: __carry_out_dns_server | length == 0
 
     - name: Read the records
@@ -47,10 +49,13 @@
         - name: Say why dynamic DNS has failed
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
+          no_log: false
+          no_log: false
 
     - name: Check that dynamic DNS can redirect the name
       ansible.builtin.fail:
         msg: "{{ __carry_out_dns_problem }}"
+      no_log: false
       when: __carry_out_dns_problem | length > 0
       vars:
         __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_nsupdate_results(dsm_step) }}"
@@ -77,6 +82,7 @@
         - name: Check that the DNS server has taken the change
           ansible.builtin.fail:
             msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
+          no_log: false
           when: __carry_out_dns_trial.rc | default(1) != 0
 
         - name: Say what the rehearsal of dynamic DNS leaves open

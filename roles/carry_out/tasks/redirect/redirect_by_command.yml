@@ -23,6 +23,7 @@
           REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
           {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_site_step]) }}
           The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
+      no_log: false
   always:
     - name: Add the time of the site's commands
       ansible.builtin.set_fact:

@@ -16,6 +16,7 @@
         remedy: "{{ __carry_out_request }} When that is done, run this again"
         offers:
           - text: When that is done, run this again
+  no_log: false
   # Each stage of a move repeats the redirection behind a load balancer.
   when: __carry_out_asked is changed and not __carry_out_step.is_repeated
 

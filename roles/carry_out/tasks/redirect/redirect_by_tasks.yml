@@ -22,3 +22,4 @@
               - text: then run this again
               - text: add -e dsm_accept=REDIRECT_FAILED
                 variables: {dsm_accept: REDIRECT_FAILED}
+      no_log: false

@@ -11,5 +11,6 @@
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_all_findings.warnings }}"
     msg: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tried: \\1.') | list }}"
+  no_log: false
   vars:
     __carry_out_all_findings: "{{ __carry_out_findings | kmsops.fortanix_dsm._merge_findings }}"

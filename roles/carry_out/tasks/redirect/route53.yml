@@ -11,6 +11,7 @@
     - name: Check the settings of Route 53
       ansible.builtin.fail:
         msg: "{{ __carry_out_records.problem }}"
+      no_log: false
       when: __carry_out_records.problem | length > 0
 
     - name: Read the records
@@ -46,10 +47,13 @@
         - name: Say why Route 53 has failed
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
+          no_log: false
+          no_log: false
 
     - name: Check that Route 53 can redirect the name
       ansible.builtin.fail:
         msg: "{{ __carry_out_dns_problem }}"
+      no_log: false
       when: __carry_out_dns_problem | length > 0
       vars:
         __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_route53_results(dsm_step, __carry_out_zones) }}"

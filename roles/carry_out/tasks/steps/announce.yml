@@ -19,3 +19,4 @@
           REDIRECT_FAILED: {{ __carry_out_step.node }} has joined, but clients may not use it:
           {{ __carry_out_failed_task }}
           What to do: add {{ __carry_out_step.address }} to the DNS record or the load balancer of {{ __carry_out_service_name }} by hand.
+      no_log: false

@@ -60,6 +60,7 @@
     - name: Fail because the restored backup is too old
       ansible.builtin.fail:
         msg: "{{ __carry_out_step.too_old }}"
+      no_log: false
 
 - name: Record the result of the recovery
   ansible.builtin.include_tasks: end_report.yml

@@ -14,6 +14,7 @@
     msg: >-
       NODE_IN_USE: {{ __carry_out_step.host }} has got a cluster since this run began, so it was not isolated. What to do: see which one:
       ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+  no_log: false
   when: __carry_out_before_isolation.membership != 'none'
 
 # Each way that the inventory sets

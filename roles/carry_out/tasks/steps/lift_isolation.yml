@@ -27,6 +27,7 @@
 - name: Show which saved rules stay
   kmsops.fortanix_dsm.show:
     warning: "On {{ __carry_out_step.host }}, {{ __carry_out_lifted.note }}"
+  no_log: false
   when: __carry_out_lifted.note | default('') | length > 0
 
 # A test and a rehearsal say that after their result.

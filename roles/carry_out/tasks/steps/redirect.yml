@@ -53,6 +53,7 @@
             remedy: "{{ __carry_out_awaited }} When that is done and cached answers have expired, run this again"
             offers:
               - text: When that is done and cached answers have expired, run this again
+      no_log: false
       when: __carry_out_awaited is defined
 
     - name: Fail because the service name has not followed
@@ -61,6 +62,7 @@
           NO_PROGRESS: {{ __carry_out_step.node }} works, and the steps that redirect clients have ended, but the service name does not
           point there yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). What to do: check the DNS record or the load
           balancer, and wait until cached answers have expired.
+      no_log: false
 
 # A separate check from a client host, because the isolation may have exceptions for the hosts above.
 # A load balancer that has no node is down.
@@ -96,6 +98,7 @@
           - text: then run this again
           - text: add -e dsm_accept=SERVICE_UNREACHABLE
             variables: {dsm_accept: SERVICE_UNREACHABLE}
+  no_log: false
   when:
     - "'SERVICE_UNREACHABLE' not in carry_out_accept"
     - __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length == 0

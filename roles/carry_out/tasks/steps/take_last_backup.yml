@@ -30,6 +30,7 @@
     - name: Fail unless the requested backup was recognised
       ansible.builtin.fail:
         msg: "NO_NEW_BACKUP: no delivery is known to be the backup that was started. What to do: run this playbook again."
+      no_log: false
       when: __dsm_requested_backup | length == 0
 
     - name: Pin the backup, so that retention keeps it
@@ -44,6 +45,7 @@
     - name: Show which backup has the writes to the recovery
       kmsops.fortanix_dsm.show:
         outcome: "The store keeps {{ __dsm_requested_backup }} as the last backup of the recovery. To fetch keys from it, see docs/reference/moves.md."
+      no_log: false
       when: __carry_out_step.of_recovery
   rescue:
     # The next plan decides whether the run may go on without it.
@@ -51,6 +53,7 @@
       kmsops.fortanix_dsm.show:
         warning: >-
           NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}
+      no_log: false
 
 # If it holds, no later failover has to ask about that backup.
 - name: Check whether the isolation of the recovery still holds
