@@ -27,7 +27,7 @@ SPENT = ("vendor", "waiting", "people", "own")
 #: step -> what its time is spent on, and what it means if it fails
 STEPS = {
     "verify": ("own", "the backup could not be verified"),
-    "copy": ("own", "the backup could not be copied to the node"),
+    "copy": ("own", "copying the backup or isolating the node has failed"),
     "create": ("vendor", "no cluster could be created"),
     "restore": ("vendor", "the restore failed, or could not be checked"),
     "start": ("waiting", "DSM did not start after the restore"),
