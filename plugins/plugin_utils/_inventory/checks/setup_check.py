@@ -256,7 +256,7 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
     without = "production runs without SGX, where a backup can only be decrypted with its Kubernetes secrets, and"
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
-        remedy = "encrypt them and set dsm_secrets_bundle (docs/reference/backups.md), then store them"
+        remedy = "encrypt them and set dsm_secrets_bundle (docs/options/without-sgx.md), then store them"
         remedy += (
             f": {format_command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
         )

@@ -172,7 +172,7 @@ def _check_delivery(answers: ApplianceAnswers) -> ApplianceFinding:
     return ApplianceFinding(
         "delivery",
         DIFFERS,
-        f"there is no scp among {', '.join(keys)}: set dsm_backup_source (docs/reference/backups.md)",
+        f"there is no scp among {', '.join(keys)}: set dsm_backup_source (docs/options/buckets.md)",
     )
 
 
