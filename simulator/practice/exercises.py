@@ -264,7 +264,7 @@ def _begin_way_home(workspace: Workspace) -> PracticeSite:
 TICKET: The region is repaired. Bring DSM home to {MEMBERS}.
 
 Since the failover, {RECOVERY.replace(",", ", ")} serve the clients, who have created {LATEST_KEY} there.
-The old nodes have power again. Only they have {NEW_KEY}: keep a backup of it.
+The old nodes have power again, and only they have {NEW_KEY}: keep a backup of it.
 Follow docs/after-the-disaster.md."""
     return site
 

@@ -71,7 +71,8 @@ def _require_simulated_hosts(*hosts: str) -> None:
 
 def admit_host(name: str, address: str) -> None:
     """Refuse a host of the inventory unless its address is of the site. It may have any name there."""
-    if not _find_name(name) and _find_name(address):
+    # Real inventories have loopback addresses, too, for tunnels.
+    if not _find_name(name) and _find_name(address) not in ("", "localhost"):
         _aliases[name] = _find_name(address)
     _require_simulated_hosts(name, address)
 
