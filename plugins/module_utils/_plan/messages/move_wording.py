@@ -200,4 +200,4 @@ def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> str:
     else:
         return ""
     again = format_command(THIS_RUN, dsm_open_service="true")
-    return f"BOTH SITES {are} EQUAL: losing either one stops writes. Repair what has failed, and go on at once: {again}"
+    return f"BOTH SITES {are} EQUAL: losing either one stops writes. Do what is needed, and go on at once: {again}"
