@@ -11,7 +11,8 @@ import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from .._base.module import ModuleContext, ModuleOutcome, build_module_result, run_module
+from .._base import module
+from .._base.module import ModuleContext, ModuleOutcome
 
 Data = t.Dict[str, t.Any]
 
@@ -27,7 +28,7 @@ def run_and_read_back(argument_spec: Data, body: t.Callable[[ModuleContext], Mod
                 outcome.returns["node_state"] = _read_node_state(context)
         return outcome
 
-    run_module({**argument_spec, "read_back": {"type": "dict"}}, act_and_read, **rules)
+    module.run_module({**argument_spec, "read_back": {"type": "dict"}}, act_and_read, **rules)
 
 
 def _read_node_state(context: ModuleContext) -> Data | None:
@@ -38,4 +39,4 @@ def _read_node_state(context: ModuleContext) -> Data | None:
     if checked.error_messages:
         return None
     reading = ModuleContext(checked.validated_parameters, warn=context.warn)
-    return build_module_result(node_state.read_node_state(reading), reading)
+    return module.build_module_result(node_state.read_node_state(reading), reading)
