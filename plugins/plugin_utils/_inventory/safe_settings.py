@@ -64,11 +64,11 @@ def omit_unless_present(new: str, existing: str) -> str:
 def _propose_target(schedule: object) -> _Proposal:
     gap = _measure_longest_gap(schedule or HOURLY)
     if gap is None:
-        return _Proposal(TARGET, "UNKNOWN", "RPO: a little more than the time between two backups")
+        return _Proposal(TARGET, "UNKNOWN", "a little more than the time between two backups")
     hours = _choose_target_hours(gap)
     if hours * _HOUR > THREE_DAYS:
-        return _Proposal(TARGET, f"{hours}h", "RPO: fits dsm_backup, but a failover would give up that much unasked")
-    effect = "RPO: fits the schedule in dsm_backup, if each backup is shipped"
+        return _Proposal(TARGET, f"{hours}h", "fits dsm_backup, but a failover would give up that much unasked")
+    effect = "your RPO; it fits the schedule in dsm_backup, if each backup is shipped"
     return _Proposal(TARGET, f"{hours}h", effect, is_harmless=True)
 
 
