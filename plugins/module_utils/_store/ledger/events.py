@@ -11,8 +11,8 @@ inserted lines are detected. :mod:`ledger_state` computes the state of the clust
 from __future__ import annotations
 
 import hashlib
-import io
 import json
+import re
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
 from ..._base.parsers.json_documents import (
@@ -194,8 +194,10 @@ def parse_event_log(data: bytes, before: Sequence[Event] = ()) -> EventChain:
     """Parse an event log file, or the part of it that follows the events ``before``."""
     events = list(before)
     torn = len(data) - data.rfind(b"\n") - 1
+    # One at a time, because a list of them would be another copy of the whole log.
+    lines = (match[0] for match in re.finditer(rb".*\n?", data))
     try:
-        for event in parse_event_lines(io.BytesIO(data), before[-1] if before else None):
+        for event in parse_event_lines(lines, before[-1] if before else None):
             events.append(event)
     except InvalidDocumentError as error:
         return EventChain(tuple(events), tuple(error.problems), torn)
