@@ -9,6 +9,7 @@ import copy
 import io
 import os
 import pickle
+import signal
 import sys
 from collections import deque
 from collections.abc import Iterator
@@ -56,7 +57,7 @@ class InlineWorker(worker.WorkerProcess):
         self._task = _copy_task(self._task)
         self._task_vars = dict(self._task_vars)
         self._play_context = _copy_attributes(self._play_context)
-        with _detach_streams(), _restore_process(), TaskContext(self._task):
+        with _defer_ctrl_c(), _detach_streams(), _restore_process(), TaskContext(self._task):
             self._run()
 
 
@@ -77,6 +78,19 @@ def _copy_task(task: Task) -> Task:
     elif task._parent:
         duplicate._parent = _copy_attributes(task._parent)
     return duplicate
+
+
+@contextlib.contextmanager
+def _defer_ctrl_c() -> Iterator[None]:
+    """Let a task end first. Otherwise the site would keep what it wrote to files, and lose its effect on clusters."""
+    pressed = []
+    usual = signal.signal(signal.SIGINT, lambda number, _frame: pressed.append(number))
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGINT, usual)
+        if pressed:
+            signal.raise_signal(signal.SIGINT)
 
 
 @contextlib.contextmanager

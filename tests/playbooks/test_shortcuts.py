@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -140,3 +142,20 @@ def test_a_value_is_made_once_and_again_if_its_file_is_cut_off(tmp_path: Path) -
 def test_a_run_needs_no_place_for_the_cache(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
     assert Cache(tmp_path / "file" / "cache").fetch("key", "value".upper) == "VALUE"
+
+
+def test_ctrl_c_lets_the_task_end_and_then_stops_the_run(site) -> None:
+    """Half a task would leave a node with the record of a restore, and without its data."""
+    if not site_shortcuts.are_allowed():
+        pytest.skip("tasks run in workers")
+    (site.top / "own.yml").write_text("""
+- hosts: localhost
+  gather_facts: false
+  tasks:
+    - debug: {msg: "{{ lookup('pipe', 'kill -INT $PPID') }}{{ lookup('pipe', 'touch ended') }}"}
+""")
+    words = ["env", "--default-signal=INT", sys.executable, ROOT / "simulator/site_playbook.py", "own.yml"]
+    site.prepare()
+    environment = site.environment()
+    done = subprocess.run(words, cwd=site.top, env=environment, input="", capture_output=True, text=True, check=False)
+    assert (site.top / "ended").exists() and "User interrupted" in done.stderr, done
