@@ -38,6 +38,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.re
     Keyspace,
     ReplicaLayout,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_notes import (
+    warn_of_accepted_wipes,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     DATA_LOSS,
     DELAY,
@@ -536,3 +539,8 @@ def test_each_line_that_refuses_has_a_row() -> None:
         takeover = host_states._plan_takeover(Goal("status", "p1"), running(), "p1")
     assert [reason["code"] for reason in takeover["reasons"]] == ["NODE_IN_USE"]
     assert sorted(places.difference(*traced.values())) == []
+
+
+def test_a_refusal_names_all_hosts_that_accepting_it_would_wipe() -> None:
+    planned = build_plan(FAIL_OVER._replace(start_over=True), lost(recovery("d1 n1 n2", was_opened=True)))
+    assert warn_of_accepted_wipes(planned) == ["If you accept or confirm what follows, this run wipes n1, n2, d1."]

@@ -106,8 +106,10 @@ def warn_before_first_backup(goal: Goal, planned: Plan) -> str:
 def warn_of_accepted_wipes(planned: Plan) -> list[str]:
     """Return the warning that accepting the refusals of a plan leads to a wipe."""
     against_wipes = [refusal for refusal in planned.refusals if refusal.wipes and not refusal.is_hard]
-    hosts = dict.fromkeys(refusal.step.host for refusal in against_wipes if refusal.step)
-    return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if hosts else []
+    refused = [refusal.step.host for refusal in against_wipes if refusal.step]
+    # A reason about a whole cluster is given once, for the first of its hosts.
+    hosts = dict.fromkeys([*refused, *(step.host for step in planned.steps if step.kind is RESET)])
+    return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if refused else []
 
 
 def _warn_of_living_production(goal: Goal, site: Site) -> str:
