@@ -61,7 +61,8 @@ class OnCall:
             if NO_RECOVERY in played.summary:
                 raise Stuck(NO_RECOVERY)
             words, command = _find_first_command(played)
-            done = self._do_by_hand(words) if played.code or command else []
+            asks_for_something = played.code or command or "Next: " in words
+            done = self._do_by_hand(words) if asks_for_something else []
             if not command and not played.code:
                 return
             if not command and not done:
@@ -130,7 +131,7 @@ def _find_first_command(played: Played) -> tuple[str, str]:
         return " ".join(lines), ""
     words = " ".join(lines[:first])
     # An alarm has its command before the cause.
-    reads_on = "Repair what has failed" in " ".join(words.split())
+    reads_on = re.search("Repair what has failed|Do what is needed", " ".join(words.split()))
     return " ".join(lines) if reads_on else words, lines[first].strip()
 
 

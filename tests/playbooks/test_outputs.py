@@ -81,7 +81,7 @@ USUAL = re.compile(
 
 def shown(site: Site, output: str) -> str:
     """Remove usual lines from an output, and replace text that differs in each run."""
-    output = re.sub(r"(?m)^Origin: .*\n(\n(\d+ .*\n|\d+\n)+ +\^ column \d+\n)?", "", output)
+    output = re.sub(r"(?m)^Origin: .*\n(\n( *\d+ .*\n| *\d+\n)+ +\^ column \d+\n)?", "", output)
     lines = [line for line in output.replace(str(site.top), "/tmp/site-00000000").split("\n") if line.strip()]
     text = "\n".join(line for line in lines if not USUAL.match(line)) + "\n"
     # Where a line is wrapped depends on the times in it.
