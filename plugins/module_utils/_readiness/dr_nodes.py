@@ -258,21 +258,28 @@ def _build_identity_facts(known: ReadinessInput, dr_node: DrNodeCandidate) -> li
     state = dr_node.host.state
     record = known.event_log.find_last_join(name)
     found = []
-    for code, key, what, remedy in (
-        ("NODE_RELEASE", "version", "runs DSM", "Set dsm_version_argv to a command that prints the release."),
+    for code, key, what, same, remedy in (
+        (
+            "NODE_RELEASE",
+            "version",
+            "runs DSM",
+            "runs the same DSM release",
+            "Set dsm_version_argv to a command that prints the release.",
+        ),
         (
             "NODE_MACHINE",
             "platform_id",
             "has the hardware ID",
+            "is the same machine",
             "Install dmidecode there, which reads the serial number.",
         ),
     ):
-        sealed = str(record.get(key) or "(unknown)")
+        sealed = record.get(key)
+        unchanged = f"still {what} {sealed}, as when it joined" if sealed else f"{same} as when it joined"
+        claim = f"{name} {what} {sealed}" if sealed else f"{name} {unchanged}"
         if state and not state.get(key):
-            sure = _find_confirmed_fact(
-                known, code, name, f"{name} {what} {sealed}", _list_proof_times(known, name, ())
-            )
-            question = f"it is not known whether {name} still {what} {sealed}, as when it joined"
+            sure = _find_confirmed_fact(known, code, name, claim, _list_proof_times(known, name, ()))
+            question = f"it is not known whether {name} {unchanged}"
             found.append(
                 sure
                 or ReadinessFact(code, name, AT_RISK, UNKNOWN, question, remedy, _read_join_time(known, name) or None)

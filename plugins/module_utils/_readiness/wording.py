@@ -24,19 +24,16 @@ def format_verdict_line(report: Report) -> str:
 def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
     """Return the first report with its problems, remedies and next change, followed by the verdicts of the others."""
     first = reports[0]
-    found = first["recovery"]
     loss = first["data_loss"]
     time = first["recovery_time"]
-    where = (
-        f" Recovery on {found['node']} from the backup of {format_time(found['taken_at'])}." if found["node"] else ""
-    )
+    where = _describe_recovery(first)
     printed = [format_verdict_line({**first, "sentence": f"{first['verdict'].upper().replace('_', ' ')}.{where}"})]
     if completeness := describe_completeness(first):
         printed.append(completeness)
     if loss["seconds"] is not None:
         target = f" (default target {format_seconds(THREE_DAYS)})" if loss["target"] is None else _format_target(loss)
         printed.append(f"Data loss: {format_seconds(loss['seconds'])}{target}")
-    if found["node"] and time["low"] is not None:
+    if where and time["low"] is not None:
         printed.append(f"Recovery time: {format_duration_range(time['low'], time['high'])}{_format_target(time)}")
     printed += [fact["message"] for fact in first["facts"] if fact["code"] == "HISTORY_REACH"]
     wrong = [fact for fact in first["facts"] if fact["state"] != "good"]
@@ -46,6 +43,16 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
     printed += _format_untried_needs(first)
     printed += [f"From {format_time(change['at'])}: {change['message']}." for change in first["next"][:1]]
     return [*printed, *map(format_verdict_line, reports[1:])]
+
+
+def _describe_recovery(report: Report) -> str:
+    """Return the node and the backup that a recovery would use. Nothing is promised of a node that is silent."""
+    node = report["recovery"]["node"]
+    if not node:
+        return ""
+    is_silent = any(fact["code"] == "NODE_SILENT" and fact["subject"] == node for fact in report["facts"])
+    condition = f", but not until {node} responds" if is_silent else ""
+    return f" Recovery on {node} from the backup of {format_time(report['recovery']['taken_at'])}{condition}."
 
 
 def _format_untried_needs(report: Report) -> list[str]:

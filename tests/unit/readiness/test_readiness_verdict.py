@@ -440,3 +440,16 @@ def test_a_production_that_responds_is_not_called_silent(silence: str) -> None:
     facts = readiness_verdict.judge_readiness(replace(READY, production={}, silence=silence))["facts"]
     (message,) = (fact["message"] for fact in facts if fact["code"] == "PRODUCTION")
     assert silence in message and "does not respond" not in message
+
+
+@pytest.mark.parametrize(("others", "end"), [((), "UTC, but not until dr1 responds."), ((host("dr2"),), "UTC.")])
+def test_no_recovery_is_promised_on_a_silent_node(others: tuple[StandbyHost, ...], end: str) -> None:
+    found = readiness_verdict.judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"), *others, *SPARES)))
+    assert wording.format_readiness_report([found])[0].endswith(end)
+
+
+def test_a_release_that_was_never_known_is_not_named() -> None:
+    folded = {**UNPROVED, "joins": {"dr1": {"joined_at": JOINED}}}
+    found = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=(host(version=""), *SPARES)))
+    question = "- it is not known whether dr1 runs the same DSM release as when it joined"
+    assert question in wording.format_readiness_report([found])
