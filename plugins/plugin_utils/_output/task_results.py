@@ -21,7 +21,7 @@ DEBUG = ("ansible.builtin.debug", "ansible.legacy.debug", "debug")
 #: Keys that only tell Ansible how a task has ended
 _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skipped", "unreachable", "warnings")
 #: Keys of a failure that say the same as its message
-_IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "censored", "failed_when_result")
+_IN_THE_MESSAGE = ("msg", "parts", "remedy", "reasons", "offers", "censored", "failed_when_result")
 _HIDDEN = "no_log hides what the task has said. If ansible.cfg sets it, repeat the run with ANSIBLE_NO_LOG=false."
 
 
