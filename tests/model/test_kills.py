@@ -50,7 +50,9 @@ def told(world: World) -> str:
     hosts, reports, site = observation(world, "store", Tried())
     log = EventLog(reports["ledger"]["store"].get("folded"))
     overview = build_site_overview(site, hosts, reports, log=log, listed=PRODUCTION)
-    advice = build_status_advice({"hosts": [], "compared": []}, overview.as_result(), ["d1", "d2"], ["s1"])
+    advice = build_status_advice(
+        {"hosts": [], "compared": [], "compared_briefly": []}, overview.as_result(), ["d1", "d2"], ["s1"]
+    )
     return " ".join([*advice["told"], advice["urgent"]]).strip()
 
 

@@ -153,8 +153,8 @@ def check_last_plan(run: Run) -> Objections:
             yield f"counts {seen['members']}, but the members are {sorted(members)}"
 
 
-@judges(r"All (\d+) nodes (?:are healthy|have rejoined)")
-def check_all_healthy(run: Run, count: str) -> Objections:
+@judges(r"All (\d+) nodes (?:are healthy|have rejoined)", r"The only node is healthy")
+def check_all_healthy(run: Run, count: str = "1") -> Objections:
     site = run.after
     if not any(len(site.list_running(name)) == len(site.list_members(name)) == int(count) for name in site.clusters):
         yield "no cluster has so many members, all running"

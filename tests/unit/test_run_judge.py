@@ -63,6 +63,7 @@ SEALED = {"after clusters prod opens": False}
 CLAIMS = [
     ("All 3 nodes are healthy.", {}, DOWN),
     ("All 3 nodes are healthy.", {}, GROWN),
+    ("The only node is healthy.", {"after clusters prod nodes": {"dc1-n1": NOW_TEXT}}, GROWN),
     ("Reads and writes work, on 2 of 3 nodes.", DOWN, GROWN),
     ("1 of 3 nodes are down.", DOWN, GROWN),
     (f"Production runs on {MEMBERS}, dr2.", GROWN, {"after clusters prod nodes": {}}),

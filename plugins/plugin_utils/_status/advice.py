@@ -33,6 +33,7 @@ from ...module_utils._plan.facts.site_overview import (
 from ...module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ...module_utils._plan.observe.host_reports import Result
 from ...module_utils._plan.site import RECOVERY
+from .production_hosts import DISCOVER
 from .second_cluster import warn_of_replaced_production
 
 _DECLARE = format_command("declare_production", dsm_attested_by=YOUR_NAME)
@@ -55,6 +56,7 @@ class RecordedProduction(t.TypedDict):
 
     hosts: list[str]
     compared: list[str]  # what people are told about an outdated inventory
+    compared_briefly: list[str]  # the same, without who has decided on production and when
 
 
 class SiteAdvice(t.NamedTuple):
@@ -86,13 +88,19 @@ def build_status_advice(
         by_the_records = SiteAdvice(recorded["compared"])._asdict()
         return {**by_the_records, "members": recorded["hosts"], "hosts": recorded["hosts"], "notes": [], "lasting": ""}
     members = list(overview.production.hosts or recorded["hosts"])
-    advice = _choose_advice(overview, StandbyHosts(dr_nodes, spare_nodes), recorded["compared"])
+    advice = _choose_advice(overview, StandbyHosts(dr_nodes, spare_nodes), recorded)
+    lasting = advice.urgent if overview.production.works else ""
+    notes = [*_describe_chosen_backups(overview), *_describe_listed_strangers(overview), *overview.kept]
+    if overview.move_lacks_member and advice.urgent == overview.move:
+        # The report says how that member comes back, and the notes follow it.
+        notes.insert(0, f"The move comes after the nodes that are down. {overview.move}")
+        advice = advice._replace(urgent="")
     return {
         # The API of a new recovery would pass for that of production.
         "hosts": [] if overview.restarted else members,
         "members": members,
-        "lasting": advice.urgent if overview.production.works else "",
-        "notes": [*_describe_listed_strangers(overview), *overview.kept],
+        "lasting": lasting,
+        "notes": notes,
         **advice._asdict(),
     }
 
@@ -104,14 +112,11 @@ def find_next_step(
 
     :param recorded: empty if the run has not compared the inventory with the event log since it changed something
     """
-    about_the_inventory = list(recorded["compared"]) if recorded else []
     overview = SiteOverview.from_result(state) if state else None
     if not overview or overview.is_doubtful:
-        return about_the_inventory
+        return list(recorded["compared"]) if recorded else []
     standby = StandbyHosts(dr_nodes, spare_nodes)
-    advice = (
-        _choose_advice(overview, standby, about_the_inventory) if recorded else _Adviser(overview, standby).advice()
-    )
+    advice = _choose_advice(overview, standby, recorded) if recorded else _Adviser(overview, standby).advice()
     step = advice.urgent or (_CARRY_ON if overview.is_silent else "")
     # People paste the first command, and a dispute between two clusters has its own.
     lines = advice.told if _SEE_ABOVE in step else [*step.splitlines(), *advice.told]
@@ -138,7 +143,7 @@ def _describe_absent_failover(overview: SiteOverview, dr_nodes: t.Sequence[str])
     return "No failover is seen to have begun."
 
 
-def _choose_advice(overview: SiteOverview, standby: StandbyHosts, about_the_inventory: t.Sequence[str]) -> SiteAdvice:
+def _choose_advice(overview: SiteOverview, standby: StandbyHosts, recorded: RecordedProduction) -> SiteAdvice:
     advice = _Adviser(overview, standby).advice()
     if overview.restarted:
         wiped = f"Production does not run: it was wiped on {', '.join(overview.restarted)} for a new recovery."
@@ -148,12 +153,32 @@ def _choose_advice(overview: SiteOverview, standby: StandbyHosts, about_the_inve
     is_disputed = clients_are_elsewhere or (_SEE_ABOVE in advice.urgent and not overview.production.led)
     if is_disputed or overview.move:
         return advice
+    about_the_inventory = _describe_outdated_inventory(overview, recorded)
+    is_unfinished = bool(overview.undone) or len(overview.production.hosts) < ENOUGH
+    if is_unfinished and advice.urgent:
+        about_the_inventory = [line for line in about_the_inventory if line != DISCOVER]
+    return advice._replace(told=[*advice.told, *about_the_inventory])
+
+
+def _describe_outdated_inventory(overview: SiteOverview, recorded: RecordedProduction) -> list[str]:
+    """Return what people are told if the inventory lists a former production."""
     if former := ", ".join(overview.former):
-        about_the_inventory = [
+        return [
             f"Production is {overview.production.names}, as its own nodes say. The store does not confirm that.",
             f"The inventory is outdated: {former} is the former production. Do not start its nodes.",
         ]
-    return advice._replace(told=[*advice.told, *about_the_inventory])
+    # The first lines of a summary say who has decided on a recovered production that responds.
+    return recorded["compared_briefly"] if overview.production.kind == RECOVERED else recorded["compared"]
+
+
+def _describe_chosen_backups(overview: SiteOverview) -> list[str]:
+    """Return why the command that goes on with a recovery lacks the backup that a person chose for it."""
+    return [
+        f"A person chose the backup on {other.names}{f' ({other.requested})' if other.requested else ''}. "
+        "Find out why. To keep that choice, which gives up all keys made since, repeat it in dsm_backup_id."
+        for other in overview.others
+        if other.kind == RECOVERY and other.was_chosen
+    ]
 
 
 def _describe_listed_strangers(overview: SiteOverview) -> list[str]:
@@ -260,6 +285,11 @@ class _Adviser:
                 f"Keep clients away from {replaced.names}, and save its keys: "
                 f"{format_command('save_former_production')}"
             )
+            if replaced.is_saved:
+                save = (
+                    f"Keep clients away from {replaced.names}. The store has its last backup: run "
+                    "save_former_production again only if they can have written there since."
+                )
             return [false_alarm, save] if self._outdated and self._production.kind == RECOVERED else [save]
         return [
             f"To go back to {replaced.names} for good, point the service name there and correct the record: {_DECLARE}",

@@ -39,7 +39,10 @@ def format_first_answer(probe: Result, nodes: t.Collection[str], asked_from: str
             _format_service_share(of_service[answer], sum(of_service.values())),
             _format_node_share(of_nodes[answer], len(nodes)),
         )
-        lines.append(f"{' and '.join(filter(None, subjects)).capitalize()}: {answer}.")
+        # The name may lead to an isolated recovery, which lets this host pass and no client.
+        is_unconfirmed = answer == _WRITES and not of_nodes[answer]
+        doubt = f" from {place}, which may not hold for clients" if is_unconfirmed else ""
+        lines.append(f"{' and '.join(filter(None, subjects)).capitalize()}: {answer}{doubt}.")
     return lines
 
 

@@ -30,7 +30,7 @@ _GOING_ON = {
     "follow": "This playbook follows the event log.",
     "report": "This report is about the current production.",
 }
-_DISCOVER = f"To change an inventory that discover wrote: {format_command('discover')}"
+DISCOVER = f"To change an inventory that discover wrote: {format_command('discover')}"
 _SAVE = f"Once they run where no client reaches them, keep their last keys: {format_command('save_former_production')}"
 
 
@@ -42,7 +42,8 @@ def find_production_hosts(ledger: Result, groups: Groups, names: Names, then: st
     :param then: what the playbook does if the inventory is outdated
     :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production, and
         what to change (``regrouping``; ``inventory`` has commands, too); the ``groups`` as they should be, if they
-        differ; ``reasons`` to refuse; sentences for people (``told``)
+        differ; ``reasons`` to refuse; sentences for people (``told``; if it is outdated also ``told_briefly``,
+        without who has decided and when)
     """
     comparison = _InventoryComparison(EventLog(ledger.get("folded")), groups, names)
     if comparison.is_outdated():
@@ -122,9 +123,10 @@ class _InventoryComparison:
             "groups": wanted,
             "endpoints": [endpoint for endpoint in self._endpoints if endpoint["address"]],
             "regrouping": [*regrouping, _SAVE] if self._holds_former() else regrouping,
-            "inventory": [*regrouping, _DISCOVER, watcher],
+            "inventory": [*regrouping, DISCOVER, watcher],
             "reasons": [self._refusal(production, lines).as_dict()] if refuses else [],
             "told": [] if refuses else self._sentences(production, then),
+            "told_briefly": [] if refuses else self._sentences(", ".join(wanted[self._group]), then),
         }
 
     def _holds_former(self) -> bool:
@@ -136,7 +138,7 @@ class _InventoryComparison:
         return Reason(
             "INVENTORY_OUTDATED",
             f"production is {production}, and {self._group} in the inventory has the former production ({former})",
-            f"change the groups of the inventory to {'; '.join(groups)}. {_DISCOVER}. "
+            f"change the groups of the inventory to {'; '.join(groups)}. {DISCOVER}. "
             f"Only if the event log is wrong: {format_command('declare_production', dsm_attested_by=YOUR_NAME)}",
         )
 
@@ -149,7 +151,7 @@ class _InventoryComparison:
                 f"The inventory is outdated: {former} is the former production.{warning} {_GOING_ON[then]}"
             )
         if self._listed and then == "report":
-            sentences.append(_DISCOVER)
+            sentences.append(DISCOVER)
         return sentences
 
 

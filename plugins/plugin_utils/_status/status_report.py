@@ -56,7 +56,8 @@ def format_headline(found: ClusterStatus) -> str:
     if found.cut_off and writing:
         return _format_cut_off_headline(found)
     if found.state == FULL:
-        return f"Reads and writes work. All {total} nodes are healthy."
+        nodes = "The only node is" if total == 1 else f"All {total} nodes are"
+        return f"Reads and writes work. {nodes} healthy."
     if found.state == DEGRADED:
         if reading:
             return (

@@ -21,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Backup,
     Cluster,
     InventoryHost,
+    Move,
     Node,
     ProductionGeneration,
     SealTarget,
@@ -32,6 +33,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice
     build_status_advice,
     format_site_standing,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.production_hosts import DISCOVER
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.standby_report import format_standby_report
 
 HOME, STANDBY = ("a1", "a2", "a3"), ("dr1", "dr2", "spare")
@@ -87,6 +89,7 @@ def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **com
     hosts = [InventoryHost(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *seen.silent)]
     overview = build_site_overview(seen, hosts, told, log=EventLog(None), listed=listed)
     recorded = {"hosts": list(listed), "compared": [], **compared}
+    recorded.setdefault("compared_briefly", recorded["compared"])
     found = build_status_advice(recorded, overview.as_result(), ["dr1", "dr2"], ["spare"])
     standing = format_site_standing({"state": overview.as_result(), "standing": [""]}, ["dr1", "dr2"])
     return {**found, "failover": standing[0], "text": " ".join([*found["told"], found["urgent"]]).strip()}
@@ -338,3 +341,48 @@ def test_without_records_a_host_that_looks_empty_is_reported_if_its_api_answers(
     nodes = {name: Node(name, name, "5.4", "") for name in ("a1", "a2")}
     seen = site()._replace(store=None, nodes=nodes, api_responds=frozenset({"a1"}))
     assert advised(seen)["hosts"] == ["a1", "a3"]
+
+
+@pytest.mark.parametrize("production", [(), (OLD,)], ids=["lost", "works"])
+def test_the_choice_of_a_backup_is_named_but_no_command_repeats_it(production: tuple[Cluster, ...]) -> None:
+    choice = "before:2026-11-22T12:00:00Z"
+    seen = site(*production, WAITING._replace(chosen=choice))
+    found = advised(changed(seen, "dr1", isolated=True, requested_backup=choice))
+    assert found["notes"][0].startswith(f"A person chose the backup on dr1 ({choice}).")
+    assert "dsm_backup_id" not in found["text"]
+    assert advised(site(*production, WAITING))["notes"] == []
+
+
+@pytest.mark.parametrize("dead", [(), ("a2",)], ids=["off", "given up"])
+def test_a_move_comes_after_a_member_that_is_off(dead: tuple[str, ...]) -> None:
+    moving = GROWN._replace(members=GROWN.members | {"a1", "a2"}, up=GROWN.up | {"a1"})
+    seen = site(moving, service="dr1")
+    seen = seen._replace(
+        nodes={name: node for name, node in seen.nodes.items() if name != "a2"},
+        move=Move(HOME, dead=frozenset(dead)),
+    )
+    found = advised(seen)
+    assert "fail_back" in found["lasting"]
+    assert ("fail_back" in found["urgent"], "fail_back" in " ".join(found["notes"])) == (bool(dead), not dead)
+
+
+@pytest.mark.parametrize(
+    ("production", "service", "is_due"), [(NEW, "a1", False), (NEW, "dr1", False), (GROWN, "dr1", True)]
+)
+def test_discover_waits_for_the_failover_and_three_nodes(production: Cluster, service: str, is_due: bool) -> None:
+    told = advised(site(production, service=service), compared=["outdated", DISCOVER])["told"]
+    assert told == (["outdated", DISCOVER] if is_due else ["outdated"])
+
+
+def test_who_decided_is_left_to_the_first_lines_unless_production_is_silent() -> None:
+    sentences = {"compared": ["dr1, by Ada"], "compared_briefly": ["dr1"]}
+    assert advised(site(GROWN, service="dr1"), **sentences)["told"] == ["dr1"]
+    assert advised(site(recorded=(OLD, GROWN))._replace(nodes={}), **sentences)["told"] == ["dr1, by Ada"]
+
+
+@pytest.mark.parametrize("verified", [True, False])
+def test_keys_are_to_be_saved_until_the_store_has_an_intact_last_backup(verified: bool) -> None:
+    seen = site(OLD, GROWN, service="dr1")
+    last = BACKUP._replace(number=2, is_last=True, verified=verified)
+    text = advised(seen._replace(store=seen.store._replace(backups=(BACKUP, last))))["text"]
+    assert ("has its last backup" in text, "save its keys" in text) == (verified, not verified)

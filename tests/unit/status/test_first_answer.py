@@ -46,7 +46,7 @@ def test_working_nodes_do_not_speak_for_a_silent_service_name() -> None:
 
 def test_one_address_does_not_speak_for_the_whole_service_name() -> None:
     assert tell(check("a", "unreachable", service=True), check("b", "full", service=True), asked_from="Jump") == [
-        "1 of 2 addresses of the service name: reads and writes work.",
+        "1 of 2 addresses of the service name: reads and writes work from Jump, which may not hold for clients.",
         "1 of 2 addresses of the service name: no answer from Jump; asking the other hosts.",
     ]
 
@@ -54,3 +54,9 @@ def test_one_address_does_not_speak_for_the_whole_service_name() -> None:
 def test_a_shared_address_and_a_failed_probe_say_nothing() -> None:
     assert tell(check("lb", "full"), check("lb", "full")) == []
     assert format_first_answer({"failed": True}, ["a"], "localhost") == []
+
+
+def test_a_service_name_that_works_without_any_node_may_lead_to_an_isolated_recovery() -> None:
+    service = check("dr", "full", service=True)
+    assert tell(service, check("a", "unreachable"))[0].endswith("work from here, which may not hold for clients.")
+    assert tell(service, check("a", "full")) == ["The service name and 1 of 3 nodes: reads and writes work."]

@@ -382,3 +382,8 @@ def test_a_member_that_the_inventory_lacks_is_neither_down_nor_to_be_started() -
     _headline, cause, following = told({"localhost": place("..-RR"), "m1": seen}, "p1 p2 m1 m2")
     assert cause.startswith("2 of 5 nodes are down.") and "p3 is a member" in cause
     assert following.startswith("Start p1 and p2 or ")
+
+
+def test_one_node_is_not_counted() -> None:
+    found = decide(["p1"], HOSTVARS, {"here": place("F----")})
+    assert found["report"][0] == "Reads and writes work. The only node is healthy."

@@ -23,6 +23,7 @@ from .membership import Membership, ProductionHosts
 from .replica_count import ENOUGH
 from .site_facts import (
     find_current_recovery,
+    has_last_backup,
     is_abandoned,
     is_production_silent,
     list_guests,
@@ -50,6 +51,7 @@ class ClusterOverview(t.NamedTuple):
     requested: str = ""  # the backup that its unfinished failover was asked for
     is_isolated: bool = False  # all of its hosts
     was_chosen: bool = False  # a person asked for its backup, to go back in time
+    is_saved: bool = False  # the store has its last backup
 
     @property
     def names(self) -> str:
@@ -89,6 +91,7 @@ class SiteOverview(t.NamedTuple):
     is_silent: bool  # production was asked, and no member responds
     last_delivery: str  # when the newest backup was taken, if that is too long ago and no other one waits
     heard: t.Sequence[str] = ()  # hosts that have reported their state
+    move_lacks_member: bool = False  # one is down and silent, and the move has not given it up
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -134,6 +137,7 @@ def build_site_overview(
         assumed=site.service_is_assumed,
         undone=_list_unfinished_failover_steps(site),
         move=move_wording.describe_next_move_command(site),
+        move_lacks_member=_move_lacks_member(site),
         moving_to=list(site.move.hosts) if site.move else [],
         can_join=_list_joinable_hosts(site),
         may_join=sorted(site.silent) if _is_too_small(site) else [],
@@ -221,6 +225,7 @@ def _build_cluster_overview(cluster: Cluster, site: Site, hosts: t.Sequence[Inve
         requested=next(filter(None, requests), ""),
         is_isolated=all(site.nodes[host.name].is_cut_off for host in own_hosts),
         was_chosen=cluster.backup_was_chosen and not cluster.is_old,
+        is_saved=has_last_backup(cluster, site),
     )
 
 
@@ -278,6 +283,15 @@ def _list_unfinished_failover_steps(site: Site) -> dict[str, str]:
     would_show = bool(site.backups) and site.can_record
     visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if would_show else (LIFT_ISOLATION, REDIRECT)
     return {step.summary(site): step.kind.name for step in steps if step.kind in visible}
+
+
+def _move_lacks_member(site: Site) -> bool:
+    """Return whether a member is off during a move. One that responds may only wait for the rest of its join."""
+    production = site.production_with_quorum()
+    if not site.move or not production:
+        return False
+    responding = {node.name for node in site.nodes.values()}
+    return bool(production.members.difference(production.up, responding, site.move.dead))
 
 
 def _list_emptied_members(site: Site) -> list[str]:

@@ -87,7 +87,9 @@ def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> s
         reach = _describe_reached_nodes(list_nodes_clients_reach(used[0], site), site)
         return f"{reach}{_describe_production_status(used[0], site, log)}. That cluster works."
     if out_of_reach := list_writers_without_login(site) & site.service:
-        return f"{_describe_reached_nodes(out_of_reach, site)}{_describe_approval(site.production().cluster, log)}."
+        return (
+            f"{_describe_reached_nodes(out_of_reach, site)}{_describe_approval(site.production().cluster, site, log)}."
+        )
     if site.served_elsewhere or site.service_answers:
         return "Something responds to clients under the service name, and no run can tell which cluster that is."
     production = site.production_cluster()
@@ -122,15 +124,18 @@ def _describe_reached_nodes(nodes: frozenset[str], site: Site) -> str:
 
 def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> str:
     if site.is_production(cluster):
-        return _describe_approval(cluster.name, log)
+        return _describe_approval(cluster.name, site, log)
     if is_former_production(cluster, site):
         return ", which was replaced as production"
     return ", which nobody has accepted as production"
 
 
-def _describe_approval(cluster: str, log: EventLog) -> str:
+def _describe_approval(cluster: str, site: Site, log: EventLog) -> str:
     """Return when a person has made a cluster production, if the store knows."""
     record = log.generation(cluster)
+    if site.move or record.get("moved_at"):
+        # Beside the nodes of a move, that would read as the decision to move.
+        return ""
     if not record.get("accepted_by") or not record.get("accepted_at"):
         return ""
     return f", production since {record['accepted_at']}, decided by {record['accepted_by']}"
@@ -146,7 +151,7 @@ def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> st
     hosts = site.hosts_with(cluster.name)
     host = cluster.restored_on or (hosts[0] if len(hosts) == 1 else "")
     sentence = f"The failover{f' to {host}' if host else ''} was begun{f' by {person}' if person else ''} at {began}"
-    is_said = site.is_production(cluster) and list_nodes_clients_reach(cluster, site)
+    is_said = site.is_production(cluster) and list_nodes_clients_reach(cluster, site) and not site.move
     if record.get("accepted_by") and not is_said:
         return f"{sentence}, and decided by {record['accepted_by']} at {record['accepted_at']}."
     return f"{sentence}."

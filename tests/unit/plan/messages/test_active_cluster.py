@@ -27,7 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, ProductionGeneration
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, Move, ProductionGeneration
 
 ALL = "p1 p2 p3"
 OUT_OF_REACH = {"silent": ALL, "service": ALL, "api_responds": names(ALL), "api_writes": names(ALL)}
@@ -77,6 +77,14 @@ def test_it_names_who_has_accepted_production_and_when():
     assert "since 2026-01-01T13:25:00Z, decided by Ada" in told(
         site(production(), service=ALL), {"generations": [record]}
     )
+
+
+def test_the_decision_of_a_failover_does_not_pass_for_that_of_a_move():
+    record = {"fingerprint": "prod", "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
+    seen = site(production(), service=ALL)
+    moving = seen._replace(move=Move(("d1",)))
+    assert "Ada" not in told(moving, {"generations": [record]})
+    assert "Ada" not in told(seen, {"generations": [{**record, "moved_at": "2026-02-01T00:00:00Z"}]})
 
 
 def test_it_names_who_began_a_failover_until_production_has_moved():
