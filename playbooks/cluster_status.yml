@@ -93,9 +93,11 @@
              | kmsops.fortanix_dsm._format_recovery_verdict(inventory_hostname, __dsm_planned.state.production.works | default(false)) }}
       no_log: false
 
+# A limit may leave only standby nodes, and the status has to be shown all the same.
 - name: Show the status of production
   hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
+    {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group]
+       + ([__dsm_dr_nodes_group, __dsm_spare_nodes_group] if ansible_limit is defined else []) }}
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -1,6 +1,15 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Show which nodes the limit has left out
+  kmsops.fortanix_dsm.show:
+    warning: "This run has not tried to add {{ __dsm_left_out | join(', ') }}, because of --limit."
+  no_log: false
+  when: __dsm_left_out | length > 0
+  run_once: true
+  vars:
+    __dsm_left_out: "{{ __dsm_spare_nodes | reject('in', ansible_play_hosts_all) | list }}"
+
 - name: Fail if the cluster is too small because nodes could not join
   ansible.builtin.fail:
     msg: "{{ __dsm_shortfall | join('\n') }}"
