@@ -48,7 +48,6 @@
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
           no_log: false
-          no_log: false
 
     - name: Check that Route 53 can redirect the name
       ansible.builtin.fail:
