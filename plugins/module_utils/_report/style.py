@@ -62,7 +62,7 @@ svg .good{fill:var(--good)}svg .bad{fill:var(--bad)}svg .unknown{fill:var(--unkn
 .swatch.waiting{border:1px solid var(--soft)}
 .steps li{display:grid;grid-template-columns:minmax(0,15rem) minmax(0,1fr) 7.5rem;gap:.15rem 1rem;align-items:center;
 padding:.45rem 0;border-top:1px solid var(--line);break-inside:avoid}
-.axis{display:flex;justify-content:space-between;padding:0 8.5rem .4rem 16rem}
+.axis{display:flex;flex-wrap:wrap;column-gap:1rem;justify-content:space-between;padding:0 8.5rem .4rem 16rem}
 .steps .took{text-align:right}
 .steps .told{grid-column:1/-1}
 .list>li{display:grid;grid-template-columns:1.4rem minmax(0,1fr);gap:.2rem .6rem;padding:.7rem 0;
