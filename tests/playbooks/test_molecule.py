@@ -96,7 +96,7 @@ def test_a_rehearsal_passes_all_checks_of_the_page(rehearsal: tuple[Site, Run]) 
     assert run.code == 0 and "Passed on dr1" in run.output, run.output
     assert site.events("proved") == [("proved", "dr1")]
     not_passed = {name: outcome for name, outcome in run.checks.items() if outcome != "passed"}
-    assert not_passed == {"test_the_target_is_met[data_loss]": "skipped"}
+    assert not_passed == {}
     documented = re.findall(r"^\| `(test_\w+)`", (ROOT / "docs/options/molecule.md").read_text("utf-8"), re.MULTILINE)
     assert {name.partition("[")[0] for name in run.checks} == set(documented)
 
