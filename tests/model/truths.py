@@ -236,7 +236,10 @@ def _declared(goal: Goal, before: World, after: World, store: str, accept: Accep
 
 
 def _works(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
-    return "" if after.used() else "clients reach nothing"
+    """A silent address that no host of the inventory has is taken for a load balancer, so the records count."""
+    is_led_to_unlisted = bool(after.service) and after.service.isdisjoint(after.inventory.values())
+    goes_by_records = is_led_to_unlisted and observe(after, store).service_is_assumed
+    return "" if after.used() or goes_by_records else "clients reach nothing"
 
 
 TRUTHS: dict[str, Callable[[Goal, World, World, str, Accept], str]] = {
