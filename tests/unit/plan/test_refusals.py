@@ -542,5 +542,7 @@ def test_each_line_that_refuses_has_a_row() -> None:
 
 
 def test_a_refusal_names_all_hosts_that_accepting_it_would_wipe() -> None:
-    planned = build_plan(FAIL_OVER._replace(start_over=True), lost(recovery("d1 n1 n2", was_opened=True)))
+    goal, seen = FAIL_OVER._replace(start_over=True), lost(recovery("d1 n1 n2", was_opened=True))
+    all_but_the_token = frozenset(one.token for one in build_plan(goal, seen).refusals if one.code != "WAS_OPENED")
+    planned = build_plan(goal._replace(accept=all_but_the_token), seen)
     assert warn_of_accepted_wipes(planned) == ["If you accept or confirm what follows, this run wipes n1, n2, d1."]
