@@ -180,3 +180,52 @@ releases:
           temporary key on the DR node uses only the staging directory.
         - The guide confines the account ``dsmbackup`` on the store.
     release_date: '2026-12-31'
+  0.5.0:
+    changes:
+      breaking_changes:
+        - '**After the upgrade**, run ``ship_backups``, which updates the timers. For AWX, rebuild the image and run ``awx_setup``.
+          Print the runbook again, and build a new recovery kit.'
+        - Run ``check_setup``. A number or a switch for which it reports ``VARIABLE_TYPE`` now stops the playbooks that use
+          it.
+        - If a script restores with ``dsm_backup_id`` and redirects clients in a second run, give that run the same ``dsm_backup_id``.
+        - Take ``--start-at-task`` out of your scripts. Playbooks refuse it, because it skips their checks.
+        - With rclone 1.60, give the key of a locked copy ``s3:GetObjectVersion``.
+        - 'Update your links to the manual: most pages have moved to ``docs/options`` and ``docs/reference``.'
+      bugfixes:
+        - All switches read ``y`` and ``t`` as true, and ``-e dsm_open_service=false`` never counts as true.
+        - '``--limit`` does not make readiness report hosts as down, and ``no_log`` in ``ansible.cfg`` hides no verdict.'
+        - A refusal names all hosts that accepting it would wipe. The status begins with the command that is due, and says
+          if a person chose the backup.
+        - Your commands may print text that is not UTF-8, logins may print banners, and the destination of a recovery may
+          have another SSH server than OpenSSH.
+      major_changes:
+        - Before it lets clients in, ``fail_over`` asks if the data is older than ``dsm_target_data_loss``, or if the command
+          does not repeat an earlier choice. The shortest target of any host counts, and ``0`` asks for any known loss.
+        - '``fail_over`` switches the backups on even if the store cannot be written. It then fails, with clients served.'
+        - Pruning holds a large expiry for 30 days. Wrong retention settings stop its timer, and shipping goes on.
+        - A backup that a timer has shipped never displaces the last one that a DR node is known to decrypt.
+        - '``replace_node`` and moves ask before fewer than three members remain, and fail if one is down at the end. ``prepare_dr_node``
+          stops if the node has another release.'
+        - The step ``haproxy`` fails if a new server is not healthy within 30 s, and keeps the old ones.
+        - '``cluster_status`` begins with what the API answers, and fits on one screen. It takes the members from the cluster,
+          and names an interrupted replacement or rehearsal.'
+        - A failover needs a quarter fewer module calls, and the status and readiness cost less with thousands of backups.
+        - '``check_templates`` only warns if the isolation or the redirection is not set yet.'
+        - Runs say each thing once, and break long commands in a terminal. The callback ``steps`` shows the numbered plan
+          only with ``--check`` or ``-v``, and in a move.
+        - Where a role has no value for ``appliance``, ``kubeconfig`` or the address and CA of the API, your ``module_defaults``
+          count before the inventory.
+        - In AWX, the approver sees the data loss, jobs give their summary as an artefact, and the mail of a failed job has
+          it.
+      minor_changes:
+        - '``discover`` writes a target for data loss that fits your schedule, ``dsm_keep_history``, and ``forks``. ``check_setup``
+          proposes them to existing sites.'
+        - The report of a rehearsal says how the isolation was checked, and ``ansible-doc`` shows an example for each role.
+        - The practice site redirects clients by hand, and ``site off`` and ``site on`` switch any host.
+      release_summary: The guide has eight pages. A failover checks the age of its data, a large expiry waits, and a run ends
+        well only if it has observed its goal.
+      security_fixes:
+        - The report of a failover in AWX verifies the certificate of AWX. ``awx_setup`` repairs an existing credential.
+        - Under ansible-core 2.22, a secret in the failure of your task file could reach the report of a recovery and the
+          system log of the store. Replace such a secret.
+    release_date: '2027-01-01'

@@ -33,7 +33,7 @@ options:
       - Private. Options of M(kmsops.fortanix_dsm.cluster_info), with which the node is read afterwards. This saves a
         call.
     type: dict
-    version_added: 0.4.0
+    version_added: 0.5.0
 """
 
     OWN_API = r"""

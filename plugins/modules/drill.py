@@ -82,7 +82,7 @@ options:
   withdrawn:
     description: Private. A step that M(kmsops.fortanix_dsm.ledger) has begun, and that has not come.
     type: str
-    version_added: 0.4.0
+    version_added: 0.5.0
   objects:
     description:
       - Number of security objects (RV(kmsops.fortanix_dsm.canary#module:objects)) in production with O(state=begun), in

@@ -87,7 +87,7 @@ options:
       - Private. The options C(id), C(step) and C(run) of M(kmsops.fortanix_dsm.drill), for a step that begins
         afterwards. This saves a call.
     type: dict
-    version_added: 0.4.0
+    version_added: 0.5.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: lenient_command
 short_description: (Private) Run a program whose output may not be UTF-8
-version_added: 0.4.0
+version_added: 0.5.0
 description:
   - An action that runs M(ansible.builtin.command), and has its options and results.
   - Bytes of the output that are not UTF-8 are read as Latin-1.

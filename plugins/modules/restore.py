@@ -145,7 +145,7 @@ options:
     description: Private. Notes to write first, as M(kmsops.fortanix_dsm.node_notes) does. This saves a call.
     type: dict
     default: {}
-    version_added: 0.4.0
+    version_added: 0.5.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.kubeconfig
