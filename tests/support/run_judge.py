@@ -168,7 +168,7 @@ def check_size(run: Run, count: str) -> Objections:
         yield "no cluster has so many members"
 
 
-@judges(rf"Production (?:runs on|has|is) ({HOSTS})\.", rf"The cluster has \d+ nodes: ({HOSTS})")
+@judges(rf"Production (?:runs on|has|is) ({HOSTS})\.", rf"The cluster has \d+ nodes?: ({HOSTS})")
 def check_members(run: Run, names: str) -> Objections:
     """Guests and members that are down may be left out."""
     named = run.read_hosts(names)

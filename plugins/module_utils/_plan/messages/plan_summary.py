@@ -141,7 +141,8 @@ def _format_goal_result(goal: Goal, site: Site) -> list[str]:
     if not cluster:
         return []
     if goal.kind == "expand":
-        return [f"The cluster has {len(cluster.up)} nodes: {format_host_names(cluster.up, site)}."]
+        size = "1 node" if len(cluster.up) == 1 else f"{len(cluster.up)} nodes"
+        return [f"The cluster has {size}: {format_host_names(cluster.up, site)}."]
     if goal.kind == "open":
         return [_describe_data_and_backups(cluster, site), *_warn_of_replaced_hosts(cluster, site)]
     return [f"The restore on {goal.host} is complete."] if cluster.stage is Stage.RESTORED else ["Nothing to restore."]
