@@ -470,7 +470,7 @@ Readiness and evidence:
   NODE_MACHINE: Reports whether a DR node is still the machine for which the master key was sealed.
   NODE_OCCUPIED: A DR node is not empty.
   NODE_RELEASE: Reports whether a DR node still runs the release for which the master key was sealed.
-  NODE_SILENT: A DR node does not respond, so the report relies on the event log.
+  NODE_SILENT: A DR node does not respond or was not asked, so the report relies on the event log.
   NOT_A_REPORT: The file is not a report, or cannot be read.
   NO_DR_NODE: Production runs on the DR node, and no other one has taken its place.
   NO_RECOVERY: No DR node can restore a backup.

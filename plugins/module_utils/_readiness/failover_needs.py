@@ -78,11 +78,10 @@ def _assess_login(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"SSH and sudo on {host.name}"
     if host.state:
         return FailoverNeed(what, WORKED, "This run has used them.", format_utc_time(known.now))
-    # Without the inventory, nobody has asked.
-    result = FAILED if known.inventory else UNTRIED
-    return FailoverNeed(
-        what, result, f"No response: {host.silence or 'unknown why'}", _find_last_success(known, host, "copy")
-    )
+    last_success = _find_last_success(known, host, "copy")
+    if not known.inventory:
+        return FailoverNeed(what, UNTRIED, "It is no DR node in this inventory.", last_success)
+    return FailoverNeed(what, FAILED, f"No response: {host.silence or 'unknown why'}", last_success)
 
 
 def _assess_rehearsed_steps(known: ReadinessInput, host: StandbyHost) -> t.Iterator[FailoverNeed]:

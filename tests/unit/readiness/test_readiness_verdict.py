@@ -304,6 +304,12 @@ def test_verdict_and_reasons(changes: dict[str, Any], verdict: str, codes: set[s
     assert not re.search(r"\b(b\d|drill-\d)\b", found["sentence"]), "an id in the headline"
 
 
+def test_a_node_that_only_the_event_log_knows_is_not_called_silent() -> None:
+    found = readiness_verdict.judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"),), inventory=False))
+    assert found["verdict"] == "at_risk" and "dr1 was not checked" in found["sentence"]
+    assert not re.search("does not respond|No response|Start dr1", str(found))
+
+
 def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     accepted = {**FOLDED["generations"][0], "accepted_at": NOW, "accepted_by": "Ada"}
     folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
