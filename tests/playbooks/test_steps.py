@@ -126,7 +126,7 @@ def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps
 def test_a_failed_step_says_why_before_the_clean_up(prepared: Site, steps: None) -> None:
     prepared.fail("cluster_create", "dr1", "BUSY")
     output = plain(prepared.play("rehearse", dsm_rehearsal_host="dr1").output)
-    assert re.search(r"(?s)create a cluster .* stopped after .*\nFailed on dr1: .*\nStep .*\nSUMMARY", output), output
+    assert re.search(r"(?s)create a cluster .* stopped after .*\nFailed on dr1: .*\nStep: .*\nSUMMARY", output), output
 
 
 def test_differences_name_their_host(site: Site, steps: None) -> None:

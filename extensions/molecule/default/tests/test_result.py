@@ -33,5 +33,6 @@ def test_the_target_is_met(record: Result, figure: str) -> None:
     measured = record[figure]
     if measured["target"] is None:
         pytest.skip(f"dsm_target_{figure} is not set")
+    assert record["proved"], "no backup was shown to work, so no target is met"
     assert measured["seconds"] is not None, f"{figure} could not be measured"
     assert measured["met"], f"{figure} is {measured['seconds']} s, and the target is {measured['target']} s"
