@@ -196,6 +196,8 @@ releases:
         - '``--limit`` does not make readiness report hosts as down, and ``no_log`` in ``ansible.cfg`` hides no verdict.'
         - A refusal names all hosts that accepting it would wipe. The status begins with the command that is due, and says
           if a person chose the backup.
+        - A shipment says if the DR node has other hardware or another release by now. In the molecule scenario, a rehearsal
+          that has restored nothing meets no target.
         - Your commands may print text that is not UTF-8, logins may print banners, and the destination of a recovery may
           have another SSH server than OpenSSH.
       major_changes:

@@ -30,7 +30,7 @@ from .observe.observed_site import build_observed_site
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import build_plan, predict_site
 from .planner_input import PlannerInput
-from .site import Site
+from .site import Node, Site
 from .steps.recovery_steps import RESTORE
 
 Data = t.Dict[str, t.Any]
@@ -107,10 +107,19 @@ def _name_other_store_group(seen: PlannerInput) -> str:
 def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
     return {
         "running": list_running_clusters(run.site),
+        "nodes": {node.name: _describe_machine(node) for node in run.site.nodes.values()},
         "clients_were_seen": not run.site.service_is_assumed,
         "service_was_silent": next_observation.service_was_silent(run, planned),
         "firewalls": node_lists.list_firewalls_to_renew(run, planned),
         "redirection": node_lists.build_rehearsal_redirection(run),
+    }
+
+
+def _describe_machine(node: Node) -> dict[str, str]:
+    """Return the serial number and the release of a node. Each is empty if it is unknown."""
+    return {
+        "platform_id": "" if node.machine == node.name else node.machine,
+        "version": node.release if node.reports_release else "",
     }
 
 

@@ -313,12 +313,13 @@ def _read_results(result: Result) -> Result:
 
 
 def build_shipment_report(
-    result: Result, node: str = "", requested_at: str = "", release: str = ""
+    result: Result, node: str = "", requested_at: str = "", release: str = "", _nodes: Result | None = None
 ) -> dict[str, t.Any]:
     """Return the summary of a result of ``backup_ship``, also of a failed run.
 
     :param requested_at: the start of the snapshot that the run has waited for
     :param release: the DSM release that the cluster runs now, if a member has told it
+    :param _nodes: private; ``platform_id`` and ``version`` of each node that has responded to this run
     :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
         ``requested`` backup, or of one that is ``in_doubt`` instead, and ``lines`` for people
     """
@@ -327,7 +328,7 @@ def build_shipment_report(
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
     lines = [f"New among the delivered backups: {len(new)} of {len(backups)}{moved}"]
-    lines += _format_backup_lines(new, release)
+    lines += _format_backup_lines(new, release, _nodes or {})
     lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
@@ -350,9 +351,9 @@ def _find_requested_backup(new: t.Sequence[Result], requested_at: str) -> dict[s
     return found
 
 
-def _format_backup_lines(backups: t.Sequence[Result], release: str) -> t.Iterator[str]:
+def _format_backup_lines(backups: t.Sequence[Result], release: str, nodes: Result) -> t.Iterator[str]:
     """Yield a line for each new backup. Of many in a row with the same state, the last one stands for the others."""
-    for state, group in itertools.groupby(backups, key=lambda backup: _describe_backup_state(backup, release)):
+    for state, group in itertools.groupby(backups, key=lambda backup: _describe_backup_state(backup, release, nodes)):
         alike = list(group)
         lines = [f"{backup['id']}, {backup['bytes']} bytes, {state}" for backup in alike]
         if len(alike) > tables.FEW:
@@ -360,12 +361,28 @@ def _format_backup_lines(backups: t.Sequence[Result], release: str) -> t.Iterato
         yield from lines
 
 
-def _describe_backup_state(backup: Result, release: str) -> str:
+def _describe_backup_state(backup: Result, release: str, nodes: Result) -> str:
     """Return whether a new backup is stored, and which nodes can open it."""
     state = "stored" if backup["published"] else "to be stored"
     suspect = ", but suspect" if backup.get("suspect") else ""
-    opens = "".join(f", {pair['node']} {_describe_decryption(backup, pair, release)}" for pair in backup["pairs"])
-    return f"{state}{suspect}{opens}"
+    parts = [f"{state}{suspect}"]
+    for pair in backup["pairs"]:
+        change = _describe_changed_node(backup, pair, nodes.get(pair["node"], {}))
+        parts.append(f"{pair['node']} {change or _describe_decryption(backup, pair, release)}")
+    return ", ".join(parts)
+
+
+def _describe_changed_node(backup: Result, pair: Result, now: Result) -> str:
+    """Return why a node no longer opens a backup, although the records of the store expect that."""
+    sealed = next((copy for copy in backup.get("sealed_for") or () if copy["node"] == pair["node"]), None)
+    if not sealed or not now or pair["kind"] == "impossible":
+        return ""
+    serials_are_known = now["platform_id"] and sealed["platform_id"]
+    if serials_are_known and now["platform_id"] != sealed["platform_id"]:
+        return "cannot decrypt it: its hardware has changed since it was prepared"
+    if versions.releases_differ(sealed["version"], now["version"]):
+        return f"cannot decrypt it: it was prepared with DSM {sealed['version']}, and runs {now['version']}"
+    return ""
 
 
 def _describe_decryption(backup: Result, pair: Result, release: str) -> str:

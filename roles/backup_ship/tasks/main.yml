@@ -124,7 +124,7 @@
         sealed_for: "{{ __backup_ship_whose.sealed_for }}"
         snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
         cron_schedule: "{{ (backup_ship_cron_schedule | length > 0) | ternary(backup_ship_cron_schedule, omit) }}"
-        running_clusters: "{{ __backup_ship_running | default(omit) }}"
+        running_clusters: "{{ __backup_ship_around.running | default(omit) }}"
         there_before: "{{ __backup_ship_looks_before | first | default(omit) }}"
         quiet: "{{ backup_ship_quiet }}"
         complete: "{{ __backup_ship_hashing.complete if __backup_ship_waited | bool else [] }}"

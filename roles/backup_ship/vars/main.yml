@@ -33,7 +33,8 @@ __backup_ship_ahead: >-
          | difference(['no_drop_box', 'timers', 'no_timers'])) | length > 0) }}
 __backup_ship_report: >-
   {{ __backup_ship_result | kmsops.fortanix_dsm.dsm_ship_report(
-       backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default('')) }}
+       backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default(''),
+       __backup_ship_around.nodes | default({})) }}
 # Two backups end a doubt about their cluster. A scheduled time in between spoils up to two more.
 __backup_ship_most_attempts: 4
 __backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster).reasons }}"

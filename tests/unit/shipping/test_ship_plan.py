@@ -294,6 +294,23 @@ def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words)
     assert ship_plan.build_shipment_report(result, release=running)["lines"][1].endswith(f"dr1 {words}")
 
 
+@pytest.mark.parametrize(
+    ("kind", "serial", "release", "words"),
+    [
+        ("presumed", "SN-1", "5.4.1", "should decrypt it (not tried yet)"),
+        ("presumed", "", "", "should decrypt it (not tried yet)"),
+        ("presumed", "SN-2", "5.4.1", "cannot decrypt it: its hardware has changed since it was prepared"),
+        ("golden", "SN-2", "", "cannot decrypt it: its hardware has changed since it was prepared"),
+        ("presumed", "SN-1", "5.6.1", "cannot decrypt it: it was prepared with DSM 5.4.1, and runs 5.6.1"),
+    ],
+)
+def test_what_a_node_reports_counts_before_the_records(kind, serial, release, words):
+    sealed = {"node": "dr1", "platform_id": "SN-1", "version": "5.4.1"}
+    backup = {**BACKUPS[1], "version": "5.4.1", "sealed_for": [sealed], "pairs": [{"node": "dr1", "kind": kind}]}
+    nodes = {"dr1": {"platform_id": serial, "version": release}}
+    assert ship_plan.build_shipment_report({"backups": [backup]}, _nodes=nodes)["lines"][1].endswith(f"dr1 {words}")
+
+
 def test_many_backups_share_their_lines_and_one_that_differs_stands_out():
     backups = [shipped(str(number), kind="impossible" if number == 24 else "proved") for number in range(1, 26)]
     assert ship_plan.build_shipment_report({"backups": backups})["lines"][1:] == [

@@ -12,4 +12,4 @@
     backup_ship_wait: "{{ carry_out_backup_wait }}"
     backup_ship_run_id: "{{ carry_out_run_id }}"
     backup_ship_golden_for: "{{ (carry_out_goal.goal == 'prepare') | ternary(carry_out_plan.host.node, '') }}"
-    __backup_ship_running: "{{ carry_out_plan.around.running }}"
+    __backup_ship_around: "{{ carry_out_plan.around }}"

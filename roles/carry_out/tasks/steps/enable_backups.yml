@@ -43,4 +43,4 @@
     # A backup without a new canary value is better than none.
     backup_ship_api_key: "{{ __carry_out_step.writes_canary | ternary(__carry_out_api_key, '') }}"
     backup_ship_run_id: "{{ carry_out_run_id }}"
-    __backup_ship_running: "{{ carry_out_plan.around.running }}"
+    __backup_ship_around: "{{ carry_out_plan.around }}"

@@ -25,7 +25,7 @@
         backup_ship_wait: "{{ carry_out_backup_wait }}"
         backup_ship_run_id: "{{ carry_out_run_id }}"
         backup_ship_api_key: ''
-        __backup_ship_running: "{{ carry_out_plan.around.running }}"
+        __backup_ship_around: "{{ carry_out_plan.around }}"
 
     - name: Fail unless the requested backup was recognised
       ansible.builtin.fail:
