@@ -198,6 +198,7 @@ releases:
           if a person chose the backup.
         - A shipment says if the DR node has other hardware or another release by now. In the molecule scenario, a rehearsal
           that has restored nothing meets no target.
+        - The importer of Galaxy and Automation Hub no longer refuses the name of a file.
         - Your commands may print text that is not UTF-8, logins may print banners, and the destination of a recovery may
           have another SSH server than OpenSSH.
       major_changes:

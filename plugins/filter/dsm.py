@@ -11,6 +11,8 @@ import ipaddress
 import os
 import typing as t
 
+from ansible import context
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import watch_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import pem, secret_trimming
@@ -394,10 +396,16 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
 }
 
 
-#: Filters for users, each with a page in this directory. ``__internal.py`` has the others.
+#: Filters for users, each with a page in this directory. The others are for the playbooks of this collection.
 FOR_USERS = ("dsm_backup_size", "dsm_quorum")
 
 
 class FilterModule:
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        return {name: FILTERS[name] for name in FOR_USERS}
+        """Return the filters. ansible-doc only gets those with a page, because Galaxy's import fails at any other."""
+        for_users = {name: FILTERS[name] for name in FOR_USERS}
+        is_ansible_doc = "list_dir" in context.CLIARGS
+        if is_ansible_doc:
+            return for_users
+        for_playbooks = {name: host_text.mark_results_unsafe(function) for name, function in FILTERS.items()}
+        return {**for_playbooks, **for_users}
