@@ -15,6 +15,7 @@ from typing import Any
 from unittest import mock
 
 from ansible.module_utils import basic
+from ansible.module_utils.common import warnings
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
@@ -191,6 +192,8 @@ def call(main: Callable[[], None], params: Mapping[str, Any], check: bool = Fals
             "_ansible_keep_remote_files": False,
         }
     }
+    # Ansible keeps warnings until the process ends, so a module would repeat those of earlier tests.
+    warnings._global_warnings.clear()
     out, err = io.StringIO(), io.StringIO()
     with ExitStack() as patches:
         patches.enter_context(mock.patch.object(basic, "_ANSIBLE_ARGS", json.dumps(given).encode()))

@@ -53,7 +53,6 @@ STORE = {
     "backup_store_timer_spread": 300,
     "backup_store_timer_on_failure": "",
     "role_path": str(ROLE),
-    "inventory_hostname": "store",
 }
 
 
