@@ -438,7 +438,10 @@ class Site:
 
     def environment(self) -> dict[str, str]:
         """Return the environment variables for Ansible."""
+        # ``make compat`` searches the log for deprecations.
+        log_path = os.environ.get("ANSIBLE_LOG_PATH")
         return {
+            **({"ANSIBLE_LOG_PATH": log_path} if log_path else {}),
             "ANSIBLE_COLLECTIONS_PATH": str(self.top),
             "ANSIBLE_HOME": str(self.top / "home"),
             "ANSIBLE_NOCOLOR": "1",

@@ -161,6 +161,7 @@ def _run_program(world: World, here: Host, args: dict[str, Any]) -> dict[str, An
         "invocation": {"module_args": args},
         "start": "2030-01-01 00:00:00",
         "rc": int(is_missing or complains),
+        "failed": is_missing or complains,
         "stdout": said,
         "stdout_lines": said.splitlines(),
         "stderr": f"cannot do that: {shlex.join(argv)}" if complains else "",
