@@ -75,7 +75,8 @@ def test_a_wrapper_runs_in_an_execution_environment(prepared: Site, wrapper: Pat
     # A successful job must have done something.
     done = re.search(r"\S+ +: ok=[1-9]", played.output) if played.code == 0 else "What to do: " in played.output
     assert "SUMMARY" in played.output and done, played.output
-    assert "skipping: " not in played.output
+    # The image hides skipped tasks. No setting hides the one line of a play without hosts.
+    assert "skipping: [" not in played.output
     assert artefacts["kmsops_summary"].split() == played.summary.split()
     assert artefacts["kmsops_verdict"]
     assert ("kmsops_readiness" in artefacts) == (wrapper.stem == "report_readiness")
