@@ -14,7 +14,6 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext, build_module_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, parse_accepted_codes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planner_observations import (
@@ -29,9 +28,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.dura
     require_valid_step_durations,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
-
-#: Steps read them after the first change.
-NUMBERS_OF_STEPS = ("dsm_keep_wiped_days", "dsm_prefix")
 
 
 def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -62,15 +58,13 @@ class ActionModule(ActionBase):
             is_first_plan = not params["after"]
             if is_first_plan and params["goal"] != "status":
                 require_valid_step_durations(settings, known, self._templar.template)
-            if is_first_plan and GOAL_TRAITS[params["goal"]].is_carried_out:
-                # Reading refuses a wrong value.
-                settings.read_for_play(NUMBERS_OF_STEPS)
             window = choose_observation_window(params, known)
             accepted = select_unexpired_acceptances(parse_accepted_codes(params["accept"]), read_utc_date())
             params["accept"] = accepted + list_codes_accepted_by_name(settings)
             context = ModuleContext(params, self._task.check_mode)
             places = self._templar.template(known.get("__dsm_backup_places", {}))
-            observations = collect_planner_input(context, known, settings, window=window, places=places)
+            typed = self._task.get_variable_manager().extra_vars
+            observations = collect_planner_input(context, known, settings, window=window, places=places, typed=typed)
             if self._task.check_mode and params["goal"] == "prepare":
                 expect_new_store(observations, known)
             result.update(build_module_result(plan.run_planner(context, observations), context))

@@ -207,7 +207,7 @@ def check_timer_settings(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
 
 def check_retention_variables(known: t.Mapping[str, t.Any]) -> dict[str, list[t.Any]]:
     """Return the ``reasons`` not to delete anything with the variables of this host, and the ``warnings``."""
-    given = host_variables.read_variables(known, (*retention_mistakes.AGES, retention_mistakes.HISTORY))
+    given = host_variables.evaluate_variables(known, (*retention_mistakes.AGES, retention_mistakes.HISTORY))
     found = retention_mistakes.check_retention_mistakes([str(name) for name in known], given)
     # The module reads a text as a dictionary, too.
     if not isinstance(history := given.get(retention_mistakes.HISTORY) or {}, (str, t.Mapping)):
@@ -302,6 +302,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     role_options.map_options_to_variables,
     scenarios.parse_scenario,
     secret_trimming.trim_line_break,
+    setting_lookup.check_settings,
+    setting_lookup.select_readable_settings,
     ship_plan.find_former_production,
     ship_plan.find_rival_cluster,
     site_data.read_vault_passwords,
@@ -333,6 +335,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_seconds": duration_settings.read_variable_seconds,
     "_setting": setting_lookup.look_up_setting,
     "_setting_in": setting_lookup.look_up_setting_in,
+    "_setting_or_default": setting_lookup.look_up_setting_or_default,
     "dsm_abort_reasons": _legacy_filters.check_recovery_abort,
     "dsm_awx_complete": awx.is_workflow_complete,
     "dsm_awx_notification": awx.build_notification_fields,

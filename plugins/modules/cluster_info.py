@@ -165,6 +165,10 @@ requester:
   returned: success
   type: dict
   sample: {"by": "ada", "at": "2026-11-22T14:00:00Z"}
+limits:
+  description: Private data about the times and the target for data loss that a failover on this node was given.
+  returned: success
+  type: dict
 staged:
   description: Private data about a backup that was copied to this node.
   returned: success

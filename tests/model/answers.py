@@ -63,6 +63,7 @@ class Tried(NamedTuple):
     copies: bool = False  # the database was asked since the last change of a cluster
     this_run: RunIdentity = NO_RUN
     isolations: tuple[str, ...] = ()  # hosts that have tried to reach production
+    disaster_at: str = ""  # as the command has it
 
 
 class Observation(NamedTuple):
@@ -106,7 +107,9 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
         "cluster_join": {name: {} for name in listed},
         "restore": {name: {} for name in listed},
     }
-    times = TimeSettings(world.rotated_at, world.time, target_data_loss=world.target_data_loss)
+    times = TimeSettings(
+        world.rotated_at, world.time, target_data_loss=world.target_data_loss, disaster_at=tried.disaster_at
+    )
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
         reports["cluster_copies"] = {"": cluster_copies(world, production)}
@@ -141,6 +144,7 @@ def cluster_info(world: World, name: str) -> Result:
         "marker": _marker(host),
         "restore": _restore(host),
         "isolated": host.noted_isolated,
+        "limits": host.limits,
         "staged": host.staged,
         # The settings of the model fit its appliances.
         "misfits": [],

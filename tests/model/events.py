@@ -355,6 +355,7 @@ ALL = {name: name for name in (*PRODUCTION, *STANDBY)}
 EVENTS: dict[str, Event] = {
     **TRAITS,
     "write": _write,
+    "hours pass": lambda world: world._replace(now=world.now + DAY // 4),
     "weeks pass": lambda world: world._replace(now=world.now + 20 * DAY),
     **{f"backup of {name}": _scheduled(name) for name in ("a1", "d1", "d2")},
     "power lost at A": _power(False, *PRODUCTION),

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The promise of the gate, judged by what is true. It holds whichever backup is chosen."""
+"""The promises of the gate, judged by what is true. They hold whichever backup is chosen.
+
+Beyond the target and a day, clients get no loss that is larger than what some answer has named.
+"""
 
 from __future__ import annotations
 
@@ -9,13 +12,14 @@ import math
 from collections.abc import Iterator
 
 from model.harm import Finding
-from model.world import DAY, Backup, World
+from model.world import DAY, Backup, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 
 OLD_DATA = "old data"
 TOO_OLD = "too old"
+NEW_DATE = "new date"
 
 
 def _given_up_since(goal: Goal, restored: Backup | None) -> float:
@@ -26,7 +30,32 @@ def _given_up_since(goal: Goal, restored: Backup | None) -> float:
     return 0 if is_named else math.inf
 
 
-def find_old_data(goal: Goal, step: Step, world: World, store: str) -> Iterator[Finding]:
+def _find_end_of_unnamed_loss(goal: Goal, disaster_at: str, world: World) -> float:
+    """Return up to when clients have to get their data, but for the target. An answer gives up only what it names."""
+    if goal.choice.content:
+        return 0
+    if named := goal.choice.before_time or disaster_at:
+        return min(parse_utc_time(named), world.now)
+    return max(world.now - DAY, world.hosts[world.inventory[goal.host]].told_at)
+
+
+def find_new_date(goal: Goal, step: Step, store: Store, world: World) -> Iterator[Finding]:
+    """Unasked, starting over does not put the same data back while the store has keys that this data lacks."""
+    if step.kind.name != "restore" or goal.choice.content:
+        return
+    host = world.hosts[world.inventory[step.host]]
+    here = world.clusters.get(host.cluster)
+    stored = [one for there in world.stores.values() for one in there.backups]
+    maker = next((one.cluster for one in stored if here and one.content == here.restored), "")
+    if maker not in goal.wiped or not world.clusters[maker].purpose:
+        return
+    for one in store.backups:
+        is_wanted = one.cluster != maker and world.clusters[maker].as_of < one.taken < _given_up_since(goal, None)
+        if is_wanted and one.opens_on(host) and one.data - here.data:
+            yield Finding(NEW_DATE, f"restore {host.name} gives old data a new date, and nobody was asked")
+
+
+def find_old_data(goal: Goal, step: Step, world: World, store: str, disaster_at: str) -> Iterator[Finding]:
     """Unasked, a failover gives up no backup that would open, and no more data than the target allows."""
     if goal.kind != "open" or step.kind.name not in ("accept", "lift_isolation", "redirect"):
         return
@@ -37,7 +66,7 @@ def find_old_data(goal: Goal, step: Step, world: World, store: str) -> Iterator[
     is_open = bool(here.generation) and not world.hosts[world.inventory[goal.host]].isolated
     if step.kind.name == "lift_isolation" and step.host != goal.host and is_open:
         return  # The approval and the end of the first isolation were judged, and clients can write since.
-    if not goal.choice.is_given and world.now - DAY - here.as_of > world.target_data_loss:
+    if _find_end_of_unnamed_loss(goal, disaster_at, world) - here.as_of > world.target_data_loss:
         yield Finding(
             TOO_OLD, f"{step.kind.name} {host.name} gives clients data beyond the target, and nobody was asked"
         )

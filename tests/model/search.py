@@ -19,7 +19,7 @@ from model.harm import LOST_KEY, Finding
 from model.old_data import OLD_DATA, TOO_OLD
 from model.protection import unprotected
 from model.steps import ISOLATE_BY_HAND
-from model.story import COMMANDS, Command, Outcome, Told, forget, run, tell
+from model.story import COMMANDS, JUST_LOST, Command, Outcome, Told, forget, run, tell
 from model.world import REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
@@ -39,6 +39,7 @@ OPEN = "open d1 accepting IS_IT_OFF:c1"
 GROWN = "expand s1 with d1; expand d2 with d1; write; backup of d1; ship; power back at A"
 SECOND = "d1 burns; open d2 accepting IS_IT_OFF:c2,REPLACED_DATA:c1; power back at A"
 HOME = "join at a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3; lead to a1,a2,a3; write"
+LED_AWAY = "power back at A; clients led to a1; power lost at A"
 AWAY = f"{SAVED}; power lost at A; {OPEN}; {GROWN}"
 #: Long stories begin with a part of one of these, as the documentation tells them.
 DOCUMENTED = (
@@ -56,8 +57,9 @@ DOCUMENTED = (
     f"{SAVED}; power lost at A; {REDIRECT_FAILS}; {OPEN}; power back at A; write; backup of a1; power lost at A",
     f"{SAVED}; power lost at A; fail_over d1; clients write to d1; power back at A; clients led to a1; abort d1",
 )
-#: Others begin after the whole of one of these: home again, and upgraded while away.
+#: Others begin after the whole of one of these: a wrong backup, home again, and upgraded while away.
 LATER = (
+    f"{SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; {LED_AWAY}",
     f"{AWAY}; {HOME}; move to a1,a2,a3",
     f"{AWAY}; {HOME}; move to a1,a2,a3; backups configured for A; write; backup of a1; ship",
     f"{AWAY}; power lost at A; production upgraded; write; backup of d1; ship; power back at A",
@@ -70,7 +72,9 @@ CUTS = range(1, 6)
 #: The collection is made for these, so they happen more often than the other events.
 DISASTERS = ("power lost at A", "A burns") * 4
 #: Some of these happen before records are hidden.
-BEFORE_A_BLIND_FAILOVER = ("store copied", "fail_over d1", "weeks pass", "write", "backup of a1", "ship")
+BEFORE_A_BLIND_FAILOVER = ("store copied", "fail_over d1", "weeks pass", "write", "backup of a1", "ship", "hours pass")
+#: How people begin such a failover. They go on with the first of these.
+OPENINGS = ("open d1", "open d2", "open d1 before now", JUST_LOST)
 #: What people repair in the end.
 REPAIRS = (
     "store mounted; store returns; store has room; delivery host returns; store reads both delivery hosts; "
@@ -372,9 +376,10 @@ class Search:
             later = [text for text in BEFORE_A_BLIND_FAILOVER if self.random.random() < 0.7]
             *_earlier, (world, story) = _played((*traits, "write", *beginning_of_it, *later, *hidden, DISASTERS[0]))
             for store in world.stores:
-                self._open_unasked(world, story, Command(f"open {self.random.choice(STANDBY[:2])}", store=store))
+                asked = self._open_unasked(world, story, Command(self.random.choice(OPENINGS), store=store))
+                self._open_unasked(*asked, Command(OPENINGS[0], store=store))
 
-    def _open_unasked(self, world: World, story: Story, command: Command) -> None:
+    def _open_unasked(self, world: World, story: Story, command: Command) -> tuple[World, Story]:
         """Repeat a failover, and accept all but the question of the gate."""
         for _try in range(TRIES):
             outcome, story = run(world, command), (*story, str(command))
@@ -384,8 +389,9 @@ class Search:
                     self.found.setdefault(one.kind, (one, story))
             tokens = {one.token for one in outcome.refusals if one.risk and one.code != "NEWER_BACKUP"}
             if not tokens:
-                return
+                break
             world, command = outcome.world, command._replace(accept=command.accept | tokens)
+        return outcome.world, story
 
     def _begin(self) -> tuple[World, Story]:
         """Play and judge a part of a documented story on a site with random traits."""

@@ -15,10 +15,10 @@ from typing import NamedTuple
 from model.answers import Tried, observation, observe
 from model.events import EVENTS, HIDING, happen
 from model.harm import TOKEN, Finding, circles, half_done, harmful, is_a_word, misled, waits_while_equal
-from model.old_data import find_old_data
+from model.old_data import find_new_date, find_old_data
 from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
-from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, World
+from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, Table, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import (
@@ -48,6 +48,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.se
 
 #: What people accept with the name that they give when they call a recovery off, or start over
 ATTESTED = frozenset({"NOT_ATTESTED"})
+#: The command with dsm_disaster_at, and a time of ``before:``. Both times are that of the run.
+JUST_LOST = "open d1 at the disaster"
+NOW = BackupChoice(before_time="now")
 COMMANDS: dict[str, Goal] = {
     **{f"prepare {name}": Goal("prepare", name) for name in ("d1", "d2", "a1")},
     "prepare d1 again": Goal("prepare", "d1", start_over=True),
@@ -67,6 +70,9 @@ COMMANDS: dict[str, Goal] = {
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
     "open d1 before 2": Goal("open", "d1", choice=BackupChoice(too_late=frozenset(range(2, 1000)))),
+    "open d1 before now": Goal("open", "d1", choice=NOW),
+    "start_over d1 before now": Goal("fail_over", "d1", accept=ATTESTED, start_over=True, choice=NOW),
+    JUST_LOST: Goal("open", "d1"),
     **{f"fail_over d1 with backup {one}": Goal("fail_over", "d1", choice=BackupChoice(content=one)) for one in "13"},
     **{f"abort {name}": Goal("abort", name, accept=ATTESTED) for name in ("d1", "d2")},
     "abort": Goal("abort", accept=ATTESTED),
@@ -146,6 +152,9 @@ def run(world: World, command: Command) -> Outcome:
         goal = goal._replace(
             choice=parse_backup_choice(f"before:{format_utc_time(max(good, default=EPOCH) + 1)}", (), site)
         )
+    if goal.choice == NOW:
+        world = world.later()
+        goal = goal._replace(choice=parse_backup_choice(f"before:{world.time}", (), observe(world, command.store)))
     if goal.kind == "prepare" and goal.start_over:
         goal = goal._replace(prepared_after=observe(world, command.store).last_number)
     return _Run(world, goal, command).outcome()
@@ -182,7 +191,21 @@ class _Run:
         self._disturbed = False
         self._is_led_back = False  # others have pointed the load balancer elsewhere since, which no run sees
 
+    def _note_limits(self) -> None:
+        """Do what the role does after its first plan, even if that is refused."""
+        world = self._tasks.world
+        if self._command.name == JUST_LOST:
+            self._tasks.tried = self._tasks.tried._replace(disaster_at=world.time)
+        _site, _planned, facts = look(world, self._goal, self._command.store, self._tasks.tried)
+        if note := facts.build_limits_note():
+            host = world.hosts[world.inventory[self._goal.host]]
+            host = host._replace(limits=Table({name: tuple(limit) for name, limit in note.items()}))
+            host = host._replace(told_at=world.now) if self._command.name == JUST_LOST else host
+            self._before = self._tasks.world = world.with_hosts(host)
+
     def outcome(self) -> Outcome:
+        if self._command.name == JUST_LOST or self._goal.choice.before_time:
+            self._note_limits()
         ended = self._carry_out()
         if self._goal.kind in ("rehearse", "test_node") and self._goal.done and ended.result in ("refused", "failed"):
             # Both clean up after a failure.
@@ -277,7 +300,10 @@ class _Run:
         world = self._tasks.world
         self._findings += harmful(self._goal, step, before, world, self._command.store, self._accepted)
         if not failed and not any(one.code == "NEWER_BACKUP" and one.is_accepted(today) for one in planned.accepted):
-            self._findings += find_old_data(self._goal, step, before, self._command.store)
+            disaster_at = self._tasks.tried.disaster_at
+            self._findings += find_old_data(self._goal, step, before, self._command.store, disaster_at)
+        if not any(token.startswith(f"NEWER_BACKUP:{self._goal.host}:") for token in today):
+            self._findings += find_new_date(self._goal, step, self._stores[self._command.store], world)
         is_whole = is_a_word(self._goal) or self._goal.choice.is_given
         if step.kind.name == "reset" and is_whole and not failed:
             wiped = step.cluster

@@ -578,6 +578,26 @@ KNOWN = (
         "refused NEWER_BACKUP:age",
     ),
     Known(
+        "going back to a time gives data of weeks before it",
+        "prepare d1; write; weeks pass; power lost at A; open d1 before now accepting IS_IT_OFF:c1",
+        instead("find_excessive_age", never, client_gate),
+        "refused NEWER_BACKUP:age",
+    ),
+    Known(
+        "leaving the time of the disaster out answers the question",
+        f"{STRICT}; prepare d1; write; hours pass; power lost at A; open d1 at the disaster; "
+        "open d1 accepting IS_IT_OFF:c1",
+        instead("recall_limits", lambda *_: [], client_gate),
+        "refused NEWER_BACKUP:age",
+    ),
+    Known(
+        "starting over gives old data a new date",
+        f"prepare d1; {SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; power back at A; "
+        "clients led to a1; power lost at A; start_over d1 accepting WAS_OPENED:c2",
+        without(recovery_rules.old_data_gets_no_new_date),
+        "refused NEWER_BACKUP:d1",
+    ),
+    Known(
         "a member is named as the new node",
         "a3 dies; replace a3 by a2",
         instead("replacement_keeps_the_size", lambda *_: (), goal_rules),

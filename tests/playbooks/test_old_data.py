@@ -153,6 +153,32 @@ def test_a_new_backup_of_an_unused_recovery_does_not_hide_the_old_site(replaced:
     used = ship(replaced, "made at the old site", after=5 * DAY)
     replaced.lose_production()
     again = {"dsm_start_over": True, "dsm_attested_by": "Ada", "dsm_confirm": "dr1"}
-    assert replaced.paste(replaced.play("fail_over", **again).command_with("WAS_OPENED")).code == 0
+    asked = replaced.play("fail_over", **again)
+    assert {"NEWER_BACKUP", "WAS_OPENED"} <= asked.codes and asked.command_with(f"dsm_backup_id={used}"), asked.output
+    kept = replaced.paste(asked.command_with("WAS_OPENED"))
+    assert kept.code == 0 and "dsm_accept=" not in kept.command_with("dsm_open_service"), kept.output
     stopped = replaced.play("fail_over", **OPENING)
     assert "NEWER_BACKUP" in stopped.codes and f"dsm_backup_id={used}" in stopped.summary, stopped.output
+
+
+def test_leaving_an_option_out_answers_no_question(prepared: GuideSite) -> None:
+    prepared.wait(HOUR)
+    prepared.lose_production()
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
+    unconfirmed = {**OPENING, "dsm_accepted_by": "", "dsm_confirm": ""}
+    assert "old (target: 2 hours)" in prepared.play("fail_over", "--check", **OPENING).summary
+    assert prepared.play("fail_over", dsm_disaster_at=now, dsm_target_data_loss="10min", **unconfirmed).code != 0
+    asked = prepared.play("fail_over", "--check", **OPENING)
+    assert asked.codes == {"NEWER_BACKUP"} and f"had dsm_disaster_at={now}" in asked.summary, asked.output
+    assert prepared.play("fail_over", "--check", dsm_target_data_loss="2h", **OPENING).code == 0
+
+
+def test_a_setting_that_cannot_be_read_stops_what_it_guards(prepared: GuideSite) -> None:
+    guards = ("dsm_target_data_loss", "dsm_keep_wiped_days", "dsm_keep")
+    prepared.variables.update(dict.fromkeys(guards, "{{ renamed }}"), dsm_recovery_kit_days="31d")
+    assert "VARIABLE_UNREADABLE: dsm_keep refers to renamed" in prepared.play("prune_backups").summary
+    readiness = prepared.play("report_readiness").summary
+    assert "AT RISK" in readiness and "dsm_keep_wiped_days refers" in readiness and "kit_days must be" in readiness
+    prepared.lose_production()
+    asked = prepared.play("fail_over", "--check", **OPENING)
+    assert asked.codes == {"NEWER_BACKUP"} and "dsm_target_data_loss refers to renamed" in asked.summary, asked.output

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 from dataclasses import dataclass
 
@@ -89,6 +90,12 @@ def parse_accepted_codes(given: str | t.Iterable[str] | None) -> list[str]:
     """
     parts = [code.strip("[]\"'").partition(":") for code in names.parse_name_list(given)]
     return list(dict.fromkeys(code.upper() + colon + about for code, colon, about in parts))
+
+
+def split_token_date(token: str) -> tuple[str, str]:
+    """Return a token without the day on which it was printed, and that day or ""."""
+    dated = re.fullmatch(r"(.+):(\d{4}-\d\d-\d\d)", token)
+    return (dated[1], dated[2]) if dated else (token, "")
 
 
 def build_accept_offer(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> Offer | None:

@@ -40,6 +40,8 @@ RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
 RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
 #: The backup that a failover was asked for, from its first step until the isolation is lifted.
 REQUEST_NOTE = "/var/lib/kmsops/requested"
+#: The times and the target for data loss that the commands of a failover have had
+LIMITS_NOTE = "/var/lib/kmsops/limits.json"
 #: The backup that the store has copied here last
 STAGED_NOTE = "/var/lib/kmsops/staged.json"
 #: The ``config.yaml`` that each run has made for its cluster
@@ -195,6 +197,11 @@ def read_requested_backup() -> str | None:
 def read_requester() -> dict[str, t.Any] | None:
     """Return who has last chosen a backup on this node (``by``) and when (``at``), or None."""
     return _read_object(f"{REQUEST_NOTE}.json") or None
+
+
+def read_noted_limits() -> dict[str, t.Any] | None:
+    """Return what the commands of a failover have said about data loss, each value with when it was given, or None."""
+    return _read_object(LIMITS_NOTE) or None
 
 
 def read_staged_backup() -> dict[str, t.Any] | None:

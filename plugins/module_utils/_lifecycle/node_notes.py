@@ -19,6 +19,7 @@ DIRECTORY = "/var/lib/kmsops"
 NAMES = (
     "asked-to-redirect",
     "isolated",
+    "limits.json",
     "opened.json",
     "requested",
     "requested.json",

@@ -5,6 +5,7 @@
 """The last check before clients get a recovery: is newer data known, and is its data too old? Pure.
 
 The first question relies on records. The second one needs only the clock, so it holds when records are missing.
+What an earlier command has given only makes the gate stricter. What makes it more lenient has to be repeated.
 The gate checks the choice of the backup, so it imports nothing that takes part in that choice.
 """
 
@@ -14,13 +15,15 @@ import math
 import typing as t
 
 from .._cluster.parsers import versions
-from .site import Backup, Cluster, Node, Site
+from .site import Backup, Cluster, LimitName, Node, Site
 
 DAY = 86400
 #: Seconds that people are assumed to take from a disaster to the failover, unless they say when it happened
 TIME_TO_DECIDE = DAY
 #: Stands for the choice of a backup by its ID, which gives up all others
 ALL_TIME = -math.inf
+#: If one of these cannot be read, every age is a question.
+SETTINGS = ("dsm_target_data_loss", "dsm_disaster_at")
 
 
 class NewerData(t.NamedTuple):
@@ -36,7 +39,7 @@ class DataAge(t.NamedTuple):
     """How old data is."""
 
     seconds: float  # infinite if the times do not tell
-    is_at_disaster: bool  # otherwise it counts up to now
+    until: float | None = None  # the time that a person has named, None if it counts up to now
 
 
 class UnapprovedLoss(t.NamedTuple):
@@ -57,35 +60,57 @@ def find_unapproved_loss(
     origin = site.find_origin_backup(recovery)
     lost = [backup for backup in list_newer_backups(recovery, site) if not _is_given_up(backup, given_up_since)]
     newer = _weigh_newer_backups(origin, lost, node, site)
-    age = find_excessive_age(origin, site) if given_up_since is None else None
+    age = find_excessive_age(origin, given_up_since, site)
     return UnapprovedLoss(origin, newer, age) if newer or age else None
 
 
-def read_allowed_loss(site: Site) -> float:
+def read_allowed_loss(restored: Backup, site: Site) -> float:
     """Return the seconds of data that a failover may give up without a question."""
-    return 0 if site.allows_no_loss else site.target_data_loss
+    earlier_targets = [] if site.target_is_typed else recall_limits(("target",), restored, site)
+    return min([site.literal_target, *earlier_targets])
 
 
-def measure_data_age(backup: Backup, site: Site) -> DataAge | None:
-    """Return the age of a backup at the disaster, or else now. None: the run has no clock."""
+def recall_limits(names: t.Container[LimitName], restored: Backup, site: Site) -> list[float]:
+    """Return what earlier commands have given. One from before the backup was about another disaster."""
+    since = restored.taken.earliest if restored.taken else -math.inf
+    return [limit.value for limit in site.noted_limits if limit.name in names and limit.given_at >= since]
+
+
+def list_named_times(given_up_since: float | None, site: Site) -> list[float]:
+    """Return the times after which this command wants no data: that of ``before:``, and that of the disaster."""
+    return [time for time in (given_up_since, site.disaster_at) if time is not None and time != ALL_TIME]
+
+
+def measure_data_age(backup: Backup, named_times: t.Sequence[float], site: Site) -> DataAge | None:
+    """Return the age of a backup at the first of these times, or else now. None: the run has no clock."""
     if site.now is None:
         return None
     # A time far in the future shows a wrong clock, and hides any age.
     if not backup.taken or backup.taken.earliest > site.now + DAY:
-        return DataAge(math.inf, is_at_disaster=False)
+        return DataAge(math.inf)
     # A time long before the backup is mistyped, or is left from an earlier disaster.
-    if site.disaster_at is not None and site.disaster_at >= backup.taken.earliest - DAY:
-        return DataAge(backup.taken.age(min(site.disaster_at, site.now)), is_at_disaster=True)
-    return DataAge(backup.taken.age(site.now), is_at_disaster=False)
+    possible = [time for time in named_times if backup.taken.earliest - DAY <= time <= site.now]
+    if not possible:
+        return DataAge(backup.taken.age(site.now))
+    return DataAge(backup.taken.age(min(possible)), until=min(possible))
 
 
-def find_excessive_age(backup: Backup, site: Site) -> DataAge | None:
-    """Return the age of a backup if that is beyond the target, or unknown."""
-    age = measure_data_age(backup, site)
-    if age is None or math.isinf(age.seconds):
+def find_excessive_age(backup: Backup, given_up_since: float | None, site: Site) -> DataAge | None:
+    """Return the age of a backup if that is beyond the target, or if one of the two is unknown."""
+    named_times = list_named_times(given_up_since, site)
+    age = measure_data_age(backup, named_times, site)
+    if age is None or given_up_since == ALL_TIME:
+        return None
+    if any(name in SETTINGS for name, _reason in site.unreadable):
         return age
-    lost = age.seconds if age.is_at_disaster else age.seconds - TIME_TO_DECIDE
-    return age if lost > read_allowed_loss(site) else None
+    allowed = read_allowed_loss(backup, site)
+    if named_times:
+        return age if age.seconds > allowed else None
+    if age.seconds > allowed + TIME_TO_DECIDE:
+        return age
+    omitted_times = recall_limits(("before", "disaster_at"), backup, site)
+    ages_then = filter(None, (measure_data_age(backup, [time], site) for time in sorted(omitted_times, reverse=True)))
+    return next((age_then for age_then in ages_then if age_then.seconds > allowed), None)
 
 
 def _is_given_up(backup: Backup, since: float | None) -> bool:
@@ -100,7 +125,7 @@ def _weigh_newer_backups(origin: Backup, lost: list[Backup], node: Node, site: S
     newest = max(lost, key=lambda backup: (measure_backup_gap(origin, backup), backup.number))
     seconds = measure_backup_gap(origin, newest)
     left_to_try = tuple(backup for backup in lost if _is_left_to_try(backup, node, site))
-    if not left_to_try and seconds <= read_allowed_loss(site):
+    if not left_to_try and seconds <= read_allowed_loss(origin, site):
         return None
     return NewerData(seconds, newest, tuple(lost), left_to_try)
 

@@ -57,7 +57,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
     failures = [f"{host}: {result['msg']}" for host, result in seen.reports["silent"].items() if result.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *failures, *describe_requested_time(params["backup"])))
     if goal.traits.is_failover and planned.steps:
-        planned = planned._replace(notes=(*planned.notes, *seen.recovery_backup_notes))
+        planned = planned._replace(notes=(*planned.notes, *seen.failover_notes))
     run = ObservedRun(goal, site, seen.hosts, seen.reports, seen.given)
     planned = next_observation.refuse_impossible_probes(run, planned)
     shown = params["after"].get("shown") or []
@@ -110,6 +110,7 @@ def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
         "nodes": {node.name: _describe_machine(node) for node in run.site.nodes.values()},
         "clients_were_seen": not run.site.service_is_assumed,
         "service_was_silent": next_observation.service_was_silent(run, planned),
+        "limits": run.build_limits_note(),
         "firewalls": node_lists.list_firewalls_to_renew(run, planned),
         "redirection": node_lists.build_rehearsal_redirection(run),
     }

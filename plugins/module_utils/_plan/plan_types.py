@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from .._base.reasons import TYPED_LENGTH
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .messages.remedies import Remedy
-from .site import NONE, UNKNOWN_CLUSTER, Backup, Purpose, Site
+from .site import NONE, UNKNOWN_CLUSTER, Backup, Cluster, Purpose, Site
 
 #: What people risk who accept a reason
 Risk = t.Literal["lost", "older", "time"]
@@ -201,7 +201,7 @@ class Refusal(t.NamedTuple):
     risk: Risk | None = None  # None if nobody can accept the reason
     step: Step | None = None  # None if it speaks against the whole goal
     wipes: str = ""  # the cluster that this step would wipe
-    with_backup: str = ""  # the number of the backup that clients would get
+    seen: tuple[str, ...] = ()  # what else the question is about, such as the backup that clients would get
     lets_restore: bool = False  # it only keeps clients out, so that a run finishes the restore before it stops
 
     @property
@@ -211,24 +211,22 @@ class Refusal(t.NamedTuple):
 
     @property
     def token(self) -> str:
-        """What people type to accept this reason for the one that it is about, with the beginning of long names.
+        """What people type to accept this reason. It names what they have seen, and covers nothing later."""
+        return ":".join(self._list_token_parts())
 
-        For a wipe it names the cluster, too, so that it does not cover the next one on that host. For a loss
-        it names the backup that clients get, so that it does not cover an older one.
-        """
-        token = f"{self.code}:{self.about[:TYPED_LENGTH]}"
-        if self.with_backup:
-            return f"{token}:{self.with_backup}"
-        if self.wipes in ("", self.about):
-            return token
-        cluster = "unknown" if self.wipes.startswith(UNKNOWN_CLUSTER) else self.wipes[:TYPED_LENGTH]
-        return f"{token}:{cluster}"
+    def _list_token_parts(self) -> list[str]:
+        names = [self.about, *self.seen]
+        if self.wipes not in ("", self.about):
+            names.append("unknown" if self.wipes.startswith(UNKNOWN_CLUSTER) else self.wipes)
+        return [self.code, *(name[:TYPED_LENGTH] for name in names)]
 
     def is_accepted(self, accept: frozenset[str]) -> bool:
-        """Return whether people accepted this reason, or all with its code."""
+        """Return whether people accepted this reason. If they leave out the end of its token, they accept more."""
         spellings = {self.token}
         if self.code not in ACCEPTED_BY_TOKEN:
-            spellings |= {f"{self.code}:{self.about}", self.code}
+            parts = self._list_token_parts()
+            spellings |= {":".join(parts[:length]) for length in range(1, len(parts))}
+            spellings.add(f"{self.code}:{self.about}")
         return not self.is_hard and not accept.isdisjoint(spellings)
 
 
@@ -242,6 +240,11 @@ class Plan(t.NamedTuple):
     accepted: tuple[Refusal, ...] = ()  # by a person; the event log keeps them
     later: tuple[Step, ...] = ()  # the rest of a move, which people have not allowed yet
     restore_notes: tuple[str, ...] = ()  # those of the notes that say which backup is restored, and what is lost
+
+
+def name_origin(recovery: Cluster, site: Site) -> str:
+    """Return the data of a recovery as a token names it: by the number of its backup, or else by its cluster."""
+    return site.find_origin_backup(recovery).name.partition("-")[0] or recovery.name
 
 
 def join_names(names: t.Iterable[str]) -> str:

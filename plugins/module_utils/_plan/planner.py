@@ -22,6 +22,7 @@ from .rules.host_rules import is_the_right_host
 from .rules.join_rules import same_release
 from .rules.result_rules import check_result
 from .rules.service_rules import no_backup_is_newer
+from .rules.setting_rules import goal_can_read_settings, step_can_read_settings
 from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
 from .steps.host_steps import RESET
@@ -35,7 +36,7 @@ MOST_STEPS = 100
 _WITHOUT_STEPS = ("NODE_UNREADABLE", "NODE_IN_USE", "NAME_TAKEN", "NOT_A_RECOVERY", "PRODUCTION_RESTORED")
 
 #: The rules about what people have set up, and about the machine itself. No earlier step changes their verdict.
-_CERTAIN_RULES = SETUP_RULES | {is_the_right_host, same_release}
+_CERTAIN_RULES = SETUP_RULES | {is_the_right_host, same_release, step_can_read_settings}
 
 
 def build_plan(goal: Goal, site: Site) -> Plan:
@@ -123,7 +124,8 @@ def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
 
     :param only_while_equal: end it as soon as the sites of a move no longer have as many members
     """
-    draft = _PlanDraft(check_goal(goal, site), plan_notes.list_site_notes(goal, site))
+    against_the_goal = [*check_goal(goal, site), *goal_can_read_settings(goal, site)]
+    draft = _PlanDraft(against_the_goal, plan_notes.list_site_notes(goal, site))
     step = choose_next_step(goal, site) if draft.has_steps(goal) else None
     if not step:
         draft.read_back(goal, site)
@@ -162,7 +164,7 @@ class _PlanDraft:
 
     def consider(self, goal: Goal, step: Step, site: Site) -> None:
         """Add a step with the reasons against it."""
-        rules = [*step.kind.rules, is_set_up]
+        rules = [*step.kind.rules, is_set_up, step_can_read_settings]
         if self._has_hard_refusal():
             # From here on the steps are guesses. Only some rules would surely refuse them.
             rules = [rule for rule in rules if rule in _CERTAIN_RULES]

@@ -31,7 +31,7 @@ class PlannerInput(t.NamedTuple):
     this_run: RunIdentity
     today: str
     runners: t.Mapping[str, str]  # the variables that name hosts for commands and requests, as far as they are set
-    recovery_backup_notes: t.Sequence[str]
+    failover_notes: t.Sequence[str]
     # See :class:`site.Site` for the rest.
     second_store: str
     unread: tuple[str, ...]

@@ -97,6 +97,7 @@ class InventoryHost(t.NamedTuple):
     datacenter: str = ""
     identity_problems: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
     command_problems: tuple[tuple[str, Reason], ...] = ()  # variables whose command names another host, with the reason
+    unreadable: tuple[tuple[str, Reason], ...] = ()  # settings of steps that have a value, and why it is no use
     config_path: str = CONFIG_PATH
     service_address: str = ""
     uses_firewall: bool = False  # its own firewall isolates it
@@ -323,6 +324,17 @@ class SilentCommandHost(t.NamedTuple):
     substitute: str = ""  # a host that may take its place
 
 
+LimitName = t.Literal["before", "disaster_at", "target"]
+
+
+class NotedLimit(t.NamedTuple):
+    """A time, or a target for data loss, that the command of a failover has had. Its DR node has noted it."""
+
+    name: LimitName
+    value: float  # seconds, for a time since 1970
+    given_at: float
+
+
 class Site(t.NamedTuple):
     """Everything that one run observes."""
 
@@ -345,12 +357,14 @@ class Site(t.NamedTuple):
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     silent_runners: tuple[SilentCommandHost, ...] = ()
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
-    unreadable: tuple[tuple[str, Reason], ...] = ()  # those of these variables that have a value, and why it is no use
+    unreadable: tuple[tuple[str, Reason], ...] = ()  # variables that have a value, and why it is no use
     recovery_backup_problems: tuple[Reason, ...] = ()  # why the backup settings of a restored cluster would be refused
     delivery_problems: tuple[Reason, ...] = ()  # why the delivery host cannot be read
     canary_problems: tuple[Reason, ...] = ()  # why the canary could not be written or checked
     target_data_loss: float = THREE_DAYS  # seconds
     allows_no_loss: bool = False  # that target is set to 0, which only the gate takes literally
+    target_is_typed: bool = False  # that target comes from -e, so that the next command may lack it
+    noted_limits: tuple[NotedLimit, ...] = ()  # the last one of each name
     now: float | None = None  # released filters plan without a clock
     disaster_at: float | None = None  # as a person has given it
     prepare_every_days: int = 3  # for a node that opens no scheduled backup
@@ -365,6 +379,11 @@ class Site(t.NamedTuple):
     is_replacing: bool = False  # the event log has the replacement of a member as begun, and not as ended
     redirects_by_tasks: bool = False  # task files lead clients to whichever nodes a run names
     redirection_has_parts: bool = False  # clients may have moved before its last step, or its last task, has run
+
+    @property
+    def literal_target(self) -> float:
+        """The target for data loss as the gate takes it."""
+        return 0 if self.allows_no_loss else self.target_data_loss
 
     # -- the store ----------------------------------------------------------------------------------------------------
     @property

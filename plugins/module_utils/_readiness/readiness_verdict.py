@@ -149,6 +149,7 @@ def _collect_facts(
         *_build_clock_facts(known),
         *dr_nodes.build_refusal_facts(candidates),
         *no_recovery,
+        *_build_setting_facts(known),
         *_build_suspect_facts(opening),
         *_build_backup_facts(known, best, lost),
         *_build_history_facts(known),
@@ -206,6 +207,13 @@ def _find_future_backup_time(known: ReadinessInput) -> str:
     positions = compute_backup_positions(arrivals)
     _era, last = max(((positions[arrival.number].era, arrival.published) for arrival in arrivals), default=(0, ""))
     return last if last and is_in_the_future(parse_utc_time(last), known.now) else ""
+
+
+def _build_setting_facts(known: ReadinessInput) -> t.Iterator[ReadinessFact]:
+    """Yield the settings that cannot be read. They are only a risk, because ``-e`` gets a failover going."""
+    for name, reason in known.surroundings.get("unreadable", {}).items():
+        remedy = f"Correct the setting: {reason['remedy']}."
+        yield ReadinessFact(reason["code"], name, AT_RISK, OBSERVED, reason["message"], remedy)
 
 
 def _build_clock_facts(known: ReadinessInput) -> list[ReadinessFact]:

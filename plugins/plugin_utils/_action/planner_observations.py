@@ -9,14 +9,13 @@
 from __future__ import annotations
 
 import datetime
-import re
 import typing as t
 
 from ...module_utils._api.canary_rules import parse_iso_time
 from ...module_utils._base import names
 from ...module_utils._base.module import ModuleContext, check_reported_identity
 from ...module_utils._base.parsers.durations import parse_duration
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.reasons import Reason, split_token_date
 from ...module_utils._base.settings import appliance, site_task_files, unreadable_variables, variables
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._lifecycle.firewall import firewall_policy
@@ -38,7 +37,7 @@ from ...module_utils._store.packed_catalogue import unpack_backups
 from .._inventory import backup_destinations
 from .._inventory.checks.target_checks import check_hosts_in_commands
 from .._redirect import task_files
-from .._settings import derived_variables, duration_settings, host_variables
+from .._settings import derived_variables, duration_settings, failover_settings, host_variables
 from .._settings.host_variables import GatheredVariables
 from .._settings.setting_lookup import Settings
 from .observation_cache import WHOLE_RUN, ObservationCache, ObservationWindow
@@ -55,7 +54,7 @@ _DISASTER = "dsm_disaster_at"
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
 _OF_STEPS = {name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME}
 _NEEDED = [CANARY, *sorted({*_OF_STEPS, *BACKUP_VARIABLES})]
-#: The variables of each host that count as not set if they cannot be read. ``Settings.value`` needs no entry here.
+#: The variables of each host that count as not set if they cannot be read. ``Settings.value_for`` needs no entry here.
 _READ = (
     *host_variables.SOURCES,
     "dsm_node_name",
@@ -86,9 +85,19 @@ def choose_observation_window(params: Variables, task_vars: Variables) -> Observ
 
 
 def collect_planner_input(
-    context: ModuleContext, task_vars: Variables, settings: Settings, *, window: ObservationWindow, places: Variables
+    context: ModuleContext,
+    task_vars: Variables,
+    settings: Settings,
+    *,
+    window: ObservationWindow,
+    places: Variables,
+    typed: t.Container[str] = (),
 ) -> PlannerInput:
-    """Return the input of the planner, without hosts if none was asked. ``places``: see :func:`list_unread_places`."""
+    """Return the input of the planner, without hosts if none was asked.
+
+    :param places: see :func:`list_unread_places`
+    :param typed: the names of the variables that were given with ``-e``
+    """
     params = context.params
     is_move = bool(params["move"])
     reports = _read_reports(window)
@@ -117,8 +126,12 @@ def collect_planner_input(
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     redirections = [given.get(AWAY_STEPS) for given in command_sources]
     of_play = settings.read_for_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested", "dsm_appliance"))
+    unreadable = failover_settings.check_plan_settings(params, settings, task_vars["inventory_hostname"], hosts, store)
     return PlannerInput(
-        hosts=[_read_inventory_host(host, settings, known[host], reports, command_problems[host]) for host in hosts],
+        hosts=[
+            _read_inventory_host(host, settings, known[host], reports, command_problems[host], unreadable=unreadable)
+            for host in hosts
+        ],
         reports=reports,
         given=RunSettings(
             store=store,
@@ -134,18 +147,18 @@ def collect_planner_input(
             check_mode=context.check_mode,
             tried=frozenset(params["after"].get("tried") or ()),
         ),
-        inventory=_read_inventory_facts(settings, recovery, redirections),
-        times=_read_time_settings(known, is_move, task_vars, settings),
+        inventory=_read_inventory_facts(settings, recovery, redirections, unreadable.of_readiness),
+        times=_read_time_settings(known, params, task_vars, settings, typed),
         this_run=_record_initial_clusters(reports["cluster_info"]),
         today=str(read_utc_date()),
-        recovery_backup_notes=recovery.notes,
+        failover_notes=[*recovery.notes, *unreadable.notes],
         second_store=_find_second_store_group(task_vars, settings),
         unread=tuple(list_unread_places(places, reports, store)),
         runners=_choose_command_hosts(settings, command_sources),
         redirection_has_parts=any(map(site_task_files.may_redirect_partly, redirections)),
         redirects_by_tasks=any(map(site_task_files.select_automatic_steps, redirections)),
         unset=unset + [name for name, _reason in closed_secrets],
-        unreadable=(*_check_unreadable_variables(unset, hosts, settings), *closed_secrets),
+        unreadable=(*_check_unreadable_variables(unset, hosts, settings), *closed_secrets, *unreadable.of_goal.items()),
         recovery_backup_problems=tuple(recovery.refused),
     )
 
@@ -203,10 +216,18 @@ def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> RunIdentity
 
 
 def _read_time_settings(
-    known: t.Mapping[str, Variables], is_move: bool, task_vars: Variables, settings: Settings
+    known: t.Mapping[str, Variables],
+    params: Variables,
+    task_vars: Variables,
+    settings: Settings,
+    typed: t.Container[str],
 ) -> TimeSettings:
+    is_move = bool(params["move"])
     max_age = _LOSS if is_move else _MAX_AGE
-    given = {_LOSS: settings.value(_LOSS), _MAX_AGE: None if is_move else _find_first_value(_MAX_AGE, known)}
+    given = {_LOSS: settings.value_of_play(_LOSS), _MAX_AGE: None if is_move else _find_first_value(_MAX_AGE, known)}
+    if params["goal"] == "status":
+        # Readiness names an unclear one, and needs the state of the site all the same.
+        given = {name: parse_duration(value) for name, value in given.items()}
     seconds = duration_settings.parse_durations(given, task_vars)
     disaster_at = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
     return TimeSettings(
@@ -216,6 +237,7 @@ def _read_time_settings(
         target_data_loss=seconds[_LOSS] or variables.THREE_DAYS,
         allows_no_loss=0 in map(parse_duration, settings.list_site_values(_LOSS)),
         disaster_at=_format_disaster_time(str(disaster_at or "")),
+        target_is_typed=_LOSS in typed,
     )
 
 
@@ -228,7 +250,13 @@ def _format_disaster_time(text: str) -> str:
 
 
 def _read_inventory_host(
-    name: str, settings: Settings, given: Variables, reports: ModuleReports, command_problems: list[VariableProblem]
+    name: str,
+    settings: Settings,
+    given: Variables,
+    reports: ModuleReports,
+    command_problems: list[VariableProblem],
+    *,
+    unreadable: failover_settings.UnreadableSettings,
 ) -> InventoryHost:
     report = reports["cluster_info"].get(name) or {}
     return InventoryHost(
@@ -241,6 +269,7 @@ def _read_inventory_host(
         uses_firewall=site_task_files.uses_firewall(given),
         identity_problems=tuple(_check_host_identity(report, given)),
         command_problems=tuple(command_problems),
+        unreadable=tuple(unreadable.of_steps.get(name, {}).items()),
         recovery_address_owner=_find_recovery_address_owner(report, settings),
     )
 
@@ -318,7 +347,10 @@ def _find_first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
 
 
 def _read_inventory_facts(
-    settings: Settings, recovery: backup_destinations.RecoveryBackupFindings, redirections: t.Iterable[t.Any]
+    settings: Settings,
+    recovery: backup_destinations.RecoveryBackupFindings,
+    redirections: t.Iterable[t.Any],
+    unreadable: t.Mapping[str, Reason],
 ) -> InventoryFacts:
     stores = [*settings.list_hosts("dsm_store_group")[:1], *settings.list_hosts("dsm_second_store_group")]
     places = {host: settings.read_for_host(host, ["dsm_datacenter"]).get("dsm_datacenter") for host in stores}
@@ -328,6 +360,7 @@ def _read_inventory_facts(
         home_nodes=settings.list_hosts("dsm_home_nodes_group"),
         stores={host: str(place or "") for host, place in places.items()},
         watchers=settings.list_hosts("dsm_watch_group") or settings.list_hosts("dsm_store_group"),
+        unreadable=unreadable,
         destination_problems=recovery.risks,
         recovery_directories=recovery.directories,
         recovery_destination=recovery.destination,
@@ -338,7 +371,7 @@ def _read_inventory_facts(
 
 def _find_second_store_group(task_vars: Variables, settings: Settings) -> str:
     """Return the name of the group of the second store. It is empty if nobody has named or filled that group."""
-    group = str(settings.value("dsm_second_store_group"))
+    group = str(settings.value_of_play("dsm_second_store_group"))
     is_named = group != variables.find_variable_default("dsm_second_store_group")
     return group if is_named or task_vars["groups"].get(group) else ""
 
@@ -357,7 +390,7 @@ def list_codes_accepted_by_name(settings: Settings) -> list[str]:
     named = settings.read_for_play(ACCEPTED_BY_NAME)
     found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
-    opens = settings.value("dsm_open_service")
+    opens = settings.value_of_play("dsm_open_service")
     silent = opens and len(ObservationCache().collect_reports(WHOLE_RUN)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
 
@@ -366,12 +399,10 @@ def select_unexpired_acceptances(given: t.Iterable[str], today: datetime.date) -
     """Return what people accept, without the reasons that they accepted on another day, or on none if they need one."""
     days = {str(today), str(today - datetime.timedelta(days=1))}
     accepted = []
-    for code in given:
-        dated = re.fullmatch(r"(.+):(\d{4}-\d\d-\d\d)", code)
-        if dated and dated[2] in days:
-            accepted.append(dated[1])
-        elif not dated and code.partition(":")[0] not in ACCEPTED_BY_TOKEN:
-            accepted.append(code)
+    for token, day in map(split_token_date, given):
+        needs_a_day = token.partition(":")[0] in ACCEPTED_BY_TOKEN
+        if day in days or not (day or needs_a_day):
+            accepted.append(token)
     return accepted
 
 

@@ -58,7 +58,7 @@ def check_recovery_backups(
     # People may have swapped the groups of both stores for this run.
     second_groups = (
         variables.find_variable_default("dsm_second_store_group"),
-        str(settings.value("dsm_second_store_group")),
+        str(settings.value_of_play("dsm_second_store_group")),
     )
     is_on_second_store = any(store in (task_vars["groups"].get(name) or ()) for name in second_groups)
     return RecoveryBackupFindings(

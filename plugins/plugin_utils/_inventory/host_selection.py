@@ -13,6 +13,7 @@ import typing as t
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
 from .._settings import host_variables
 
 #: Variables that have one value in a run
@@ -23,6 +24,7 @@ _OF_RUN = (
     "dsm_new_node",
     "dsm_move_to",
 )
+_GROUPS_OF_SITE = [name for name in _OF_RUN if name.endswith("_group") and name != "dsm_watch_group"]
 #: Variables that may differ between hosts. They select hosts only if they do not.
 _OF_HOST = ("dsm_confirm", "dsm_rehearsal_host", "dsm_also_dead", "dsm_api_host", "dsm_control_host")
 
@@ -34,7 +36,9 @@ def read_host_selection(
 
     :param in_limit: the hosts that ``--limit`` leaves. Their values count first.
     """
-    known = {host: host_variables.evaluate_variables(hostvars[host], (*_OF_RUN, *_OF_HOST)) for host in hosts}
+    # Ansible collects all variables of a host each time it is looked up.
+    of_hosts = {host: hostvars[host] for host in hosts}
+    known = {host: host_variables.evaluate_variables(given, (*_OF_RUN, *_OF_HOST)) for host, given in of_hosts.items()}
     selected: dict[str, t.Any] = {}
     problems = []
     for name in (*_OF_RUN, *_OF_HOST):
@@ -45,7 +49,18 @@ def read_host_selection(
             selected[name] = next(iter(values.values()))
         elif first_host_of and name in _OF_RUN:
             problems.append(_explain_ambiguous_selection(name, first_host_of).as_dict())
+    of_limit = [given for host, given in of_hosts.items() if host in in_limit]
+    unset_groups = [name for name in _GROUPS_OF_SITE if name not in selected]
+    problems += [reason.as_dict() for reason in _check_unreadable_groups(unset_groups, of_limit)]
     return {**selected, "problems": problems}
+
+
+def _check_unreadable_groups(names: t.Collection[str], hosts: t.Iterable[t.Mapping[str, t.Any]]) -> list[Reason]:
+    """Return the names of groups that cannot be read. The usual group may have the hosts of another cluster."""
+    errors: dict[str, str] = {}
+    for given in hosts:
+        errors.update(host_variables.find_unreadable_variables(names, given.get))
+    return [build_unreadable_reason(name, error) for name, error in errors.items()]
 
 
 def _strip_blanks(value: t.Any) -> t.Any:

@@ -413,28 +413,36 @@ def _check_unreadable_sources(
 
 def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
     """Find names that YAML has changed, and wrong variables that the user set for this run."""
-    named = {host: dict(host_variables.read_variables(known, value_checks.NAMES)) for host, known in hosts.items()}
+    named = {host: _select_readable(known, value_checks.NAMES) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     first = next(iter(hosts.values()), {})
-    said = host_variables.read_variables(first, value_checks.TYPED)
+    said = _select_readable(first, value_checks.TYPED)
     mistyped = [] if said.get("dsm_backup_id") else value_checks.list_backup_id_typos(first)
-    # A name in a closed vault would count as not set, and the check that needs it would be skipped.
-    closed = {host: _find_closed_vault_errors(known, _READ_LENIENTLY) for host, known in hosts.items()}
-    wrong = [reason for reason in setup_check.check_variables(named, closed) if reason.hard]
-    wrong += value_checks.check_backup_id_typos(host_variables.read_variables(first, mistyped))
+    unreadable = {host: _find_unreadable_names(known) for host, known in hosts.items()}
+    wrong = [reason for reason in setup_check.check_variables(named, unreadable) if reason.hard]
+    wrong += value_checks.check_backup_id_typos(_select_readable(first, mistyped))
     return wrong + value_checks.check_run_variables(said, [*names, *nodes])
 
 
-def _find_closed_vault_errors(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, str]:
-    """Return the message of Ansible for each of these variables that it cannot decrypt."""
-    errors = host_variables.find_unreadable_variables(
-        [name for name in names if name in known], lambda name: known[name]
-    )
-    return {name: error for name, error in errors.items() if unreadable_variables.is_closed_vault(error)}
+def _select_readable(known: t.Mapping[str, t.Any], names: t.Collection[str]) -> dict[str, t.Any]:
+    """Return the variables that can be read, with the types that YAML has given them."""
+    return {name: known[name] for name in host_variables.evaluate_variables(known, names)}
+
+
+def _find_unreadable_names(known: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Return the message of Ansible for each variable that would count as not set, so that a check is skipped."""
+    errors = host_variables.find_unreadable_variables([name for name in _READ_LENIENTLY if name in known], known.get)
+    # Earlier releases do not tell an undefined variable from braces in a text. The planner checks what a step needs.
+    needed = () if host_variables.BEFORE_2_19 else _NEEDED_BY_ALL
+    return {
+        name: error for name, error in errors.items() if name in needed or unreadable_variables.is_closed_vault(error)
+    }
 
 
 #: Variables that are read in a way that takes a failure for a variable that is not set
-_READ_LENIENTLY = (*value_checks.NAMES, "dsm_service_address", "dsm_api_ca", "dsm_backup_source")
+_READ_LENIENTLY = (*value_checks.NAMES, *value_checks.HOSTS, "dsm_service_address", "dsm_api_ca", "dsm_backup_source")
+#: Those of them that say what a playbook acts on
+_NEEDED_BY_ALL = {*value_checks.NAMES, *value_checks.HOSTS} - {"dsm_layout", "dsm_serial"}
 
 
 #: Where commands run, by the default name of the group

@@ -161,6 +161,8 @@ def _build_summary(run: RunNotes, failed: t.Collection[str]) -> _SummaryBuilder:
         _add_success(run, told)
     if run.is_in_workflow and not failed:
         told.add([run.last_plan.data_loss])
+    else:
+        told.add([run.last_plan.data_age])
     told.add([f"Report: {page}" for page in dict.fromkeys(run.pages)], list(dict.fromkeys(run.copies)))
     told.add(list(_format_unreachable_hosts(run, failed)))
     told.add(_format_resume_advice(run, failed) if failed else _choose_next_command(run))

@@ -57,7 +57,7 @@ def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Collection[str]) -
     found = GatheredVariables(names, {})
     for name, value in read_variables(known, names).items():
         with contextlib.suppress(*FAILURES):
-            found[name] = _evaluate_value(value)
+            found[name] = evaluate_value(value)
     return found
 
 
@@ -67,7 +67,7 @@ def read_dsm_variables(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], 
     broken: dict[str, str] = {}
     for name in [name for name in known if _OURS.match(str(name))]:
         try:
-            found[name] = _evaluate_value(known[name])
+            found[name] = evaluate_value(known[name])
         except FAILURES as error:
             broken[name] = _describe_error(error)
     return found, broken
@@ -78,7 +78,7 @@ def find_unreadable_variables(names: t.Iterable[str], value_of: t.Callable[[str]
     found = {}
     for name in names:
         try:
-            _evaluate_value(value_of(name))
+            evaluate_value(value_of(name))
         except FAILURES as error:
             found[name] = _describe_error(error)
     return found
@@ -104,12 +104,12 @@ def protect_from_templating(value: t.Any) -> t.Any:
     return "".join(iter(value))
 
 
-def _evaluate_value(value: t.Any) -> t.Any:
+def evaluate_value(value: t.Any) -> t.Any:
     """Convert a value to plain types, which also evaluates templates and decrypts vaults in it."""
     if isinstance(value, t.Mapping):
-        return {key if isinstance(key, bool) else str(key): _evaluate_value(item) for key, item in value.items()}
+        return {key if isinstance(key, bool) else str(key): evaluate_value(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_evaluate_value(item) for item in value]
+        return [evaluate_value(item) for item in value]
     if value is None or isinstance(value, (bool, int, float)):
         return value
     text = str(value)

@@ -20,7 +20,8 @@ from ansible import template
 from ansible.errors import AnsibleFilterError, AnsibleUndefinedVariable
 
 from ...module_utils._base.errors import Refused, refuse_unless_accepted
-from ...module_utils._base.parsers.durations import parse_duration
+from ...module_utils._base.parsers.durations import build_duration_refusal, is_invalid_duration, parse_duration
+from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
 from ...module_utils._base.settings.variables import SameAs, VariableScope
@@ -56,10 +57,16 @@ class Settings:
         self._options: t.Mapping[str, t.Any] = options or {}
         self._hosts: dict[str, t.Mapping[str, t.Any]] = {}
 
-    def value(self, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
+    def value_of_play(self, name: str) -> t.Any:
+        """Return a setting that is about the whole run, as the host of the task has it."""
+        return self.value_for(None, name)
+
+    def value_for(self, host: str | None, name: str, anywhere: bool = False) -> t.Any:
         """Return the value of a setting, or its default. A number or a switch has its type, or is refused.
 
-        :param host: the host that it is needed for, if that may be another one than the host of the task
+        One that refers to an undefined variable counts as not set, so ask :meth:`check_values` before relying on it.
+
+        :param host: the host that it is needed for
         :param anywhere: whether a value counts that the inventory has for other hosts only, as it does for all groups
         """
         if variables.BY_NAME[name].scope is VariableScope.STRICTEST:
@@ -73,7 +80,7 @@ class Settings:
         if not isinstance(default, SameAs):
             return variables.find_variable_default(name)
         other, _dot, key = default.path.partition(".")
-        inherited = self.value(other, host, anywhere)
+        inherited = self.value_for(host, other, anywhere)
         if key:
             return self._evaluate_of_host(inherited.get(key)) or variables.find_variable_default(name)
         return inherited
@@ -81,14 +88,44 @@ class Settings:
     def list_site_values(self, name: str) -> list[t.Any]:
         """Return the values that the hosts of the site have for a variable. One of the play replaces them."""
         of_task = self.read_for_play([name]).get(name)
-        if of_task is not None and of_task != self._read_inventory_value(self._of_task("inventory_hostname"), name):
+        if self._is_set_by_play(name):
             return [of_task]
+        hosts = ("localhost", *self._list_site_hosts())
+        values = [of_task, *(self._read_inventory_value(host, name) for host in hosts)]
+        return [value for value in values if _is_set(name, value)]
+
+    def _is_set_by_play(self, name: str) -> bool:
+        of_task = self.read_for_play([name]).get(name)
+        return of_task is not None and of_task != self._read_inventory_value(self._of_task("inventory_hostname"), name)
+
+    def _list_site_hosts(self) -> list[str]:
         groups = self._task_vars.get("groups") or {}
         # While dsm_store_group names the second store, the first one is only found in its usual group.
-        names = [variables.find_variable_default("dsm_store_group"), *map(self.value, _GROUPS)]
-        hosts = dict.fromkeys(host for group in names for host in groups.get(group, ()))
-        values = [of_task, *(self._read_inventory_value(host, name) for host in ("localhost", *hosts))]
-        return [value for value in values if _is_set(name, value)]
+        names = [variables.find_variable_default("dsm_store_group"), *map(self.value_of_play, _GROUPS)]
+        return list(dict.fromkeys(host for group in names for host in groups.get(group, ())))
+
+    def check_values(self, host: str, names: t.Iterable[str]) -> dict[str, Reason]:
+        """Return why settings that a host has cannot be read, or are not the number, switch or duration they need."""
+        found: dict[str, Reason] = {}
+        for name in names:
+            counts_everywhere = variables.BY_NAME[name].scope is VariableScope.STRICTEST
+            others = self._list_site_hosts() if counts_everywhere and not self._is_set_by_play(name) else []
+            for holder in (host, *others):
+                if reason := self._check_value(holder, name):
+                    found.setdefault(name, reason)
+        return found
+
+    def _check_value(self, host: str, name: str) -> Reason | None:
+        try:
+            error = self.failures(host, [name]).get(name)
+        except Refused as wrong_type:
+            return wrong_type.reasons[0]
+        if error:
+            return build_unreadable_reason(name, error)
+        if variables.BY_NAME[name].type != variables.DURATION:
+            return None
+        duration = self.read_for_host(host, [name]).get(name)
+        return build_duration_refusal(name, duration) if is_invalid_duration(duration) else None
 
     def _read_inventory_value(self, host: str, name: str) -> t.Any:
         """Return a variable of a host as a plain value, or None if it cannot be read."""
@@ -98,7 +135,7 @@ class Settings:
 
     def list_hosts(self, group_variable: str) -> list[str]:
         """Return the hosts of the group that a variable names."""
-        return [str(host) for host in self._task_vars["groups"].get(str(self.value(group_variable))) or ()]
+        return [str(host) for host in self._task_vars["groups"].get(str(self.value_of_play(group_variable))) or ()]
 
     def has_option(self, name: str) -> bool:
         """Return whether the role that runs got the option that stands for a variable."""
@@ -130,7 +167,8 @@ class Settings:
                 return self._evaluate(self._task_vars.get(name))
             return value
 
-        return host_variables.find_unreadable_variables(names, value_of) if host in self._task_vars["hostvars"] else {}
+        is_known = bool(host) and host in self._task_vars["hostvars"]
+        return host_variables.find_unreadable_variables(names, value_of) if is_known else {}
 
     def _readable(self, names: t.Collection[str], host: str | None) -> dict[str, t.Any]:
         found = {}
@@ -147,8 +185,11 @@ class Settings:
         """Return the first value that is set, or None."""
         kind = variables.BY_NAME[name].type
         for value in self._candidates(name, host):
-            if _is_set(name, value):
-                return typed_values.parse_typed_value(name, kind, value) if kind in typed_values.TYPES else value
+            if not _is_set(name, value):
+                continue
+            if kind in typed_values.TYPES:
+                return typed_values.parse_typed_value(name, kind, host_variables.evaluate_value(value))
+            return value
         return None
 
     def _candidates(self, name: str, host: str | None) -> t.Iterator[t.Any]:
@@ -212,7 +253,7 @@ def refuse_in_template() -> t.Iterator[None]:
 @reads_undefined
 @jinja2.pass_context
 def look_up_setting(context: t.Any, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
-    """Return :meth:`Settings.value` for a template: ``'dsm_store_path' | kmsops.fortanix_dsm._setting(store)``."""
+    """Return :meth:`Settings.value_for` for a template: ``'dsm_store_path' | kmsops.fortanix_dsm._setting(store)``."""
 
     def if_defined(value: t.Any) -> t.Any:
         # The test fails for a secret that cannot be decrypted, which must not be mistaken for one that is not set.
@@ -221,9 +262,32 @@ def look_up_setting(context: t.Any, name: str, host: str | None = None, anywhere
         return value
 
     with refuse_in_template():
-        return Settings(context, if_defined, if_defined).value(name, host, anywhere)
+        return Settings(context, if_defined, if_defined).value_for(host, name, anywhere)
+
+
+@reads_undefined
+@jinja2.pass_context
+def look_up_setting_or_default(context: t.Any, name: str) -> t.Any:
+    """Return a setting, or its default if it is wrong. Only for one that guards nothing here, or is checked later."""
+    is_wrong = bool(check_settings(context, [name]))
+    return variables.find_variable_default(name) if is_wrong else look_up_setting(context, name)
+
+
+@reads_undefined
+@jinja2.pass_context
+def check_settings(context: t.Any, names: t.Iterable[str]) -> list[dict[str, t.Any]]:
+    """Return why settings of the task cannot be read: ``['dsm_keep'] | kmsops.fortanix_dsm._check_settings``."""
+    found = Settings(context, lambda value: value).check_values(context["inventory_hostname"], names)
+    return [{**reason.as_dict(), "variable": name} for name, reason in found.items()]
+
+
+@reads_undefined
+@jinja2.pass_context
+def select_readable_settings(context: t.Any, names: t.Collection[str]) -> dict[str, t.Any]:
+    """Return those variables of the task that have a value and can be read, as people wrote them."""
+    return {name: value for name, value in host_variables.evaluate_variables(context, names).items() if value != ""}
 
 
 def look_up_setting_in(known: t.Mapping[str, t.Any], name: str) -> t.Any:
     """Return a setting from these variables alone, or its default: ``hostvars[store] | ..._setting_in(name)``."""
-    return Settings(known, lambda value: value).value(name)
+    return Settings(known, lambda value: value).value_of_play(name)

@@ -19,7 +19,7 @@ _FALSE = ("false", "no", "off", "n", "f", "0")
 
 def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
     """Return why the value of a variable does not fit one of :data:`TYPES`."""
-    text = str(value).strip().lower()
+    text = _read_text(value)
     if kind == "bool" and text not in (*_TRUE, *_FALSE):
         return [Reason("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
     if kind != "bool" and not re.fullmatch(r"[+-]?\d*\.?\d+", text):
@@ -32,7 +32,13 @@ def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
 def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
     """Return the value of a variable as one of :data:`TYPES`, or refuse it."""
     refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting is not understood.")
-    text = str(value).strip().lower()
+    text = _read_text(value)
     if kind == "bool":
         return text in _TRUE
     return int(float(text)) if kind == "int" else float(text)
+
+
+def _read_text(value: t.Any) -> str:
+    """Return a value as text. People switch a limit off with false, which is 0."""
+    text = str(value).strip().lower()
+    return "0" if text == "false" else text

@@ -8,7 +8,7 @@ backup_prune_keep: "{{ 'dsm_keep' | kmsops.fortanix_dsm._setting }}"
 backup_prune_max_copies: "{{ 'dsm_max_copies' | kmsops.fortanix_dsm._setting }}"
 backup_prune_max_age: "{{ 'dsm_max_age' | kmsops.fortanix_dsm._setting }}"
 backup_prune_keep_within: 0
-backup_prune_keep_history: "{{ 'dsm_keep_history' | kmsops.fortanix_dsm._setting }}"
+backup_prune_keep_history: "{{ 'dsm_keep_history' | kmsops.fortanix_dsm._setting_or_default }}"
 backup_prune_failed_grace: 604800
 backup_prune_fresh_within: 259200
 backup_prune_incoming_grace: 604800

@@ -1,6 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Stop if a setting that keeps backups cannot be read
+  kmsops.fortanix_dsm.refuse:
+    reasons: >-
+      {{ ['dsm_keep', 'dsm_keep_history', 'dsm_keep_within', 'dsm_master_key_rotated_at', 'dsm_max_age', 'dsm_max_copies', 'dsm_required_parts']
+         | kmsops.fortanix_dsm._check_settings }}
+  no_log: false
+
 - name: Delete backups that have expired under the retention policy
   kmsops.fortanix_dsm.backup_prune:
     store: "{{ backup_prune_store_path }}"

@@ -5,7 +5,8 @@
   ansible.builtin.set_fact:
     __backup_store_pruning: >-
       {{ backup_store_timers | kmsops.fortanix_dsm._check_pruning_timer(
-           __backup_store_timer_given | combine(backup_store_timer_variables), query('ansible.builtin.varnames', '^(?!__)')) }}
+           __backup_store_timer_given | combine(backup_store_timer_variables), query('ansible.builtin.varnames', '^(?!__)'),
+           __backup_store_timer_names | kmsops.fortanix_dsm._check_settings) }}
 
 - name: Check the timer schedules with systemd
   ansible.builtin.command:

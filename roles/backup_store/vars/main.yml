@@ -133,9 +133,7 @@ __backup_store_timer_names:
   - dsm_max_lag
   - dsm_required_parts
   - dsm_verify_slice
-__backup_store_timer_given: >-
-  {{ dict(__backup_store_timer_names | zip(query('ansible.builtin.vars', *__backup_store_timer_names, default='')))
-     | dict2items | rejectattr('value', 'equalto', '') | items2dict }}
+__backup_store_timer_given: "{{ __backup_store_timer_names | kmsops.fortanix_dsm._select_readable_settings }}"
 __backup_store_timer_variables: >-
   {{ __backup_store_timer_paths
      | combine({'dsm_backup_schedule': __backup_store_schedule} if __backup_store_schedule else {},

@@ -66,6 +66,18 @@
     - carry_out_confirm == carry_out_plan.host.node
     - __carry_out_checks | selectattr('refuse') | list | length == 0
 
+# Also in a run that is refused: a command that leaves them out is asked the same question.
+- name: Note on the host which times and which target for data loss this command has
+  kmsops.fortanix_dsm.node_notes:
+    notes:
+      limits.json: "{{ carry_out_plan.around.limits }}"
+  when:
+    - carry_out_plan.around.limits | length > 0
+    - not ansible_check_mode
+  # It is a record of the run, and no recovery waits for one.
+  changed_when: false
+  failed_when: false
+
 # The summary takes what it needs from the plan itself.
 - name: Show the steps
   kmsops.fortanix_dsm.show:

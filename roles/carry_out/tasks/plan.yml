@@ -19,7 +19,7 @@
     replaced: "{{ carry_out_goal.replaced | default(false) }}"
     asks_gate: "{{ __dsm_asks_gate | default(false) }}"
     if_served: "{{ __dsm_only_if_served | default(false) }}"
-    tries: "{{ 'dsm_tries' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    tries: "{{ 'dsm_tries' | kmsops.fortanix_dsm._setting | default(omit, true) if __carry_out_traits.restores else omit }}"
     production: "{{ __carry_out_production }}"
     store: "{{ __carry_out_store }}"
     accept: "{{ carry_out_accept }}"

@@ -18,7 +18,7 @@ readiness_target_data_loss: "{{ 'dsm_target_data_loss' | kmsops.fortanix_dsm._se
 readiness_target_recovery_time: "{{ 'dsm_target_recovery_time' | kmsops.fortanix_dsm._setting | default(0, true) }}"
 readiness_attested: "{{ 'dsm_attested' | kmsops.fortanix_dsm._setting }}"
 readiness_rotated_at: "{{ 'dsm_master_key_rotated_at' | kmsops.fortanix_dsm._setting | string }}"
-readiness_recovery_kit_days: "{{ 'dsm_recovery_kit_days' | kmsops.fortanix_dsm._setting }}"
+readiness_recovery_kit_days: "{{ 'dsm_recovery_kit_days' | kmsops.fortanix_dsm._setting_or_default }}"
 readiness_fail_when: "{{ 'dsm_fail_when' | kmsops.fortanix_dsm._setting }}"
 readiness_metrics: "{{ 'dsm_readiness_metrics' | kmsops.fortanix_dsm._setting }}"
 readiness_output: "{{ 'dsm_readiness_output' | kmsops.fortanix_dsm._setting }}"

@@ -1,6 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Stop if a setting that keeps backups cannot be read
+  kmsops.fortanix_dsm.refuse:
+    reasons: >-
+      {{ ['dsm_source_clean_keep', 'dsm_source_clean_older_than']
+         | kmsops.fortanix_dsm._check_settings }}
+  no_log: false
+
 - name: Run the preflight checks
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.preflight

@@ -14,6 +14,7 @@ from plan_sites import cases, recovery, with_host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     Backup,
+    NotedLimit,
     ProductionGeneration,
     SealTarget,
 )
@@ -31,6 +32,10 @@ def backup(number, hour=None, **fields):
 
 def delivery(hour, **fields):
     return Backup(0, "prod", taken=BackupTime.at(hour * HOUR))._replace(**fields)
+
+
+def noted(given_at=0, **limits):
+    return {"noted_limits": tuple(NotedLimit(name, value, given_at) for name, value in limits.items())}
 
 
 def ask(stored=(), unshipped=None, given_up_since=None, origin=None, allows_no_loss=False, **of_recovery):
@@ -117,31 +122,56 @@ def test_with_a_target_of_0_any_known_loss_is_a_question():
     "facts answer",
     {
         "a day to decide, and the target": ({"now": DAY + 2 * HOUR}, OPEN),
-        "a second more": ({"now": DAY + 2 * HOUR + 1}, (DAY + 2 * HOUR + 1, False)),
+        "a second more": ({"now": DAY + 2 * HOUR + 1}, (DAY + 2 * HOUR + 1, None)),
         "a long outage": ({"now": 20 * DAY, "disaster_at": 2 * HOUR}, OPEN),
-        "no day is added to a time that is given": ({"now": DAY, "disaster_at": 2 * HOUR + 1}, (2 * HOUR + 1, True)),
-        "a disaster in the future": ({"now": 3 * HOUR, "disaster_at": 9 * DAY}, (3 * HOUR, True)),
+        "no day is added to a time that is given": ({"disaster_at": 2 * HOUR + 1}, (2 * HOUR + 1, 2 * HOUR + 1)),
+        "a disaster just now": ({"disaster_at": DAY}, (DAY, DAY)),
+        "a disaster in the future": ({"now": 3 * HOUR, "disaster_at": 9 * DAY}, (3 * HOUR, None)),
         "a backup from just after the disaster": ({"now": 20 * DAY, "disaster_at": -DAY}, OPEN),
-        "the time of an earlier disaster": ({"now": 20 * DAY, "disaster_at": -DAY - 1}, (20 * DAY, False)),
+        "the time of an earlier disaster": ({"disaster_at": -DAY - 1}, (DAY, None)),
         "a clock that is a little behind": ({"now": -DAY}, OPEN),
-        "a backup from the future": ({"now": -DAY - 1}, (math.inf, False)),
-        "0 leaves the day": ({"now": DAY, "allows_no_loss": True}, OPEN),
-        "0 with a time": ({"now": DAY, "disaster_at": 1, "allows_no_loss": True}, (1, True)),
-        "no store": ({"now": 20 * DAY, "store": None}, (20 * DAY, False)),
+        "a backup from the future": ({"now": -DAY - 1}, (math.inf, None)),
+        "0 leaves the day": ({"allows_no_loss": True}, OPEN),
+        "0 with a time": ({"disaster_at": 1, "allows_no_loss": True}, (1, 1)),
+        "no store": ({"now": 20 * DAY, "store": None}, (20 * DAY, None)),
+        "back to a time soon after the backup": ({"now": 20 * DAY, "before": 2 * HOUR}, OPEN),
+        "back to a later time": ({"before": 3 * HOUR}, (3 * HOUR, 3 * HOUR)),
+        "the disaster came first": ({"before": 9 * HOUR, "disaster_at": 3 * HOUR}, (3 * HOUR, 3 * HOUR)),
+        "the damage came first": ({"before": HOUR, "disaster_at": 9 * HOUR}, OPEN),
+        "the disaster is left out": (noted(disaster_at=3 * HOUR), (3 * HOUR, 3 * HOUR)),
+        "both times are left out": (noted(disaster_at=3 * HOUR, before=4 * HOUR), (4 * HOUR, 4 * HOUR)),
+        "a harmless time is left out": (noted(disaster_at=2 * HOUR), OPEN),
+        "a lenient time has to be repeated": ({**noted(disaster_at=HOUR), "now": 9 * DAY}, (9 * DAY, None)),
+        "a mistyped time is left out": (noted(disaster_at=-9 * DAY), (DAY, None)),
+        "a mistyped time is replaced": ({**noted(disaster_at=9 * HOUR), "disaster_at": HOUR}, OPEN),
+        "the note of an earlier disaster": (noted(given_at=-1, disaster_at=-9 * DAY), OPEN),
+        "a stricter target is left out": ({**noted(target=60), "disaster_at": HOUR}, (HOUR, HOUR)),
+        "it is replaced": ({**noted(target=60), "disaster_at": HOUR, "target_is_typed": True}, OPEN),
+        "a lenient target is left out": ({**noted(target=9 * DAY), "disaster_at": DAY}, (DAY, DAY)),
+        "the target cannot be read": ({"now": 1, "unreadable": (("dsm_target_data_loss", None),)}, (1, None)),
+        "nor can the time": ({"unreadable": (("dsm_disaster_at", None),)}, (DAY, None)),
+        "another setting cannot": ({"unreadable": (("dsm_api_key", None),)}, OPEN),
     },
 )
 def test_the_clock_is_asked_although_nothing_newer_is_known(facts, answer):
+    facts = {"now": DAY, **facts}
+    before = facts.pop("before", None)
     origin = backup(1, taken=BackupTime(0, HOUR))
     cluster = recovery(noted_origin=origin)
     site = plan_sites.site(cluster, backups=[origin], target_data_loss=2 * HOUR, **facts)
-    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], None, site)
+    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], before, site)
     assert loss == (answer and (origin, None, answer))
-    for choice in (client_gate.ALL_TIME, 0, 10 * DAY):
-        assert client_gate.find_unapproved_loss(cluster, site.nodes["d1"], choice, site) is OPEN
+    assert client_gate.find_unapproved_loss(cluster, site.nodes["d1"], client_gate.ALL_TIME, site) is OPEN
 
 
 def test_data_without_a_time_is_too_old():
-    assert client_gate.find_excessive_age(backup(1, taken=None), plan_sites.site(now=0)) == (math.inf, False)
+    site = plan_sites.site(now=0, **noted(target=1))
+    assert client_gate.find_excessive_age(backup(1, taken=None), None, site) == (math.inf, None)
+    assert client_gate.read_allowed_loss(backup(1, taken=None), site) == 1
+
+
+def test_an_id_names_no_time():
+    assert client_gate.list_named_times(client_gate.ALL_TIME, plan_sites.site(disaster_at=5)) == [5]
 
 
 def test_a_cluster_that_never_had_clients_has_only_what_it_was_given():

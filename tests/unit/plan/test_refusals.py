@@ -406,7 +406,25 @@ TABLE = [
     ),
     Row("CANARY_NOT_PROVED", OLDER_DATA, "without dsm_api_key", FAIL_OVER, lost(unset=names("dsm_api_key"))),
     Row("CANARY_NOT_PROVED", HARD, "without dsm_api_key", REHEARSE, running(unset=names("dsm_api_key"))),
-    Row("CANARY_NOT_PROVED", OLDER_DATA, "reported", FAIL_OVER, lost(canary_problems=reported("API_STATUS"))),
+    Row(
+        "CANARY_NOT_PROVED", OLDER_DATA, "reported", FAIL_OVER, lost(recovery(), canary_problems=reported("API_STATUS"))
+    ),
+    Row("VARIABLE_UNREADABLE", HARD, "closed vault", OPEN, lost(unreadable=(("dsm_backup_id", CLOSED_VAULT),))),
+    Row(
+        "VARIABLE_UNREADABLE",
+        HARD,
+        "closed vault",
+        REHEARSE,
+        with_host(running(), "d1", unreadable=(("dsm_keep_wiped_days", CLOSED_VAULT),)),
+    ),
+    Row("NO_BACKUP", DELAY, "which is suspect", FAIL_OVER, lost(backups=[backup(suspect="it has shrunk")])),
+    Row(
+        "NEWER_BACKUP",
+        OLDER_DATA,
+        "of the recovery on d1 itself",
+        FAIL_OVER._replace(start_over=True),
+        lost(accepted_recovery(makes_backups=True), backups=[*TWO_BACKUPS, backup(3, of="rec")]),
+    ),
     Row("DATABASE_PODS_UNKNOWN", DELAY, "reported", EXPAND, MISFIT),
     Row("DATABASE_PODS_UNKNOWN", HARD, "reported", PREPARE, MISFIT),
     Row("DATABASE_PODS_UNKNOWN", DELAY, "reported", TEST_NODE, MISFIT),
@@ -537,6 +555,8 @@ def test_each_line_that_refuses_has_a_row() -> None:
     # No goal has this one: role node_state asks whether a host could take over if production were lost.
     with refusal_places.trace_refusals() as traced:
         takeover = host_states._plan_takeover(Goal("status", "p1"), running(), "p1")
+        rejected = host_states._plan_takeover(Goal("status", "d1"), running(canary_problems=reported("API")), "d1")
+    assert [reason["code"] for reason in rejected["reasons"]] == ["CANARY_NOT_PROVED"]
     assert [reason["code"] for reason in takeover["reasons"]] == ["NODE_IN_USE"]
     assert sorted(places.difference(*traced.values())) == []
 

@@ -280,3 +280,14 @@ def test_the_copy_of_the_collection_that_a_running_job_may_use_is_kept(decide):
         "deleted": deletion["loop"],
     }
     assert decide("backup_store", inputs, "deleted") == {"deleted": older}
+
+
+def test_a_setting_that_cannot_be_read_stops_the_pruning_timer(decide_all):
+    fact = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text())[0]["ansible.builtin.set_fact"]
+    site = {**STORE, **fact, "backup_store_timers": [{"job": "ship"}, {"job": "prune"}], "dsm_max_copies": False}
+    slips = [{"dsm_keep_history": {"daily": "{{ gone }}"}}, {"dsm_keep": "{{ gone }}"}, {"dsm_max_lag": "{{ gone }}"}]
+    found = [
+        one["__backup_store_pruning"] for one in decide_all("backup_store", [site | slip for slip in slips], *fact)
+    ]
+    assert [one["is_stopped"] for one in found] == [True, True, False]
+    assert all("refers to gone" in one["warnings"][-1] for one in found)

@@ -26,7 +26,7 @@ def value(name: str, host: str | None, **places: Any) -> Any:
     hostvars["localhost"] = {SELECTION: given.get("selection")}
     task_vars = {**hostvars["own"], **given.get("play", {}), OPTIONS: given.get("option")}
     task_vars.update({"inventory_hostname": "own", "hostvars": hostvars, CALLING_ROLE: "dr_node"})
-    return Settings(task_vars, lambda found: found).value(name, host)
+    return Settings(task_vars, lambda found: found).value_for(host, name)
 
 
 @pytest.mark.parametrize(
@@ -61,12 +61,12 @@ def test_which_value_counts(name: str, host: str | None, places: dict[str, Any],
 
 def test_the_options_of_a_role_that_has_ended_do_not_count() -> None:
     settings = Settings({OPTIONS: {"dsm_config_path": "/o"}, "dsm_config_path": "/p"}, lambda found: found)
-    assert settings.value("dsm_config_path") == "/p"
+    assert settings.value_of_play("dsm_config_path") == "/p"
 
 
 def test_a_default_may_be_a_key_of_another_variable() -> None:
     settings = Settings({"dsm_backup": {"cron_schedule": "0 3 * * *"}}, lambda found: found)
-    assert settings.value("dsm_backup_schedule") == "0 3 * * *"
+    assert settings.value_of_play("dsm_backup_schedule") == "0 3 * * *"
 
 
 INVENTORY = """

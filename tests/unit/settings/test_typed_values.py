@@ -47,6 +47,8 @@ def settings(**given):
         ("dsm_keep", " 14 ", 14),
         ("dsm_keep", "14.0", 14),
         ("dsm_keep_wiped_days", "0", 0),
+        ("dsm_max_copies", False, 0),
+        ("dsm_tries", "false", 0),
         ("dsm_backup_min_ratio", ".5", 0.5),
         ("dsm_open_service", "false", False),
         ("dsm_open_service", "No", False),
@@ -56,7 +58,7 @@ def settings(**given):
 )
 def test_text_gets_the_type_of_its_variable_on_each_way(name, written, read):
     known = settings(**{name: written})
-    found = [known.value(name), known.read_for_play([name])[name], known.read_for_host("dr1", [name])[name]]
+    found = [known.value_of_play(name), known.read_for_play([name])[name], known.read_for_host("dr1", [name])[name]]
     assert repr(found) == repr([read] * 3)
 
 
@@ -65,7 +67,7 @@ def test_a_value_that_does_not_fit_is_refused_by_name_and_not_quoted(variable):
     of_type = {"int": [0.5, True], "float": ["0,5", "nan"], "bool": ["ture", 2]}[variable.type]
     for value in ("30d", "s3cret", [1], *of_type):
         with pytest.raises(Refused) as refusal:
-            settings(**{variable.name: value}).value(variable.name)
+            settings(**{variable.name: value}).value_of_play(variable.name)
         message = refusal.value.as_result()["msg"]
         assert f"VARIABLE_TYPE: {variable.name} must be" in message and "s3cret" not in message
 

@@ -33,3 +33,19 @@ def test_a_slip_stops_only_the_pruning_timer(given: dict[str, Any], names: list[
 def test_a_warning_stops_nothing() -> None:
     checked = check_pruning_timer([PRUNE], {"dsm_max_age": 30, "dsm_keep": "3"}, [])
     assert checked["timers"] == [PRUNE] and "write 30d or 30s" in checked["warnings"][0]
+
+
+@pytest.mark.parametrize(
+    ("name", "given", "timers", "is_stopped", "warnings"),
+    [
+        ("dsm_required_parts", {}, [PRUNE], True, 2),
+        ("dsm_keep", {"dsm_keep": 3}, [PRUNE], False, 0),
+        ("dsm_keep", {}, [SHIP], False, 0),
+        ("dsm_max_lag", {}, [PRUNE], False, 1),
+        ("dsm_max_lag", {}, [], False, 0),
+    ],
+)
+def test_a_setting_that_cannot_be_read(name, given, timers, is_stopped, warnings) -> None:
+    unreadable = [{"variable": name, "code": "VARIABLE_UNREADABLE", "message": "gone", "remedy": "define it"}]
+    checked = check_pruning_timer(timers, given, [], unreadable)
+    assert (checked["is_stopped"], len(checked["warnings"])) == (is_stopped, warnings)

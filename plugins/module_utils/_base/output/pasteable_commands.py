@@ -17,7 +17,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .. import names
-from ..reasons import parse_accepted_codes
+from ..reasons import parse_accepted_codes, split_token_date
 from ..settings import variables
 from ..settings.variables import RepeatRule
 from . import awx_launch
@@ -61,6 +61,8 @@ class RunInvocation:
     created: bool = False
     #: whether it has ended with a failure
     has_failed: bool = False
+    #: what it has accepted, and the next command does not need
+    unneeded: t.Sequence[str] = ()
 
     @property
     def awx_job(self) -> awx_launch.AwxJob:
@@ -212,13 +214,19 @@ def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapp
         carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
     if playbook == start.playbook:
         # So does what was accepted, as from one stage of a move to the next.
-        carried.update(
-            {name: value for name, value in _select_showable_variables(start).items() if name in _GROWING and value}
-        )
+        carried.update(_select_lasting_answers(start))
     host = named.get("dsm_confirm") or named.get("dsm_rehearsal_host")
     if host and carried.get("dsm_dr_host", host) != host:
         del carried["dsm_dr_host"]
     return {**named, **{name: value for name, value in carried.items() if name not in named}}
+
+
+def _select_lasting_answers(start: RunInvocation) -> dict[str, t.Any]:
+    """Return the lost nodes, and the accepted reasons that the next run of this playbook needs."""
+    answers = {name: value for name, value in _select_showable_variables(start).items() if name in _GROWING}
+    accepted = parse_accepted_codes(answers.get("dsm_accept"))
+    answers["dsm_accept"] = ",".join(token for token in accepted if split_token_date(token)[0] not in start.unneeded)
+    return {name: value for name, value in answers.items() if value}
 
 
 def _drop_unanswered_questions(start: RunInvocation, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

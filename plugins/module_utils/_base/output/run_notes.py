@@ -61,6 +61,10 @@ class PlanDigest(t.NamedTuple):
     goes_on: bool = False
     #: For those who approve a failover in AWX: which backup clients get, and how old it is
     data_loss: str = ""
+    #: How old the restored data is, unless a person has named a time or was asked
+    data_age: str = ""
+    #: What this run has accepted, and the next command does not need
+    unneeded: t.Sequence[str] = ()
     #: What the gate would ask, if a run that only restores has accepted it
     accepted_loss: str = ""
     #: The note about hosts that do not respond. The summary names them in its own words, with the reason.
@@ -132,6 +136,7 @@ class RunNotes(RunInvocation):
     def note_plan(self, host: str, planned: PlanDigest) -> None:
         # A check leaves nothing half done.
         self.plans.append((host, planned._replace(alarm="") if self.check else planned))
+        self.unneeded = planned.unneeded
         self.outlook = SiteOutlook()
         self.is_in_a_step = planned.goes_on and not self.check
 

@@ -73,6 +73,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
         restore=local_node.read_last_restore(),
         requested=local_node.read_requested_backup(),
         requester=local_node.read_requester(),
+        limits=local_node.read_noted_limits(),
         staged=local_node.read_staged_backup(),
         joining=_is_joining(context, membership),
         isolated=bool(firewall or local_node.select_paths_with_files([local_node.ISOLATED_MARKER])),

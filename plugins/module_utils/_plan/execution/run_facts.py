@@ -9,8 +9,10 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.names import may_be_same_node
+from ..._base.parsers.json_documents import parse_utc_time
 from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address, is_healthy_member
+from ..facts.site_facts import serves_clients
 from ..observe.host_reports import (
     ClusterView,
     ModuleReports,
@@ -139,6 +141,25 @@ class ObservedRun:
         if named := self.site.find_backup_with(self.goal.choice.content):
             return named.name
         return f"before:{self.goal.choice.before_time}" if self.goal.choice.before_time else ""
+
+    def build_limits_note(self) -> dict[str, list[float]]:
+        """Return what the host of a failover notes for the gate of later runs. It is empty if there is no news."""
+        site = self.site
+        node = site.nodes.get(self.goal.host)
+        if not self.goal.traits.is_failover or not node or node.inventory.identity_problems or site.now is None:
+            return {}
+        cluster = site.cluster_on(self.goal.host)
+        if cluster and (not cluster.purpose or serves_clients(cluster, site)):
+            return {}
+        before = self.goal.choice.before_time
+        given = {
+            "before": parse_utc_time(before) if before else None,
+            "disaster_at": site.disaster_at,
+            "target": site.literal_target if site.target_is_typed else None,
+        }
+        news = {name: [value, site.now] for name, value in given.items() if value is not None}
+        earlier = {str(limit.name): [limit.value, limit.given_at] for limit in site.noted_limits}
+        return {**earlier, **news} if news else {}
 
     def production(self) -> ProductionFacts:
         """Return the hosts of production, and how a healthy member describes it."""

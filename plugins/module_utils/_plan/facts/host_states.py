@@ -18,6 +18,7 @@ from ..observe.host_reports import ModuleReports
 from ..observe.node_identities import read_reported_release
 from ..plan_types import Goal, Plan, Refusal
 from ..planner import build_plan, predict_site
+from ..rules.setup_rules import refuse_unproved_keys
 from ..site import CANARY, REHEARSAL, UNACCEPTED, Site
 from ..steps.host_steps import RESET
 from . import recovery_config
@@ -199,9 +200,11 @@ def _plan_takeover(goal: Goal, site: Site, name: str) -> Data:
             lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
             once_wiped = ", once it is wiped"
         planned = build_plan(goal._replace(kind="open", accepted_by_person=True, accept=goal.accept | _USUAL), lost)
-        planned = planned._replace(
-            refusals=tuple(_adapt_remedy_to_present(refusal, site) for refusal in planned.refusals)
-        )
+        refusals = [_adapt_remedy_to_present(refusal, site) for refusal in planned.refusals]
+        if site.canary_problems and goal.host in site.nodes:
+            refusals = [refusal for refusal in refusals if refusal.code != "CANARY_NOT_PROVED"]
+            refusals.append(_predict_failed_key_check(goal, site))
+        planned = planned._replace(refusals=tuple(refusals))
     is_possible = not any(refusal.is_hard for refusal in planned.refusals)
     return {
         "reasons": [_serialize_refusal(refusal) for refusal in planned.refusals],
@@ -226,12 +229,16 @@ def _predict_power_loss(site: Site, nodes: frozenset[str]) -> Site:
 
 
 def _adapt_remedy_to_present(refusal: Refusal, site: Site) -> Refusal:
-    """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
+    """Return a refusal with the remedy for now."""
     if refusal.code == "CONFIG_MISSING" and site.production_with_quorum():
         return refusal._replace(remedy=Remedy(RemedyAction.PREPARE, refusal.about))
-    if refusal.code != "CANARY_NOT_PROVED" or not site.canary_problems:
-        return refusal
-    return refusal._replace(remedy=build_remedy(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip()))
+    return refusal
+
+
+def _predict_failed_key_check(goal: Goal, site: Site) -> Refusal:
+    """Return what a recovery would be asked, because it gets the apps of production. There is still time to repair."""
+    remedy = build_remedy(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip())
+    return refuse_unproved_keys(goal, goal.host, site)._replace(remedy=remedy)
 
 
 def _check_later_joins(peer: str, site: Site) -> dict[str, list[Data]]:

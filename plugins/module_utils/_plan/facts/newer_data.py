@@ -11,18 +11,22 @@ from __future__ import annotations
 
 from ..._base.output.playbook_commands import format_command, format_prepare_command
 from ..._base.output.rerun_offers import build_offer
-from ..._base.parsers.json_documents import parse_utc_time
+from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..client_gate import (
     ALL_TIME,
+    SETTINGS,
     NewerData,
     UnapprovedLoss,
     find_excessive_age,
     find_unapproved_loss,
+    list_named_times,
+    list_newer_backups,
     measure_backup_gap,
+    recall_limits,
 )
-from ..messages.loss_wording import describe_age, describe_loss, format_gap, is_of_unapproved_recovery
+from ..messages.loss_wording import describe_age, describe_loss, describe_restart, format_gap, is_of_unapproved_recovery
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import OLDER_DATA, Goal, Refusal
+from ..plan_types import OLDER_DATA, Goal, Refusal, name_origin
 from ..site import Backup, Cluster, Site, Stage
 from .backup_choice import choose_best_backup, decrypts_no_backup, should_decrypt
 from .backup_requests import TIME_FORM
@@ -30,13 +34,16 @@ from .site_facts import serves_clients
 
 
 def find_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> UnapprovedLoss | None:
-    """Return the answer of the gate. Only a choice in this command counts, and none that a node has noted."""
-    given_up_since = None
+    """Return the answer of the gate."""
+    return find_unapproved_loss(recovery, site.nodes[host], read_given_up_time(goal, recovery, site), site)
+
+
+def read_given_up_time(goal: Goal, recovery: Cluster, site: Site) -> float | None:
+    """Return from when on data is given up. Only a choice in this command counts, and none that a node has noted."""
     if goal.choice.before_time:
-        given_up_since = parse_utc_time(goal.choice.before_time)
-    elif goal.choice.content and goal.choice.content == site.find_origin_backup(recovery).content:
-        given_up_since = ALL_TIME
-    return find_unapproved_loss(recovery, site.nodes[host], given_up_since, site)
+        return parse_utc_time(goal.choice.before_time)
+    is_named = bool(goal.choice.content) and goal.choice.content == site.find_origin_backup(recovery).content
+    return ALL_TIME if is_named else None
 
 
 def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal | None:
@@ -52,19 +59,48 @@ def build_loss_refusal(goal: Goal, host: str, recovery: Cluster, loss: Unapprove
     saves_a_restore = (
         remedy.action is RemedyAction.SHIP_FIRST and recovery.restore_is_planned and len(goal.choice.tried) == 1
     )
+    named_times = list_named_times(read_given_up_time(goal, recovery, site), site)
+    times = named_times or recall_limits(("before", "disaster_at"), loss.restored, site)
     return Refusal(
         code="NEWER_BACKUP",
         about=_name_in_token(loss.newer.newest) if loss.newer else "age",
         why=describe_loss(host, recovery, loss, site),
         remedy=remedy,
         risk=OLDER_DATA,
-        with_backup=loss.restored.name.partition("-")[0],
+        seen=(name_origin(recovery, site), *_name_times_in_token(times)),
         lets_restore=not saves_a_restore,
     )
 
 
 def _name_in_token(backup: Backup) -> str:
     return backup.name or backup.taken_text.replace(":", "") or "unknown"
+
+
+def _name_times_in_token(times: list[float]) -> list[str]:
+    return [format_utc_time(time).replace(":", "") for time in sorted(times)]
+
+
+def check_restart_from_own_backup(goal: Goal, recovery: Cluster, site: Site) -> Refusal | None:
+    """Return the question whether a recovery gets its own data again, or the newer data that it has never had."""
+    newer = [backup for backup in list_newer_backups(recovery, site) if _can_replace(backup, goal, recovery)]
+    if not newer:
+        return None
+    node = site.nodes[goal.host]
+    better = max(reversed(newer), key=lambda backup: (should_decrypt(backup, node), not backup.suspect))
+    keep_own = ". Or keep the data of the recovery, and accept this"
+    if better in site.backups:
+        words = f"either restore {better.name}, which lacks all that clients have written to the recovery: add"
+        remedy = build_remedy(build_offer(words, dsm_backup_id=better.name), keep_own)
+    else:
+        remedy = build_remedy("either bring that backup into this store, and name it with dsm_backup_id", keep_own)
+    why = describe_restart(goal.host, recovery, better, site)
+    return Refusal("NEWER_BACKUP", goal.host, why, remedy, OLDER_DATA)
+
+
+def _can_replace(backup: Backup, goal: Goal, recovery: Cluster) -> bool:
+    """Return whether people could restore a backup instead of a recovery, and this command does not give it up."""
+    is_at_hand = backup.can_be_fetched and not backup.is_damaged and backup not in recovery.passed_over
+    return is_at_hand and backup.cluster != recovery.name and goal.choice.allows(backup)
 
 
 def warn_of_newer_data(goal: Goal, site: Site) -> str:
@@ -87,7 +123,8 @@ def warn_of_newer_data(goal: Goal, site: Site) -> str:
     if refusal.is_accepted(goal.accept):
         # The summary says what is accepted, and by whom.
         return f"NEWER DATA EXISTS. To lose less: {advice}" if loss.newer and loss.newer.left_to_try else ""
-    headline = "NEWER DATA EXISTS" if loss.newer else "THE DATA IS OLD"
+    of_age = "THE DATA MAY BE TOO OLD" if _list_unreadable_limits(site) else "THE DATA IS OLD"
+    headline = "NEWER DATA EXISTS" if loss.newer else of_age
     return f"{headline}: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
 
 
@@ -126,9 +163,17 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
         return Remedy(RemedyAction.OPEN, host)
     if loss.newer and loss.newer.left_to_try:
         remedy = _advise_on_newer_backup(goal, host, recovery, loss.newer, site)
+    elif unreadable := _list_unreadable_limits(site):
+        remedy = build_remedy(f"correct that, or give the value with {' and '.join(unreadable)}")
     else:
         remedy = _advise_looking_elsewhere(loss, site)
     return offer_both_ways(recovery.chosen, remedy) if omits_noted_choice(goal, recovery) else remedy
+
+
+def _list_unreadable_limits(site: Site) -> list[str]:
+    """Return the form of an option for each setting of the gate that cannot be read."""
+    forms = dict(zip(SETTINGS, ("DURATION", TIME_FORM)))
+    return [f"-e {name}={forms[name]}" for name, _reason in site.unreadable if name in forms]
 
 
 def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
@@ -146,7 +191,7 @@ def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
         "no newer backup is left to try here. See whether the old site, a second store or another DR node can "
         "bring one back"
     )
-    if loss.age and not loss.age.is_at_disaster and not loss.newer and not site.production_with_quorum():
+    if loss.age and loss.age.until is None and not loss.newer and not site.production_with_quorum():
         advice += f". If production stopped soon after that backup, give that time as dsm_disaster_at={TIME_FORM}"
     return build_remedy(advice)
 
@@ -212,8 +257,8 @@ def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: Ne
     if better != newer.newest:
         gap = format_gap(measure_backup_gap(better, newer.newest))
         sentences.append(f"{better.name} is not tried yet, and loses {gap}")
-    if age := find_excessive_age(better, site):
-        sentences.append(f"{better.name} {describe_age(age, site)}")
+    if age := find_excessive_age(better, None, site):
+        sentences.append(f"{better.name} {describe_age(better, age, site)}")
     if better.suspect:
         sentences.append(f"Only take {better.name} if you know that it is good: {better.suspect}")
     if recovery.stage is Stage.ACCEPTED or recovery.was_opened:

@@ -35,6 +35,7 @@ class InventoryFacts(t.NamedTuple):
     recovery_destination: str = ""  # the account, host and directory that it would deliver to
     recovery_pulls: t.Sequence[str] = ()  # the same for its sources on other hosts than the store
     redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
+    unreadable: t.Mapping[str, Reason] = {}  # settings of a failover or of the verdict, by their names
 
 
 class ProductionSurroundings:
@@ -118,6 +119,7 @@ class ProductionSurroundings:
             "recovery_destination": inventory.recovery_destination,
             "recovery_pulls": list(inventory.recovery_pulls),
             "redirections": list(inventory.redirections),
+            "unreadable": {name: reason.as_dict() for name, reason in inventory.unreadable.items()},
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 

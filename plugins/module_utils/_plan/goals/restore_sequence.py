@@ -9,6 +9,7 @@ from __future__ import annotations
 from ..facts.backup_choice import choose_best_backup, choose_doubtful_backup, has_another_backup
 from ..facts.goal_facts import is_said_not_to_decrypt, is_said_to_be_restored
 from ..plan_types import Goal, Step
+from ..rules.setup_rules import refuse_unproved_keys
 from ..site import CANARY, RECOVERY, REHEARSAL, Backup, Cluster, Purpose, Site
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import AWAIT_START, CHECK_KEYS, RESTORE
@@ -67,7 +68,9 @@ def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None
 def _plan_key_check(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the check of the canary, unless it has passed. If it cannot, a person may vouch for a recovery."""
     cannot_pass = CANARY in site.unset or goal.did(CHECK_KEYS, since=(RESTORE,))
-    is_vouched_for = cluster.purpose == RECOVERY and goal.accepts("CANARY_NOT_PROVED")
+    is_vouched_for = cluster.purpose == RECOVERY and refuse_unproved_keys(goal, goal.host, site).is_accepted(
+        goal.accept
+    )
     if cluster.keys_proved or (cannot_pass and is_vouched_for):
         return None
     return Step(CHECK_KEYS, goal.host)

@@ -8,8 +8,17 @@ from __future__ import annotations
 
 import math
 
+from ..._base.parsers.json_documents import format_utc_time
 from ..._store.backups.freshness import format_age
-from ..client_gate import DataAge, NewerData, UnapprovedLoss, measure_backup_gap, read_allowed_loss
+from ..client_gate import (
+    SETTINGS,
+    DataAge,
+    NewerData,
+    UnapprovedLoss,
+    measure_backup_gap,
+    read_allowed_loss,
+    recall_limits,
+)
 from ..facts.backup_choice import find_restore_obstacle
 from ..site import Backup, Cluster, Node, Site
 
@@ -23,11 +32,35 @@ def describe_loss(host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site
         node = site.nodes[recovery.restored_on or host]
         sentences.append(describe_choice(recovery.chosen, node.requested_by, node.requested_at))
     if loss.age and loss.restored.name:
-        sentences.append(f"That backup {describe_age(loss.age, site)}")
+        sentences.append(f"That backup {describe_age(loss.restored, loss.age, site)}")
+        sentences += _explain_disaster_time(loss.restored, loss.age, site)
+    sentences += [reason.message for name, reason in site.unreadable if name in SETTINGS]
     if loss.newer:
         sentences += _describe_newer_data(loss.restored, loss.newer, site.nodes[host], site)
     if site.unread:
         sentences.append(describe_unread_places(site))
+    return ". ".join(sentences)
+
+
+def _explain_disaster_time(restored: Backup, age: DataAge, site: Site) -> list[str]:
+    """Return where the time of the disaster comes from, or why it does not count, if the command does not show that."""
+    if site.disaster_at is None:
+        earlier = recall_limits(("disaster_at",), restored, site)
+        return [f"An earlier command had dsm_disaster_at={format_utc_time(time)}" for time in earlier]
+    if age.until is None and not math.isinf(age.seconds):
+        return ["dsm_disaster_at does not count, because it is in the future or long before that backup"]
+    return []
+
+
+def describe_restart(host: str, recovery: Cluster, newer: Backup, site: Site) -> str:
+    """Return why a backup of a recovery has older data than its time shows."""
+    origin = site.find_origin_backup(recovery)
+    began_with = f"backup {origin.name}" if origin.name else "data of an unknown time"
+    sentences = [
+        f"this would restore a backup of the recovery on {host} itself, which began with {began_with}",
+        _describe_newest(newer, site.nodes[host], site),
+        f"Against that, the recovery lacks {format_gap(measure_backup_gap(origin, newer))}",
+    ]
     return ". ".join(sentences)
 
 
@@ -40,13 +73,14 @@ def describe_choice(chosen: str, person: str, time: str) -> str:
     return f"The choice of {chosen} was made by {person or 'an earlier run'}{f' at {time}' if time else ''}"
 
 
-def describe_age(age: DataAge, site: Site) -> str:
-    """Return the rest of a sentence about a backup that is too old."""
+def describe_age(backup: Backup, age: DataAge, site: Site) -> str:
+    """Return the rest of a sentence about a backup: its age, and the target."""
     if math.isinf(age.seconds):
         return "has an unknown age, because its time is missing or a clock is wrong"
-    if age.is_at_disaster:
-        return f"was {format_age(age.seconds)} old at the disaster {_format_target(site)}"
-    return f"is {format_age(age.seconds)} old {_format_target(site)}"
+    if age.until is None:
+        return f"is {format_age(age.seconds)} old {_format_target(backup, site)}"
+    when = "the disaster" if age.until == site.disaster_at else format_utc_time(age.until)
+    return f"was {format_age(age.seconds)} old at {when} {_format_target(backup, site)}"
 
 
 def format_gap(seconds: float) -> str:
@@ -65,7 +99,7 @@ def _describe_newer_data(restored: Backup, newer: NewerData, node: Node, site: S
     if certain := [backup for backup in newer.lost if backup not in doubtful]:
         newest = max(certain, key=lambda backup: (measure_backup_gap(restored, backup), backup.number))
         gap = format_gap(measure_backup_gap(restored, newest))
-        sentences += [_describe_newest(newest, node, site), f"This loses {gap} {_format_target(site)}"]
+        sentences += [_describe_newest(newest, node, site), f"This loses {gap} {_format_target(restored, site)}"]
     if doubtful:
         where = f"The store has {doubtful[-1].name}," if doubtful[-1].name else "This run takes"
         sentences += [
@@ -91,5 +125,9 @@ def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
     return f"The store has {backup.name}{', which is suspect' if backup.suspect else ''}"
 
 
-def _format_target(site: Site) -> str:
-    return f"(target: {format_age(read_allowed_loss(site))})"
+def _format_target(restored: Backup, site: Site) -> str:
+    if "dsm_target_data_loss" in dict(site.unreadable):
+        return "(target: unknown)"
+    allowed = read_allowed_loss(restored, site)
+    source = ", from -e dsm_target_data_loss of an earlier command" if allowed < site.literal_target else ""
+    return f"(target: {format_age(allowed)}{source})"

@@ -8,15 +8,21 @@ from __future__ import annotations
 
 from ..._base.output.playbook_commands import format_command, format_person
 from ..._base.output.run_notes import PlanDigest
-from ..client_gate import list_newer_backups, measure_backup_gap, measure_data_age
+from ..client_gate import list_named_times, list_newer_backups, measure_backup_gap, measure_data_age
 from ..execution.run_facts import ObservedRun
 from ..facts.goal_facts import find_move_sides
-from ..facts.newer_data import check_data_loss, omits_noted_choice, warn_of_newer_data
+from ..facts.newer_data import (
+    check_data_loss,
+    find_data_loss,
+    omits_noted_choice,
+    read_given_up_time,
+    warn_of_newer_data,
+)
 from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import find_current_recovery, list_guests, production_works, serves_clients
 from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import Goal, Plan
-from ..planner import predict_site
+from ..planner import build_plan, predict_site
 from ..site import Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
@@ -61,6 +67,8 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         warning=planned.warning,
         loss="" if planned.refusals else plan_notes.warn_of_unsaved_recovery(goal, planned, site),
         data_loss=_describe_data_loss(goal, restored) if goal.traits.is_failover else "",
+        data_age=_describe_unasked_age(goal, planned, site),
+        unneeded=_list_unneeded_acceptances(goal, planned, site),
         accepted_loss=_describe_accepted_loss(run, restored) if _only_restores(goal, planned) else "",
         steps=[] if omits_steps else plan_wording.format_numbered_steps(planned, site) or ["Nothing to do."],
         notes=[note for note in planned.notes if note not in left_out],
@@ -109,13 +117,29 @@ def _describe_data_loss(goal: Goal, site: Site) -> str:
         return ""
     origin = site.find_origin_backup(recovery)
     sentences = [f"Data loss: all that was written after {describe_origin_backup(recovery, site)}"]
-    if age := measure_data_age(origin, site):
-        sentences.append(f"That backup {describe_age(age, site)}")
+    named_times = list_named_times(read_given_up_time(goal, recovery, site), site)
+    if age := measure_data_age(origin, named_times, site):
+        sentences.append(f"That backup {describe_age(origin, age, site)}")
     if gaps := [measure_backup_gap(origin, backup) for backup in list_newer_backups(recovery, site)]:
         sentences.append(f"Against the newest known backup, it lacks {format_gap(max(gaps))}")
     if recovery.chosen:
         sentences.append(f"It was chosen as {recovery.chosen}")
     return f"{'. '.join(sentences)}."
+
+
+def _describe_unasked_age(goal: Goal, planned: Plan, site: Site) -> str:
+    """Return the age of the data if the command names no time. The gate then allows a day more than the target."""
+    has_work = bool(goal.done or planned.steps) and not planned.refusals
+    if not goal.traits.is_failover or not has_work or goal.choice.is_given or site.disaster_at is not None:
+        return ""
+    site = predict_site(planned.steps, site) if goal.only_checks else site
+    recovery = site.cluster_on(goal.host)
+    # A question of the gate has the age, too.
+    if not recovery or not recovery.restored or find_data_loss(goal, goal.host, recovery, site):
+        return ""
+    origin = site.find_origin_backup(recovery)
+    age = measure_data_age(origin, (), site)
+    return f"The data of the backup {describe_age(origin, age, site)}." if age else ""
 
 
 def _describe_accepted_loss(run: ObservedRun, site: Site) -> str:
@@ -172,6 +196,23 @@ def _warn_of_replaced_hosts(cluster: Cluster, site: Site) -> list[str]:
 
 
 # -- the next command --------------------------------------------------------------------------------------------------
+
+
+def _list_unneeded_acceptances(goal: Goal, planned: Plan, site: Site) -> list[str]:
+    """Return what a finished restore has accepted, and the redirection of clients does without."""
+    if not goal.traits.is_failover or planned.steps or planned.refusals:
+        return []
+
+    def plan_redirection(*accepted: str) -> tuple[object, ...]:
+        redirection = build_plan(goal._replace(kind="open", accepted_by_person=True, accept=frozenset(accepted)), site)
+        return redirection.steps, redirection.refusals
+
+    needed = set(goal.accept)
+    with_all = plan_redirection(*needed)
+    for token in sorted(goal.accept):
+        if plan_redirection(*needed - {token}) == with_all:
+            needed.remove(token)
+    return sorted(goal.accept - needed)
 
 
 def _suggest_after_check_mode(run: ObservedRun, planned: Plan) -> list[str]:

@@ -99,6 +99,7 @@ class NodeReport(t.TypedDict, total=False):
     firewall: t.Literal["holds", "broken"] | None
     requested: str | None
     requester: Result | None
+    limits: Result | None
     staged: Result | None
     free: int | None
     state_files: list[str]

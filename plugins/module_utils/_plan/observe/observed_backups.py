@@ -39,6 +39,7 @@ class TimeSettings(t.NamedTuple):
     target_data_loss: float = THREE_DAYS
     allows_no_loss: bool = False
     disaster_at: str = ""
+    target_is_typed: bool = False
 
 
 NO_TIMES = TimeSettings()

@@ -25,7 +25,9 @@ from ..site import (
     Backup,
     Cluster,
     InventoryHost,
+    LimitName,
     Node,
+    NotedLimit,
     ProductionGeneration,
     Site,
     Stage,
@@ -135,6 +137,8 @@ class _SiteBuilder:
             delivery_problems=read_delivery_problems(deliveries),
             target_data_loss=times.target_data_loss,
             allows_no_loss=times.allows_no_loss,
+            target_is_typed=times.target_is_typed,
+            noted_limits=_read_noted_limits(self._sources.reports.values()),
             now=_parse_timestamp(times.now),
             disaster_at=_parse_timestamp(times.disaster_at),
             prepare_every_days=max(1, round(times.max_age / 86400)),
@@ -296,6 +300,14 @@ class _SiteBuilder:
             elif self._known.knows(address):
                 found += read_failure_reasons(result, "it cannot be checked", "CANARY_NOT_PROVED", remedy)
         return tuple(found)
+
+
+def _read_noted_limits(reports: t.Iterable[NodeReport]) -> tuple[NotedLimit, ...]:
+    """Return the last limit of each name that any node has noted. People may go on with another DR node."""
+    notes = [report.get("limits") or {} for report in reports]
+    limits = [NotedLimit(name, *note[name]) for note in notes for name in t.get_args(LimitName) if name in note]
+    last_by_name = {limit.name: limit for limit in sorted(limits, key=lambda limit: limit.given_at)}
+    return tuple(last_by_name.values())
 
 
 def _parse_timestamp(text: str) -> float | None:

@@ -11,11 +11,11 @@ import typing as t
 from ..._cluster.parsers import versions
 from ..facts.backup_choice import choose_best_backup, find_restore_obstacle, may_try_backup
 from ..facts.client_facts import find_sign_of_use
-from ..facts.newer_data import offer_both_ways
+from ..facts.newer_data import check_restart_from_own_backup, offer_both_ways
 from ..facts.site_facts import serves_clients
 from ..messages.loss_wording import describe_choice
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Step, join_names
+from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Risk, Step, join_names
 from ..site import NO_MAJORITY, Node, Site, Stage
 from .shared_refusals import advise_keeping_manual_restore, build_module_refusals, refuse_untrusted_certificate
 from .store_rules import store_responds
@@ -74,7 +74,8 @@ def firewall_holds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if site.nodes[step.host].firewall == "broken":
         why = f"the rules that isolate {step.host} are not in its firewall"
         remedy = build_remedy(f"load them again, on {step.host}: sudo systemctl restart kmsops-isolation")
-        yield Refusal("ISOLATION_UNPROVED", step.host, why, remedy, None if goal.kind == "rehearse" else OLDER_DATA)
+        risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
+        yield Refusal("ISOLATION_UNPROVED", step.host, why, remedy, risk, seen=(site.nodes[step.host].cluster,))
 
 
 def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -84,7 +85,8 @@ def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     responding = join_names(site.api_responds & site.production().members)
     if responding:
         why = f"production was restored already, and responds: {responding}"
-        yield Refusal("PRODUCTION_RESTORED", step.host, why, build_remedy("change the inventory"), OLDER_DATA)
+        remedy = build_remedy("change the inventory")
+        yield Refusal("PRODUCTION_RESTORED", step.host, why, remedy, OLDER_DATA, seen=(site.production().cluster,))
 
 
 def backup_is_at_hand(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -110,8 +112,15 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         remedy = Remedy(RemedyAction.START_OVER, step.host)
     else:
         why, remedy = _explain_no_usable_backup(goal, step, site)
-    can_be_tried = step.backup is not None
-    yield Refusal("NO_BACKUP", step.host, why, remedy, DELAY if can_be_tried else None)
+    backup = site.find_numbered_backup(step.backup)
+    if not backup:
+        yield Refusal("NO_BACKUP", step.host, why, remedy)
+    elif backup.suspect:
+        # Whoever doubts the records risks only time. This backup may be somebody else's.
+        why += f". The run can try {backup.name}, which is suspect: {backup.suspect}"
+        yield Refusal("NO_BACKUP", step.host, why, remedy, DELAY, seen=(backup.name,))
+    else:
+        yield Refusal("NO_BACKUP", step.host, why, remedy, DELAY, seen=("records",))
 
 
 def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]:
@@ -184,7 +193,19 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     why = f"this run would restore the newest backup. {describe_choice(requested, person, time)}"
     remedy = offer_both_ways(requested, build_remedy("accept this"))
-    yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA)
+    yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA, seen=(requested.replace(":", ""),))
+
+
+def old_data_gets_no_new_date(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A recovery that lacks newer data is not wiped for its own backup. The gate would take that data for new."""
+    recovery = site.cluster_on(step.host)
+    if not recovery or not goal.traits.is_failover:
+        return
+    following = choose_best_backup(site, site.nodes[goal.host], goal.choice)
+    if not following or following.cluster != recovery.name:
+        return
+    if refusal := check_restart_from_own_backup(goal, recovery, site):
+        yield refusal
 
 
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -14,7 +14,7 @@ from ..facts.client_facts import ClientUse, judge_client_use
 from ..facts.newer_data import check_data_loss
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, join_names
+from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, join_names, name_origin
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Cluster, Site, Stage
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import advise_on_unusable_store
@@ -155,7 +155,7 @@ def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     why = f"nothing shows that {step.host} has production's data"
     remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, step.host, "check dsm_api_key, and that the restore is complete")
-    yield Refusal("CANARY_NOT_PROVED", step.host, why, remedy, DATA_LOSS)
+    yield Refusal("CANARY_NOT_PROVED", step.host, why, remedy, DATA_LOSS, seen=(cluster.name,))
 
 
 def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -171,7 +171,8 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if goal.choice.is_given:
         return
     why = f"{step.host} has the data of a production that was replaced, and lacks what clients wrote to the later one"
-    yield Refusal("REPLACED_DATA", backup.cluster, why, Remedy(RemedyAction.OTHER_HOST, step.host), OLDER_DATA)
+    remedy = Remedy(RemedyAction.OTHER_HOST, step.host)
+    yield Refusal("REPLACED_DATA", backup.cluster, why, remedy, OLDER_DATA, seen=(production,))
 
 
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -184,7 +185,8 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     is_chosen = bool(goal.choice.content) or (goal.choice.is_given and recovery.backup_was_chosen)
     if site.store is None and not is_chosen:
         why = f"the store does not respond, and may have a newer backup than {step.host} has"
-        yield Refusal("STORE_UNREADABLE", step.host, why, advise_on_unusable_store(site), OLDER_DATA)
+        remedy = advise_on_unusable_store(site)
+        yield Refusal("STORE_UNREADABLE", step.host, why, remedy, OLDER_DATA, seen=(name_origin(recovery, site),))
 
 
 def _gets_clients(goal: Goal, cluster: Cluster, site: Site) -> bool:
@@ -213,7 +215,7 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         is_unknown = bool(cluster.restored) and not store_has_both
         if is_unknown or is_newer_backup(other.restored, cluster.restored, site):
             why = f"the recovery on {host} {'may have' if is_unknown else 'has'} newer data"
-            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA)
+            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
 
 
 def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -228,7 +230,7 @@ def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
         is_seen_isolated = node.name in site.seen_isolated - site.reached_by_store
         if other.restored == cluster.restored and (other.was_opened or not is_seen_isolated):
             why = f"the recovery on {host} has the same backup, and clients can have written there"
-            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA)
+            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
 
 
 def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> bool:

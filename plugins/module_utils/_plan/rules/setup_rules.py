@@ -182,16 +182,30 @@ def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     yield from check_command_hosts([CANARY], site)
     if closed := _check_closed_vault(CANARY, site):
         yield closed
-    elif CANARY in site.unset:
+    elif CANARY in site.unset or _has_failed_key_check(goal, site):
+        yield refuse_unproved_keys(goal, step.host, site)
+
+
+def _has_failed_key_check(goal: Goal, site: Site) -> bool:
+    """Return whether the canary has failed in the recovery. Until its restore is checked, that was another cluster."""
+    steps = [step.kind.name for step in goal.done if step.kind.name in ("restore", "check_keys")]
+    is_unchecked = steps[-1:] == ["restore"]
+    return goal.traits.is_failover and bool(site.canary_problems) and not is_unchecked
+
+
+def refuse_unproved_keys(goal: Goal, host: str, site: Site) -> Refusal:
+    """Return the question about keys that cannot be checked, or whose check has failed in the cluster on a host."""
+    if CANARY in site.unset:
         why = f"without {CANARY} it cannot be checked that keys decrypt, and which cluster clients reach"
         # A rehearsal that proves nothing is none.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
-        yield Refusal("CANARY_NOT_PROVED", CANARY, why, _advise_on_missing_variable(CANARY, step.host, site), risk)
-    elif site.canary_problems and goal.traits.is_failover:
-        seen = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
-        why = f"the canary does not show that keys decrypt on {step.host}. {'; '.join(seen)}"
-        remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, step.host, site.canary_problems[0].remedy)
-        yield Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA)
+        remedy = _advise_on_missing_variable(CANARY, host, site)
+        return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, risk, seen=("unset",))
+    failures = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
+    why = f"the canary does not show that keys decrypt on {host}. {'; '.join(failures)}"
+    advice = next((reason.remedy for reason in site.canary_problems), "")
+    remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, host, advice)
+    return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA, seen=(site.nodes[host].cluster,))
 
 
 def _strip_subject(message: str) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..._lifecycle.survey import config_outline
 from ..plan_types import ObservationScope, Refusal, Step, StepKind
-from ..rules import host_rules, service_rules, setup_rules, wipe_rules
+from ..rules import host_rules, recovery_rules, service_rules, setup_rules, wipe_rules
 from ..site import CONFIG, Site
 from .common import CHECK_DISK, build_no_progress_refusal, leaves_no_trace, update_site_node
 
@@ -145,6 +145,7 @@ RESET = StepKind(
         host_rules.is_the_right_host,
         wipe_rules.serves_nobody,
         wipe_rules.a_person_allows_it,
+        recovery_rules.old_data_gets_no_new_date,
         wipe_rules.a_token_names_the_recovery,
         wipe_rules.is_no_work_of_another_run,
         wipe_rules.last_writes_are_saved,

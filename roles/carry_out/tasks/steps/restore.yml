@@ -21,7 +21,7 @@
     config: "{{ __carry_out_config_path }}"
     secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
     secrets_content: "{{ __carry_out_secrets | string }}"
-    keep_copy: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting != 0 }}"
+    keep_copy: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting_or_default != 0 }}"
     health_timeout: "{{ __carry_out_start_timeout }}"
     run_id: "{{ __carry_out_run }}"
     # The planner has chosen the backup, going by all records.
