@@ -46,6 +46,17 @@ class DnsRecords(t.TypedDict):
     absent: list[str]
 
 
+class RecordChanges(t.TypedDict):
+    """The types of records that a step changes, in this order."""
+
+    remove_first: list[str]
+    replace: list[str]
+    add: list[str]
+    remove_last: list[str]
+    #: what a failure between these changes may leave, or an empty text if that is one cluster
+    if_failed: str
+
+
 def build_dns_records(step: Data) -> DnsRecords:
     """Return the records that ``dsm_step`` asks for."""
     settings = step["settings"]
@@ -70,6 +81,38 @@ def build_dns_records(step: Data) -> DnsRecords:
         present={kind: values for kind, values in by_type.items() if values},
         absent=[kind for kind, values in by_type.items() if not values],
     )
+
+
+def order_record_changes(found: t.Sequence[Data], records: DnsRecords) -> RecordChanges:
+    """Return when the other IP version goes. Each type takes an update of its own, and any of them may fail.
+
+    It goes first, so that it never leads to the old cluster beside the new one. But it goes last if the name has no
+    other address, because resolvers remember that a name has none.
+
+    :param found: the loop over the module ``nsupdate`` or ``route53`` that has asked for each type
+    """
+    existing = set(_list_existing_types(found))
+    kept = existing.intersection(records["present"])
+    may_split = len(kept) != 1 and bool(existing)
+    warning = (
+        "The A and AAAA records of the name may lead to different clusters now: "
+        "keep an old production off until this step has passed."
+    )
+    return RecordChanges(
+        remove_first=records["absent"] if kept else [],
+        replace=sorted(kept),
+        add=sorted(set(records["present"]) - kept),
+        remove_last=[] if kept else records["absent"],
+        if_failed=warning if may_split else "",
+    )
+
+
+def _list_existing_types(found: t.Sequence[Data]) -> list[str]:
+    def exists(result: Data) -> bool:
+        is_of_route53 = "set" in result
+        return bool(result["set"]) if is_of_route53 else _read_response_code(result) == "NOERROR"
+
+    return [result["__carry_out_type"] for result in found if exists(result)]
 
 
 def _read_record_name(step: Data) -> str:
@@ -106,9 +149,7 @@ def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
     """
     if any(_read_response_code(result) not in ("NOERROR", "NXRRSET") for result in results):
         return describe_nsupdate_failure(results, step)
-    return _check_record_types(
-        [result["__carry_out_type"] for result in results if _read_response_code(result) == "NOERROR"], step
-    )
+    return _check_record_types(_list_existing_types(results), step)
 
 
 def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
@@ -166,7 +207,7 @@ def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) 
                 f"{_read_record_name(step)} {kind}, and this step only changes simple records. "
                 "What to do: redirect it with your own task file, or by hand."
             )
-    return _check_record_types([result["__carry_out_type"] for result in results if result["set"]], step)
+    return _check_record_types(_list_existing_types(results), step)
 
 
 def _check_hosted_zones(zones: t.Sequence[Data], settings: Data) -> str:

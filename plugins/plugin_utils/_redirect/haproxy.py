@@ -7,10 +7,13 @@
 from __future__ import annotations
 
 import collections
+import contextlib
 import csv
+import math
 import typing as t
 
 from ...module_utils._base import names
+from ...module_utils._base.parsers import durations
 from ...module_utils._base.settings.site_task_files import RedirectFindings, read_task_error_line
 
 Data = t.Mapping[str, t.Any]
@@ -19,8 +22,13 @@ Data = t.Mapping[str, t.Any]
 _DISABLED = 0x01
 _DISABLED_BY_TRACK = 0x02
 _DISABLED_IN_FILE = 0x04  # stays set when the server is enabled
+_DRAINED = 0x08
 _DRAINED_BY_TRACK = 0x10
 _UNRESOLVED = 0x20
+
+#: How long the step waits for a first health check, and the pause between two looks (s)
+_WAIT = 120
+_PAUSE = 2
 
 #: How the answer to ``show stat`` begins
 _STATISTICS = "# pxname,"
@@ -48,6 +56,16 @@ class SwitchPlan(t.TypedDict):
     disable: list[BackendServer]
 
 
+class HealthWait(t.TypedDict):
+    """How a task waits for health checks."""
+
+    seconds: int
+    retries: int
+    delay: int
+    #: whether it goes on after a failed check, because people have said how long their nodes may need
+    is_patient: bool
+
+
 class _ServerState(t.NamedTuple):
     """What HAProxy says about a server. What it lacks is an empty text."""
 
@@ -62,6 +80,11 @@ class _ServerState(t.NamedTuple):
     @property
     def path(self) -> str:
         return f"{self.backend}/{self.name}"
+
+    @property
+    def is_enabled(self) -> bool:
+        """Whether it gets new clients as soon as it is healthy."""
+        return not self.state & (_DISABLED | _DISABLED_BY_TRACK | _DRAINED | _DRAINED_BY_TRACK)
 
     @property
     def targets(self) -> frozenset[str]:
@@ -101,6 +124,8 @@ def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
             problems.append(f"{name} is unreachable: {read_task_error_line(result)}.")
     if not answers or not _list_backends(step):
         problems.append("The step haproxy needs at least one name in each of the settings hosts and backend.")
+    if not _read_wait(step):
+        problems.append("The setting wait is no time above 0: write a number of seconds, or a duration like 5m.")
 
     warnings = [*_warn_of_other_backends(balancers, step), *_warn_of_templates(balancers)]
     if problems or step["trial"]:
@@ -117,6 +142,19 @@ def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
         enable=[server for balancer in balancers for server in balancer.servers(balancer.enable)],
         disable=[server for balancer in balancers for server in balancer.servers(balancer.disable)],
     )
+
+
+def plan_health_wait(step: Data) -> HealthWait:
+    """Return how long ``dsm_step`` waits for its new servers."""
+    seconds = _read_wait(step)
+    is_patient = bool(step["settings"].get("wait"))
+    return HealthWait(seconds=seconds, retries=math.ceil(seconds / _PAUSE), delay=_PAUSE, is_patient=is_patient)
+
+
+def _read_wait(step: Data) -> int:
+    """Return the setting ``wait`` in seconds, or 0 if it is unusable."""
+    given = step["settings"].get("wait")
+    return _WAIT if given in (None, "") else max(0, math.ceil(durations.parse_duration(given) or 0))
 
 
 def _list_backends(step: Data) -> list[str]:
@@ -251,7 +289,7 @@ def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
     return ""
 
 
-def has_checked_servers(answer: Data, balancer: str, enabled: Data) -> bool:
+def has_checked_servers(answer: Data, balancer: str, enabled: Data, is_patient: bool = False) -> bool:
     """Return whether a balancer has a verdict on each of its servers in the loop that has enabled them."""
     statistics = _parse_statistics(answer)
     for result in _read_loop_results(enabled):
@@ -261,15 +299,13 @@ def has_checked_servers(answer: Data, balancer: str, enabled: Data) -> bool:
         line = statistics.get((server["backend"], server["name"]), {})
         # A server that was down before may have been checked last while its node was isolated.
         has_just_failed = _has_failed_its_check(line) and result["state_after"][0]["status"].startswith("UP")
-        if not _is_healthy(line) and not has_just_failed:
+        if not _is_healthy(line) and (is_patient or not has_just_failed):
             return False
     return True
 
 
 def select_replaced_servers(disable: t.Iterable[BackendServer], enabled: Data, health: Data) -> list[BackendServer]:
     """Return those servers to disable whose backend has a new one that works.
-
-    So a failure leaves each backend with one cluster: never with none, and never with two.
 
     :param enabled: the loop that enables servers
     :param health: the loop that asks the balancers afterwards
@@ -301,7 +337,10 @@ def _describe_useless_server(result: Data, health: Data) -> str:
         return ""
     path = f"{server['backend']}/{server['name']}"
     if not _has_failed_its_check(line):
-        return f"HAProxy on {server['balancer']} has not reported a passed health check of {path} yet."
+        return (
+            f"HAProxy on {server['balancer']} has not reported a passed health check of {path} yet: "
+            "if that check is slow, raise wait in the settings of the step."
+        )
     check = line.get("check_desc") or "like the server that it tracks"
     return f"HAProxy on {server['balancer']} finds {path} down ({check}): let it reach that port of the node."
 
@@ -321,6 +360,76 @@ def _describe_failed_switch(result: Data, state: t.Literal["disabled", "enabled"
     status = result["state_after"][0]["status"]
     is_switched = status.startswith("MAINT") if state == "disabled" else not status.startswith(("MAINT", "DRAIN"))
     return "" if is_switched else f"{has_not}, whose status is {status}."
+
+
+# -- after a failure ---------------------------------------------------------------------------------------------------
+
+
+def select_withdrawn_servers(before: Data, after: Data, disabled: Data, step: Data) -> list[BackendServer]:
+    """Return the new servers of each backend that still has an old one, so that it is left with one cluster.
+
+    :param before: the loop that has asked the balancers at first
+    :param after: the same after the failure. Where it has no answer, what ``disabled`` has reported counts.
+    :param disabled: the loop that disables the old servers
+    """
+    now = _read_responding_balancers(after)
+    reported_off = _list_disabled_servers(disabled)
+    withdrawn: list[BackendServer] = []
+    for name, rows in _read_responding_balancers(before).items():
+        balancer = _plan_balancer(name, rows, step)
+        if name in now:
+            enabled = {row.path for row in now[name] if row.is_enabled}
+        else:
+            off = {f"{server['backend']}/{server['name']}" for server in reported_off if server["balancer"] == name}
+            enabled = {row.path for row in rows if row.is_enabled} - off
+        withdrawn += balancer.servers(row for row in balancer.enable if _has_to_yield(row, balancer, enabled, step))
+    return withdrawn
+
+
+def _has_to_yield(new: _ServerState, balancer: _Balancer, enabled: t.Container[str], step: Data) -> bool:
+    """Return whether a new server stands beside one that may lead to another cluster.
+
+    One that had clients before this step only yields to the nodes that leave: other servers may be of its own cluster.
+    """
+    rivals = [row for row in balancer.disable if row.backend == new.backend]
+    if new.is_enabled:
+        if not step["leaving"]:
+            return False
+        of_leaving = [row for node in step["leaving"] for row in _find_node_servers(rivals, node, step["nodes"])]
+        rivals = of_leaving or rivals
+    return any(row.path in enabled for row in rivals)
+
+
+def _read_responding_balancers(asked: Data) -> dict[str, list[_ServerState]]:
+    found = {}
+    for result in _read_loop_results(asked):
+        with contextlib.suppress(_UnusableBalancerError):
+            found[str(result["__carry_out_balancer"])] = _parse_server_states(result)
+    return found
+
+
+def _list_disabled_servers(disabled: Data) -> list[BackendServer]:
+    results = _read_loop_results(disabled)
+    return [result["__carry_out_server"] for result in results if not _describe_failed_switch(result, "disabled")]
+
+
+def describe_withdrawal(withdrawn: Data) -> str:
+    """Return what the loop that disables new servers again has left, or an empty text."""
+
+    def name_servers(servers: t.Iterable[BackendServer]) -> str:
+        return ", ".join(f"{server['backend']}/{server['name']} on {server['balancer']}" for server in servers)
+
+    tried = [result["__carry_out_server"] for result in _read_loop_results(withdrawn)]
+    off = _list_disabled_servers(withdrawn)
+    sentences = []
+    if left := [server for server in tried if server not in off]:
+        sentences.append(
+            f"TWO CLUSTERS MAY GET CLIENTS: {name_servers(left)} may be enabled beside old servers. "
+            "Keep an old production off until this step has passed, or disable one side by hand."
+        )
+    if off:
+        sentences.append(f"Disabled again until this step passes, because old servers stay: {name_servers(off)}.")
+    return " ".join(sentences)
 
 
 # -- what the switch leaves open ---------------------------------------------------------------------------------------

@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
@@ -185,17 +188,34 @@ def test_a_balancer_that_fails_to_enable_keeps_its_old_servers_and_the_other_one
     # It answers the first task only.
     python.write_text(python.read_text().replace("&& exec", "&& mkdir asked && exec"))
     problem = site.play([DR1], [OLD1, OLD2], hosts=["lb2", "lb1"]).problem
-    assert "HAProxy on lb2 has not enabled dsm/standby" in problem
+    assert "HAProxy on lb2 has not enabled dsm/standby" in problem and "dsm/standby on lb2 may be enabled" in problem
     assert site.enabled() == [["dsm/standby", "web/old1", "kmip/old1"], PRODUCTION]
 
 
 @pytest.mark.slow(reason="runs plain Ansible against a real server; test_ready_files.py has the rule")
 @pytest.mark.parametrize("site", [DIFFICULT], indirect=True, ids=["difficult"])
 def test_a_backend_whose_new_server_is_down_keeps_the_old_one(site: Site) -> None:
+    address = site.listeners["standby"].getsockname()
     site.listeners["standby"].close()
     problem = site.play([DR1], [OLD1], hosts="lb2", backend="tracking, health").problem
     assert "finds health/standby down (Layer4 connection problem)" in problem and "tracking/standby down" in problem
-    assert {"health/old1", "tracking/old1"} <= set(site.balancers["lb2"].enabled())
+    enabled = site.balancers["lb2"].enabled()
+    assert [path for path in enabled if path.startswith(("health", "tracking"))] == ["health/old1", "tracking/old1"]
+
+    # The node comes up after its first check, and before the end of the wait.
+    def listen_once_down() -> socket.socket:
+        deadline = time.monotonic() + 60
+        while time.monotonic() < deadline:
+            if re.search("^health,standby,.*,DOWN,", site.balancers["lb2"].ask("show stat"), re.MULTILINE):
+                break
+            time.sleep(0.2)
+        return socket.create_server(address)
+
+    with ThreadPoolExecutor() as pool:
+        late = pool.submit(listen_once_down)
+        problem = site.play([DR1], [OLD1], hosts="lb2", backend="health", wait="1m").problem
+    late.result().close()
+    assert problem == ""
 
 
 def test_a_trial_names_all_that_is_wrong(site: Site) -> None:

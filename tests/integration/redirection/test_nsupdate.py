@@ -180,4 +180,4 @@ def test_an_old_address_that_the_key_may_not_remove_fails_the_trial_and_the_step
     assert "it answers REFUSED" in bind.play([DR1], trial=True, record="dsm.policy.test", **OTHER_KEY).problem
     assert bind.records(zone="policy.test") == PRODUCTION
     assert "it answers REFUSED" in bind.play([DR1], record="dsm.policy.test", **OTHER_KEY).problem
-    assert bind.records(zone="policy.test") == ["300 AAAA 2001:db8::12", "60 A 198.51.100.21"]
+    assert bind.records(zone="policy.test") == PRODUCTION

@@ -213,3 +213,70 @@ def test_wrong_settings_of_dns_give_no_records(given: dict[str, Any], said: str)
 )
 def test_the_error_of_a_module_that_has_crashed_is_found(result: dict[str, Any]) -> None:
     assert read_task_error_line(result) == "The key has expired"
+
+
+def with_enabled(enabled: str, name: str = "lb1") -> dict[str, Any]:
+    addresses = {"old": OLD["address"], "new": DR1["address"], "spare": "198.51.100.22"}
+    return balancer(*(server(one, at, state=int(one not in enabled)) for one, at in addresses.items()), name=name)
+
+
+def disabling(name: str, status: str) -> dict[str, Any]:
+    looped = {"balancer": "lb1", "backend": "dsm", "name": name}
+    return {"results": [{"__carry_out_server": looped, "state_after": [{"status": status}] if status else None}]}
+
+
+@pytest.mark.parametrize(
+    ("before", "disabled", "after", "leaving", "is_withdrawn"),
+    [
+        pytest.param("old", {}, "old new", [OLD], True, id="the new one is down"),
+        pytest.param("old", {}, "old new", [], True, id="nothing knows the old nodes"),
+        pytest.param("old", disabling("old", "UP"), "old new", [OLD], True, id="the old one refuses"),
+        pytest.param("old", disabling("old", ""), "new", [OLD], False, id="only the answer is lost"),
+        pytest.param("old", {}, None, [OLD], True, id="silent before the switch"),
+        pytest.param("old", disabling("old", "MAINT"), None, [OLD], False, id="silent after the switch"),
+        pytest.param("old new", {}, "old new", [OLD], True, id="after a killed run"),
+        pytest.param("old new", {}, "old new", [node("other", "")], True, id="and under another name"),
+        pytest.param("new", {}, "new", [OLD], False, id="switched before"),
+        pytest.param("new spare", {}, "new spare", [OLD], False, id="switched and grown before"),
+        pytest.param("new spare", {}, "new spare", [], False, id="an expansion"),
+    ],
+)
+def test_a_failure_leaves_each_backend_with_one_cluster(before, disabled, after, leaving, is_withdrawn) -> None:
+    silent = {"__carry_out_balancer": "lb1", "unreachable": True}
+    withdrawn = haproxy.select_withdrawn_servers(
+        {"results": [with_enabled(before), with_enabled("old", "switched")]},
+        {"results": [with_enabled(after) if after else silent, with_enabled("new", "switched")]},
+        disabled,
+        {**step(backend="dsm"), "leaving": leaving},
+    )
+    assert withdrawn == [{"balancer": "lb1", "backend": "dsm", "name": "new"}] * is_withdrawn
+
+
+@pytest.mark.parametrize(("status", "said"), [("MAINT", "Disabled again"), ("", "TWO CLUSTERS MAY")])
+def test_a_failure_says_what_became_of_the_new_servers(status: str, said: str) -> None:
+    told = haproxy.describe_withdrawal(disabling("new", status))
+    assert told.startswith(said) and told.count("dsm/new on lb1") == 1
+
+
+@pytest.mark.parametrize(("wait", "retries"), [(None, 60), ("5m", 150), (1, 1), ("soon", 0), (-1, 0)])
+def test_a_slow_health_check_can_be_waited_for(wait: Any, retries: int) -> None:
+    given = step(backend="dsm", wait=wait)
+    assert haproxy.plan_health_wait(given)["retries"] == retries
+    assert ("setting wait" in haproxy.plan_server_switch([with_enabled("old")], given)["problem"]) == (not retries)
+
+
+@pytest.mark.parametrize(
+    ("existing", "addresses", "order", "may_split"),
+    [
+        (["A", "AAAA"], "192.0.2.1", {"remove_first": ["AAAA"], "replace": ["A"]}, False),
+        (["AAAA"], "192.0.2.1, 2001:db8::1", {"replace": ["AAAA"], "add": ["A"]}, False),
+        ([], "192.0.2.1", {"add": ["A"], "remove_last": ["AAAA"]}, False),
+        (["AAAA"], "192.0.2.1", {"add": ["A"], "remove_last": ["AAAA"]}, True),
+        (["A", "AAAA"], "192.0.2.1, 2001:db8::1", {"replace": ["A", "AAAA"]}, True),
+    ],
+)
+def test_a_name_keeps_an_address_and_leads_to_one_cluster_if_it_can(existing, addresses, order, may_split) -> None:
+    found = [{"__carry_out_type": kind, "set": {"ttl": 60} if kind in existing else {}} for kind in ("A", "AAAA")]
+    changes = dict(dns_records.order_record_changes(found, dns_records.build_dns_records(step(addresses=addresses))))
+    assert bool(changes.pop("if_failed")) == may_split
+    assert {when: kinds for when, kinds in changes.items() if kinds} == order

@@ -53,7 +53,7 @@ READY = {
         "dns",
         "dnspython",
     ),
-    "haproxy": ReadyStep(("hosts", "backend"), ("socket",)),
+    "haproxy": ReadyStep(("hosts", "backend"), ("socket", "wait")),
     "route53": ReadyStep(
         ("zone",),
         ("private_zone", "hosted_zone_id", "record", "ttl", "addresses", *_AWS_LOGIN),

@@ -31,6 +31,7 @@
 - name: Switch the backends
   vars:
     __carry_out_switch: "{{ __carry_out_balancers.results | kmsops.fortanix_dsm._plan_server_switch(dsm_step) }}"
+    __carry_out_wait: "{{ dsm_step | kmsops.fortanix_dsm._plan_health_wait }}"
   block:
     - name: Check that HAProxy can be switched
       ansible.builtin.fail:
@@ -58,9 +59,9 @@
       register: __carry_out_enabled
 
     # HAProxy does not check a disabled server, and shows one that was just enabled as up.
-    - name: Wait until HAProxy has checked these servers (at most 30 s)
+    - name: Wait until HAProxy has checked these servers (at most {{ __carry_out_wait.seconds | kmsops.fortanix_dsm._format_duration_setting }})
       ansible.builtin.command: *read_servers
-      loop: "{{ __carry_out_switch.enable | map(attribute='balancer') | unique | list }}"
+      loop: &switched_balancers "{{ __carry_out_switch.enable | map(attribute='balancer') | unique | list }}"
       loop_control:
         loop_var: __carry_out_balancer
       delegate_to: "{{ __carry_out_balancer }}"
@@ -70,12 +71,12 @@
       ignore_unreachable: true
       any_errors_fatal: false
       register: __carry_out_health
-      until: __carry_out_health | kmsops.fortanix_dsm._has_checked_servers(__carry_out_balancer, __carry_out_enabled)
-      retries: 15
-      delay: 2
+      until: __carry_out_health | kmsops.fortanix_dsm._has_checked_servers(__carry_out_balancer, __carry_out_enabled, __carry_out_wait.is_patient)
+      retries: "{{ __carry_out_wait.retries }}"
+      delay: "{{ __carry_out_wait.delay }}"
 
     - name: Disable the other servers, and end their sessions
-      community.general.haproxy:
+      community.general.haproxy: &disable_server
         socket: *socket
         backend: "{{ __carry_out_server.backend }}"
         host: "{{ __carry_out_server.name }}"
@@ -96,10 +97,37 @@
       vars:
         __carry_out_found_now: "{{ __carry_out_switch.findings }}"
 
-    - name: Check that all servers are switched
-      ansible.builtin.fail:
-        msg: "{{ __carry_out_unswitched }}"
-      no_log: false
+    - name: Leave each backend with one cluster after a failure
       when: __carry_out_unswitched | length > 0
       vars:
         __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._describe_unswitched_servers(__carry_out_health, __carry_out_disabled) }}"
+      block:
+        # A command whose answer was lost may have completed the switch.
+        - name: Read which old servers have stayed
+          ansible.builtin.command: *read_servers
+          loop: *switched_balancers
+          loop_control:
+            loop_var: __carry_out_balancer
+          delegate_to: "{{ __carry_out_balancer }}"
+          become: "{{ __carry_out_balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
+          changed_when: false
+          failed_when: false
+          ignore_unreachable: true
+          any_errors_fatal: false
+          register: __carry_out_stayed
+
+        - name: Disable the new servers again where old ones have stayed
+          community.general.haproxy: *disable_server
+          loop: "{{ __carry_out_balancers | kmsops.fortanix_dsm._select_withdrawn_servers(__carry_out_stayed, __carry_out_disabled, dsm_step) }}"
+          loop_control: *each_server
+          delegate_to: "{{ __carry_out_server.balancer }}"
+          become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
+          failed_when: false
+          ignore_unreachable: true
+          any_errors_fatal: false
+          register: __carry_out_withdrawn
+
+        - name: Check that all servers are switched
+          ansible.builtin.fail:
+            msg: "{{ __carry_out_unswitched }} {{ __carry_out_withdrawn | kmsops.fortanix_dsm._describe_withdrawal }}"
+          no_log: false

@@ -45,7 +45,7 @@
             loop_var: __carry_out_type
           changed_when: false
           register: __carry_out_found
-      rescue: &explain
+      rescue:
         - name: Say why dynamic DNS has failed
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
@@ -89,22 +89,39 @@
           vars:
             __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._build_nsupdate_findings(dsm_step) }}"
 
-    # In this order, the name always has an address.
     - name: Change the records
       when: not dsm_step.trial
+      vars:
+        __carry_out_changes: "{{ __carry_out_found.results | kmsops.fortanix_dsm._order_record_changes(__carry_out_records) }}"
       block:
+        - name: Remove the addresses of the other IP version
+          community.general.nsupdate: &remove
+            <<: *record
+            state: absent
+          loop: "{{ __carry_out_changes.remove_first }}"
+          loop_control: *each_type
+
         - name: Set the addresses of the name
-          community.general.nsupdate:
+          community.general.nsupdate: &set
             <<: *record
             value: "{{ __carry_out_records.present[__carry_out_type] }}"
             ttl: "{{ __carry_out_records.ttl }}"
-          loop: "{{ __carry_out_records.present | list }}"
+          loop: "{{ __carry_out_changes.replace }}"
           loop_control: *each_type
 
-        - name: Remove the addresses of the other IP version
-          community.general.nsupdate:
-            <<: *record
-            state: absent
-          loop: "{{ __carry_out_records.absent }}"
+        - name: Add the addresses of an IP version that the name lacks
+          community.general.nsupdate: *set
+          loop: "{{ __carry_out_changes.add }}"
           loop_control: *each_type
-      rescue: *explain
+
+        - name: Remove the addresses of the former IP version
+          community.general.nsupdate: *remove
+          loop: "{{ __carry_out_changes.remove_last }}"
+          loop_control: *each_type
+      rescue:
+        - name: Say why dynamic DNS has failed
+          ansible.builtin.fail:
+            msg: >-
+              {{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}
+              {{ __carry_out_changes.if_failed }}
+          no_log: false

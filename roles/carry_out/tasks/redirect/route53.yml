@@ -43,7 +43,7 @@
           loop_control: &each_type
             loop_var: __carry_out_type
           register: __carry_out_found
-      rescue: &explain
+      rescue:
         - name: Say why Route 53 has failed
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
@@ -63,24 +63,41 @@
         __carry_out_found_now: >-
           {{ __carry_out_found.results | kmsops.fortanix_dsm._build_route53_findings(dsm_step, __carry_out_zones, __carry_out_steps_of_service) }}
 
-    # In this order, the name always has an address.
     - name: Change the records
       when: not dsm_step.trial
+      vars:
+        __carry_out_changes: "{{ __carry_out_found.results | kmsops.fortanix_dsm._order_record_changes(__carry_out_records) }}"
       block:
+        - name: Remove the addresses of the other IP version from Route 53
+          amazon.aws.route53: &remove
+            <<: *record
+            state: absent
+          loop: "{{ __carry_out_changes.remove_first }}"
+          loop_control: *each_type
+
         - name: Set the addresses of the name in Route 53
-          amazon.aws.route53:
+          amazon.aws.route53: &set
             <<: *record
             state: present
             overwrite: true
             value: "{{ __carry_out_records.present[__carry_out_type] }}"
             ttl: "{{ __carry_out_records.ttl }}"
-          loop: "{{ __carry_out_records.present | list }}"
+          loop: "{{ __carry_out_changes.replace }}"
           loop_control: *each_type
 
-        - name: Remove the addresses of the other IP version from Route 53
-          amazon.aws.route53:
-            <<: *record
-            state: absent
-          loop: "{{ __carry_out_records.absent }}"
+        - name: Add the addresses of an IP version that the name lacks in Route 53
+          amazon.aws.route53: *set
+          loop: "{{ __carry_out_changes.add }}"
           loop_control: *each_type
-      rescue: *explain
+
+        - name: Remove the addresses of the former IP version from Route 53
+          amazon.aws.route53: *remove
+          loop: "{{ __carry_out_changes.remove_last }}"
+          loop_control: *each_type
+      rescue:
+        - name: Say why Route 53 has failed
+          ansible.builtin.fail:
+            msg: >-
+              {{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}
+              {{ __carry_out_changes.if_failed }}
+          no_log: false
