@@ -47,5 +47,5 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Fail if the cluster is too small because nodes could not join
+    - name: Fail if the cluster is too small
       ansible.builtin.import_tasks: private/tasks/check_cluster_size.yml

@@ -492,7 +492,7 @@ Protection after production has changed:
   REHEARSAL: Reports whether a rehearsal has passed since production changed.
   SAME_DATACENTER: Reports whether one disaster would hit both production and the store, a DR node, or the host that a restored cluster delivers to.
   SHIPPING: Reports whether backups of the new production reach the store.
-  TOO_FEW_NODES: Production has too few nodes to survive the loss of one.
+  TOO_FEW_NODES: Production, or the restored cluster, has too few nodes to survive the loss of one.
   WATCHER: Reports whether the quorum watcher checks the members of production.
 
 Inventory and variables:

@@ -103,6 +103,7 @@ Reasons that you can accept:
   TEMPLATE_MISSING: Set the variable that the message names. For a command of the vendor, it names the article, too.
   TOKEN_EXPIRED: Check the clock of the host, and create a new token.
   TOO_FEW_COPIES: Set [`dsm_replication_steps`](moves.md#copies-of-the-data).
+  TOO_FEW_NODES: List enough empty nodes in `dsm_spare_nodes`, and run `expand_cluster` without `--limit`.
   TOO_FEW_SPARES: Add hosts to `dsm_spare_nodes`.
   TOO_FEW_WITNESSES: Run module `cluster_info` on all members in the same play, at most two minutes earlier.
   TOO_SMALL: If it is no backup, add its name to `dsm_backup_exclude`.

@@ -308,6 +308,7 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     secret_trimming.trim_line_break,
     setting_lookup.check_settings,
     setting_lookup.select_readable_settings,
+    reason_wording.list_idle_expansion_refusals,
     ship_plan.find_former_production,
     ship_plan.find_rival_cluster,
     site_data.read_vault_passwords,

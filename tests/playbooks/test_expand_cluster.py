@@ -61,6 +61,8 @@ def test_the_next_command_does_not_name_a_dr_node_that_is_down(expanded: Site) -
 
 def test_another_dr_node_joins_where_spares_are_too_few(recovered: Site) -> None:
     recovered.groups.update(dsm_dr_nodes=["dr1", "dr2"], dsm_spare_nodes=["spare1"])
+    idle = recovered.play("expand_cluster", "--limit=dr1")
+    assert idle.code != 0 and "TOO_FEW_NODES" in idle.codes, idle.output
     played = recovered.play("expand_cluster")
     assert played.code == 0, played.output
     assert {recovered.cluster_on(name) for name in ("spare1", "dr2")} == {recovered.cluster_on("dr1")}

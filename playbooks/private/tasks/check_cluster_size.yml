@@ -20,3 +20,13 @@
     __dsm_shortfall: >-
       {{ ansible_play_hosts_all | kmsops.fortanix_dsm.dsm_expansion_shortfall(
            hostvars, 'expand_cluster_target' | kmsops.fortanix_dsm._option) }}
+
+- name: Fail if the cluster is too small, and there was no node to add
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __dsm_too_small }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
+  when: __dsm_too_small | length > 0
+  run_once: true
+  vars:
+    __dsm_too_small: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._list_idle_expansion_refusals(hostvars) }}"

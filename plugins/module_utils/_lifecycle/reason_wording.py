@@ -104,6 +104,16 @@ def format_expansion_shortfall(
     return [*heading, *dict.fromkeys(problems), *another, *meanwhile]
 
 
+def list_idle_expansion_refusals(
+    hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> list[Given]:
+    """Return what the last plan has against the size of the cluster, if none of the hosts has joined in this run."""
+    finished = [hostvars[host] for host in hosts if hostvars[host].get("expand_cluster_plan")]
+    if not finished or any(variables["expand_cluster_plan"]["join"] for variables in finished):
+        return []
+    return list(finished[-1]["carry_out_plan"]["around"]["too_small"])
+
+
 def _stays_isolated(variables: t.Mapping[str, t.Any]) -> bool:
     """Return whether the run has failed for a host when nothing was left but to lift its isolation."""
     if not variables.get("__dsm_expansion_problem"):

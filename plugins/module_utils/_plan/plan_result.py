@@ -30,6 +30,7 @@ from .observe.observed_site import build_observed_site
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import build_plan, predict_site
 from .planner_input import PlannerInput
+from .rules.result_rules import check_expanded_size
 from .site import Node, Site
 from .steps.recovery_steps import RESTORE
 
@@ -88,6 +89,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
             **around,
             **_build_observed_values(run, planned),
             **_list_files_to_remove(run, planned, seen.today),
+            "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
         },
         "previous": params["after"],
         "progress": after.step,

@@ -11,7 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.output.playbook_commands import format_command
 from ..._base.output.rerun_offers import build_offer
+from ..facts.site_facts import find_current_recovery, serves_clients
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DELAY, Goal, Refusal
 from ..site import Site
@@ -49,6 +51,24 @@ def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         if site.nodes[host].name in production.members - production.up:
             why = f"{host} is a member of production, but is down there"
             yield Refusal("NOT_SERVING", host, why, Remedy(RemedyAction.CHECK_PODS, host))
+
+
+def check_expanded_size(goal: Goal, site: Site) -> list[Refusal]:
+    """Return why an expansion may not end here, unless that is accepted.
+
+    No plan has this refusal: each is about one host, and the next host may still join.
+    """
+    cluster = find_current_recovery(site) if goal.kind == "expand" and not goal.peer else None
+    if not cluster or goal.only_checks or len(cluster.up) >= goal.wanted_size:
+        return []
+    if goal.grows_only_if_served and not serves_clients(cluster, site):
+        return []
+    why = f"the restored cluster has {len(cluster.up)} of {goal.wanted_size} nodes, and this run has no other to add"
+    remedy = build_remedy(
+        f"list enough empty nodes in dsm_spare_nodes, and run this without --limit: {format_command('expand_cluster')}"
+    )
+    refusal = Refusal("TOO_FEW_NODES", cluster.name, why, remedy, DELAY)
+    return [] if refusal.is_accepted(goal.accept) else [refusal]
 
 
 def _refuse_for_the_store(lack: str, site: Site) -> Refusal:

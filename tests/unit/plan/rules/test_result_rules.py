@@ -22,7 +22,10 @@ from plan_sites import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import DELAY, Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.result_rules import check_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.result_rules import (
+    check_expanded_size,
+    check_result,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ENABLE_BACKUPS
 
@@ -104,3 +107,23 @@ def test_after_a_failed_redirection_only_a_recovery_that_serves_grows():
 def test_a_cluster_that_is_missing_is_left_to_the_goal():
     for goal in (OPENED, Goal("replace", "d1", broken_node="p3")):
         assert check_result(goal, site(empty="d1")) == []
+
+
+def test_an_expansion_does_not_end_below_its_target_unasked():
+    goal, serving = Goal("expand", "d1"), site(accepted_recovery(), service="d1")
+    (refusal,) = check_expanded_size(goal, serving)
+    assert (refusal.code, refusal.about, refusal.risk) == ("TOO_FEW_NODES", accepted_recovery().name, DELAY)
+    assert "1 of 3 nodes" in refusal.why and "expand_cluster" in refusal.remedy.text
+    for same in ({"grows_only_if_served": True}, {"accept": names("TOO_FEW_NODES:other")}):
+        assert check_expanded_size(goal._replace(**same), serving) == [refusal]
+    for other in (
+        {"accept": names(refusal.token)},
+        {"only_checks": True},
+        {"wanted_size": 1},
+        {"kind": "open"},
+        {"peer": "d1"},
+    ):
+        assert check_expanded_size(goal._replace(**other), serving) == []
+    without_clients = site(recovery(), isolated="d1")
+    assert check_expanded_size(goal, without_clients)
+    assert not check_expanded_size(goal._replace(grows_only_if_served=True), without_clients)
