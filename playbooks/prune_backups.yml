@@ -18,6 +18,20 @@
     - name: Stop if a slip in the settings would delete too much
       ansible.builtin.import_tasks: private/tasks/check_retention_settings.yml
 
+    # The inventory of a timer has no nodes.
+    - name: Ask production for its release, which a timer has not seen
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.witnesses
+        rolespec_validate: false
+      when:
+        - __dsm_nodes | length > 0
+        - __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._has_unknown_releases
+      vars:
+        witnesses_members: "{{ __dsm_nodes }}"
+        witnesses_one_is_enough: true
+
     - name: Apply the retention policy to the stored backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_prune
+      vars:
+        __dsm_seen_production: "{{ witnesses_cluster | default({}) }}"

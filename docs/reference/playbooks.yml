@@ -136,7 +136,8 @@ sections:
     prune_backups:
       does: >-
         Applies the retention policy, and says of each backup why it stays or goes. It always keeps the last backup that
-        each DR node can decrypt. See [Retention](retention.md).
+        each DR node can decrypt. If a timer has shipped backups, it first asks production for its release, and records
+        an upgrade. See [Retention](retention.md).
       changes:
         store: "**Deletes** expired backups and abandoned transfers, and further backups if the next one would not fit."
       variables:
@@ -191,7 +192,7 @@ sections:
         See [Readiness](readiness.md) and [Evidence](../options/evidence.md).
       changes:
         control host: Writes `readiness.html`, if `dsm_report_directory` is set.
-        store: Writes metrics, a JSON file and a signature, if you ask for them.
+        store: Writes metrics, a JSON file and a signature, if you ask for them. Records an upgrade of production.
       variables:
         [Readiness and reports, dsm_backup_schedule, dsm_backup_grace, dsm_required_parts, dsm_master_key_rotated_at,
          dsm_recovery_kit_days]

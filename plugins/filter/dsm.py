@@ -311,6 +311,7 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     reason_wording.list_idle_expansion_refusals,
     ship_plan.find_former_production,
     ship_plan.find_rival_cluster,
+    ship_plan.has_unknown_releases,
     site_data.read_vault_passwords,
     site_task_files.classify_redirect_step,
     site_task_files.describe_manual_redirect,

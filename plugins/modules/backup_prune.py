@@ -100,6 +100,10 @@ options:
     description: Private. Role C(backup_prune) sets it, so that a large expiry waits for 30 days.
     type: bool
     default: false
+  production:
+    description: Private. The cluster as playbook C(prune_backups) has seen it, which may show an upgrade.
+    type: dict
+    default: {}
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -234,6 +238,7 @@ table:
   elements: str
 """
 
+import functools
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
@@ -250,6 +255,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.upgrades import record_upgrade
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
@@ -277,6 +283,7 @@ def argument_spec() -> dict[str, t.Any]:
         "incoming_grace": {"type": "float", "default": 604800},
         "rotated_at": {"type": "str", "default": ""},
         "hold_large_expiry": {"type": "bool", "default": False},
+        "production": {"type": "dict", "default": {}},
         **build_accept_spec(),
     }
 
@@ -291,9 +298,11 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
         raise Refused("This retention policy is refused; nothing was removed.", wrong[0].code, reasons=wrong)
     metrics.require_metrics_path(params["metrics"])
     store = open_chosen_store(params)
-    run = PruneRun(store, policy, list_reasons_to_keep, params["run_id"], not context.check_mode)
+    reasons_to_keep = functools.partial(list_reasons_to_keep, production=params["production"])
+    run = PruneRun(store, policy, reasons_to_keep, params["run_id"], not context.check_mode)
     results = run.run(params["accept"], hold_large_expiry=params["hold_large_expiry"])
     if not context.check_mode:
+        record_upgrade(store, params["production"], params["run_id"])
         with run.guarded("the metrics"):
             metrics.record_retention_policy(store, run.policy)
             if params["metrics"]:

@@ -14,6 +14,7 @@ description:
     DR nodes. Reports from which backup and on which node production could be recovered, what would be lost, how long it
     would take, and what is missing.
   - Without O(production) and O(standby), everything is taken from the event log, and the cluster is at risk at best.
+  - If O(production) has another release than the event log, that is recorded, so that pruning knows of the upgrade.
   - Playbook C(report_readiness) collects the input.
 options:
   cluster_id:
@@ -134,7 +135,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.store.metrics
 attributes:
   check_mode:
-    details: The files for O(metrics) and O(output) are not written.
+    details: The files for O(metrics) and O(output) are not written, and no upgrade is recorded.
   diff_mode:
     support: none
     details: Nothing changes.
@@ -306,7 +307,11 @@ def report_readiness(context: ModuleContext) -> ModuleOutcome:
         recovery_time_target=params["target_recovery_time"],
     )
     reports = readiness_input.build_readiness_reports(
-        params["store"], **read_cluster_options(params), require=params["require"], seen=seen
+        params["store"],
+        **read_cluster_options(params),
+        require=params["require"],
+        seen=seen,
+        write=not context.check_mode,
     )
     if params["metrics"] and not context.check_mode:
         disk.write_to_store(params["metrics"], metrics.format_readiness_metrics(reports).encode(), mode=0o644)

@@ -23,6 +23,7 @@ from .._plan.observe.observed_store import list_reasons_to_keep
 from .._report.retention_notes import describe_history, explain_hold
 from .._store.backups import freshness
 from .._store.backups.backup_status import BackupEntry
+from .._store.ledger.upgrades import record_upgrade
 from .._store.retention.expiry_hold import read_expiry_record
 from .._store.retention.free_space import DiskSpace
 from .._store.retention.large_expiry import ExpiryRecord
@@ -39,11 +40,12 @@ _KIT_CHECKSUM_FILE = re.compile(r"recovery-kit-(\d{4}-\d\d-\d\d)-[0-9a-f]+\.tar\
 
 
 def build_readiness_reports(
-    root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: ReadinessInput
+    root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: ReadinessInput, write: bool = False
 ) -> list[dict[str, t.Any]]:
     """Return a report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
 
     :param seen: what this run and the operator know, with the time of the controller; the rest comes from the store
+    :param write: record an upgrade of production that this run has seen
     """
     if cluster_id or fingerprint:
         stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
@@ -59,6 +61,8 @@ def build_readiness_reports(
     behind = seen.now - now if freshness.is_in_the_future(seen.now, now) else 0.0
     recovery_directories = seen.surroundings.get("recovery_directories") or ()
     for store in stores:
+        if write:
+            record_upgrade(store, seen.production)
         entries = store.entries()
         history = _describe_stored_history(store, entries, seen.rotated_at, now + behind)
         chain = store.ledger.chain()

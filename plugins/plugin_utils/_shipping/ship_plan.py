@@ -34,6 +34,11 @@ _OPENS = {
 }
 
 
+def has_unknown_releases(folded: FoldedLog) -> bool:
+    """Return whether the event log has backups that were shipped without a look at production, as by a timer."""
+    return any(not backup.get("version") for backup in EventLog(folded).backups.values())
+
+
 def build_cluster_options(
     folded: FoldedLog, seen: Result | None = None, only: FoldedLog | None = None, endpoints: t.Iterable[Result] = ()
 ) -> dict[str, t.Any]:

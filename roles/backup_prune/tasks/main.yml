@@ -26,6 +26,7 @@
     metrics: "{{ backup_prune_metrics | default(omit, true) }}"
     rotated_at: "{{ backup_prune_rotated_at }}"
     hold_large_expiry: true
+    production: "{{ __dsm_seen_production | default({}) }}"
     accept: "{{ backup_prune_accept }}"
     run_id: "{{ backup_prune_run_id }}"
   delegate_to: "{{ backup_prune_store }}"

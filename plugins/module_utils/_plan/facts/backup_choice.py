@@ -25,7 +25,7 @@ from ..._store.backups.decryptability import (
 )
 from ..plan_types import NEWEST, BackupChoice
 from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
-from .unknown_releases import select_backups_around_upgrade
+from .unknown_releases import NOT_SEEN, SeenReleases, select_backups_around_upgrade
 
 #: What only records say. They can be wrong, so that a person may try such a backup.
 _BY_RECORDS_ONLY = frozenset({DecryptionObstacle.NO_COPY, DecryptionObstacle.SEALED_FOR_OTHER_RELEASE})
@@ -324,11 +324,8 @@ def list_backups_to_keep(site: Site) -> list[Backup]:
     return [backup for backup, _target in list_needed_backups(site)]
 
 
-def list_needed_backups(site: Site, last_seen_release: str = "") -> t.Iterator[tuple[Backup, SealTarget | None]]:
-    """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens.
-
-    :param last_seen_release: of production, "" if it is unknown
-    """
+def list_needed_backups(site: Site, seen: SeenReleases = NOT_SEEN) -> t.Iterator[tuple[Backup, SealTarget | None]]:
+    """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens."""
     known = [backup for backup in list_backups_newest_first(site) if not backup.suspect]
     # The newest one records who has a copy of the master key, even if it is damaged.
     for backup in known[:1] + _select_dependable(known):
@@ -350,7 +347,7 @@ def list_needed_backups(site: Site, last_seen_release: str = "") -> t.Iterator[t
             of_its_release = _select_dependable(backup for backup in may_open if backup.release)
             needed += of_its_release
             if of_its_release:
-                needed += select_backups_around_upgrade(known, may_open, of_its_release[0], last_seen_release)
+                needed += select_backups_around_upgrade(known, may_open, of_its_release[0], seen)
         for backup in needed:
             yield backup, target
 

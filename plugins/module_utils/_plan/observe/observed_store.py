@@ -7,14 +7,16 @@
 from __future__ import annotations
 
 import functools
+import math
 import typing as t
 
-from ..._base.parsers.json_documents import DocumentProblem
+from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
 from ..._cluster.event_log import EventLog
 from ..._store.backups.backup_status import BackupEntry
 from ..._store.ledger.ledger_state import EventLogState
 from ..._store.packed_catalogue import list_backups_for_plans
 from ..facts.backup_choice import list_backups_newest_first, list_needed_backups
+from ..facts.unknown_releases import NOT_SEEN, SeenReleases
 from ..site import Backup, ProductionGeneration, SealTarget, Site, Store
 from .node_identities import NodeIdentities
 from .observed_backups import VERDICTS, Targets, TimeSettings, read_stored_backups
@@ -26,7 +28,10 @@ _UNKNOWN = DocumentProblem(
 
 
 def list_reasons_to_keep(
-    entries: t.Sequence[BackupEntry], state: EventLogState, rotated_at: str
+    entries: t.Sequence[BackupEntry],
+    state: EventLogState,
+    rotated_at: str,
+    production: t.Mapping[str, t.Any] | None = None,
 ) -> dict[str, list[DocumentProblem]]:
     """Return the reasons to keep backups, by their IDs.
 
@@ -34,16 +39,25 @@ def list_reasons_to_keep(
     conclusions from one backup to the next are wrong. A person can release what only the first answer keeps.
 
     :param entries: oldest first; of equal backups, the best copy comes last
+    :param production: as this run has seen it
     """
     site = build_site_for_recovery(entries, state, rotated_at)
     known = {backup.name for backup in list_backups_newest_first(site)}
     found = {backup.name: [_UNKNOWN] for backup in site.backups if backup.name not in known}
-    found.update(_explain_needed_backups(site, state.version))
+    found.update(_explain_needed_backups(site, _read_seen_releases(state, production or {})))
     released = {entry.id for entry in entries if entry.notes.released}
     return {
         **{name: why for name, why in found.items() if name not in released},
         **_explain_needed_backups(build_site_from_manifests(entries)),
     }
+
+
+def _read_seen_releases(state: EventLogState, production: t.Mapping[str, t.Any]) -> SeenReleases:
+    replaced_at = {release: parse_utc_time(time) for release, time in state.upgrades.items()}
+    if state.lacks_upgrade(production):
+        # Check mode and a full disk record nothing.
+        return SeenReleases(production["version"], {**replaced_at, state.version: math.inf})
+    return SeenReleases(state.version, replaced_at)
 
 
 def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogState, rotated_at: str) -> Site:
@@ -85,9 +99,9 @@ def _read_recorded_targets(pairs: tuple[tuple[str, str], ...]) -> tuple[Targets,
     return sure, may
 
 
-def _explain_needed_backups(site: Site, last_seen_release: str = "") -> dict[str, list[DocumentProblem]]:
+def _explain_needed_backups(site: Site, seen: SeenReleases = NOT_SEEN) -> dict[str, list[DocumentProblem]]:
     machines: dict[str, set[str]] = {}
-    for backup, target in list_needed_backups(site, last_seen_release):
+    for backup, target in list_needed_backups(site, seen):
         machines.setdefault(backup.name, set()).update([target.machine] if target else [])
     return {
         name: [

@@ -10,7 +10,7 @@ be older than the events before it. If they contradict each other, the interpret
 
 from __future__ import annotations
 
-from typing import Any, Container, Iterable, Sequence, TypeVar, cast
+from typing import Any, Container, Iterable, Mapping, Sequence, TypeVar, cast
 
 from ..._cluster.log_records import (
     AttemptRecord,
@@ -67,6 +67,7 @@ class EventLogState:
     def __init__(self) -> None:
         self.applied = 0  # number of events
         self.version = ""
+        self.upgrades: dict[str, str] = {}  # release -> when production was first seen with another one after it
         self.observed_at: str | None = None
         self.production_fingerprint: str | None = None  # of the cluster that was observed or recovered last
         self.accepted_fingerprint: str | None = None
@@ -168,6 +169,11 @@ class EventLogState:
         is_listed = node in self._members and self.production_fingerprint == self.accepted_fingerprint
         return is_listed and not self.removed.get(node, {}).get("out")
 
+    def lacks_upgrade(self, cluster: Mapping[str, Any]) -> bool:
+        """Return whether a cluster, as ``cluster_info`` shows it, is production and has another release by now."""
+        is_production = cluster.get("fingerprint") == self.production_fingerprint
+        return is_production and versions.releases_differ(cluster.get("version"), self.version)
+
     def rank(self, fingerprint: str | None, sequence: int) -> int:
         """Return OWN, EARLIER or STRAY for a backup, by its cluster and the number of the event that recorded it."""
         own = self._generations.get(self.accepted_fingerprint or "")
@@ -197,6 +203,8 @@ class EventLogState:
             return
         self._members = seen
         self.production_fingerprint = fingerprint
+        if versions.releases_differ(self.version, event.data.get("version")):
+            self.upgrades[self.version] = event.time
         self.version = event.data.get("version") or self.version
         self.observed_at = event.time
         if not self._generations:
