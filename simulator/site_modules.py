@@ -210,7 +210,7 @@ def execute(
         if called == "cluster_info" and here.name in world.fragile and "reset" in here.operations:
             raise AnsibleConnectionFailure("Failed to connect to the host via ssh: Connection timed out")
         if script is None:
-            return run(world, here, name, args, check)
+            return run(world, here, name, {**args, "_ansible_no_log": bool(self._task.no_log)}, check)
         world.scripted.remove(script)
     if not script.code:
         kill_controller()

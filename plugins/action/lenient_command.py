@@ -13,12 +13,26 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action.command import ActionModule as CommandAction
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import text_encoding
 
 
 class ActionModule(CommandAction):
+    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        return {**result, "inherits_no_log": True} if self._inherits_no_log() else result
+
+    def _inherits_no_log(self) -> bool:
+        """The task's own ``no_log`` only guards its arguments. That of a play or block is meant for the output, too."""
+        settings = [self._task.get_play().no_log]
+        around = self._task._parent
+        while around is not None:
+            settings.append(around.no_log)
+            around = around._parent
+        return any(boolean(self._templar.template(setting), strict=False) for setting in settings if setting)
+
     def _low_level_execute_command(self, *arguments: t.Any, **options: t.Any) -> dict[str, t.Any]:
         response = super()._low_level_execute_command(*arguments, **options)
         return {**response, "stdout": text_encoding.decode_stray_bytes_in_json(response["stdout"])}

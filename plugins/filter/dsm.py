@@ -281,6 +281,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     duration_settings.check_durations,
     duration_settings.format_duration_setting,
     failed_commands.describe_failed_commands,
+    failed_commands.describe_step_failure,
+    failed_commands.quote_output,
     first_answer.format_first_answer,
     goal_traits.read_goal_traits,
     haproxy.describe_unswitched_servers,

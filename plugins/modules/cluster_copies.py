@@ -217,11 +217,12 @@ def run_commands_in_order(
         if ended.rc != 0 or is_cut_off:
             how = "without saying that it is complete" if is_cut_off else f"with exit code {ended.rc}"
             said = " ".join(line for line in ended.output_tail.splitlines() if not line.startswith("\tat "))
+            quoted = context.quote_output(said[-300:]) or "no output"
             to_succeed = (
                 "that step succeeds" if operation == "replicate" else f"this command succeeds: {shlex.join(argv)}"
             )
             raise errors.CommandFailed(
-                f"{name} ended {how}, so copies may lack data: {said[-300:] or 'no output'}",
+                f"{name} ended {how}, so copies may lack data: {quoted}",
                 code,
                 f"Do not remove a node. Run this again when {to_succeed}",
                 rc=ended.rc,

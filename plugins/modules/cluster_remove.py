@@ -180,7 +180,7 @@ def run_remove_command(
     except errors.TimedOut as error:
         still = error.details.get("last_state") or {}
         raise vendor_command.build_command_error(
-            "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
+            context, "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
         ) from None
     vendor_command.warn_of_exit_code(context, "remove", ended, f"{name} was removed")
     cluster: ClusterReading = seen["cluster"]

@@ -226,7 +226,9 @@ def run_reset_command(context: module.ModuleContext, note: dict[str, str]) -> No
             f"cluster, narrow {appliance.format_appliance_keys('state_paths', 'database_path')}. "
             f"{vendor_command.format_settings_hint('reset_args')}"
         )
-        raise vendor_command.build_command_error("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
+        raise vendor_command.build_command_error(
+            context, "reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left)
+        )
     vendor_command.warn_of_exit_code(context, "reset", ended, "this node is clean")
 
 

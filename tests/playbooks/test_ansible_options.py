@@ -73,3 +73,24 @@ def test_a_role_without_options_works_or_names_one(request, role, host, situatio
     played = site.play("own.yml", "--limit", host, *configure_as_a_company(site))
     errors = "".join(line for line in played.output.splitlines() if line.startswith("fatal:"))
     assert played.code == 0 or re.search(rf"{role}_\w+|dsm_confirm|--limit", errors), played.output
+
+
+@SLOW
+@pytest.mark.parametrize("speaker", ["command", "task file", "command in a play with no_log"])
+def test_no_log_hides_what_the_site_prints(lost, speaker):
+    secret = lost.vault["vault_firewall"] = "plantedpassphrase"
+    if speaker == "task file":
+        (lost.top / "isolate.yml").write_text('- ansible.builtin.command: {argv: [complain, "{{ vault_firewall }}"]}')
+        lost.variables["dsm_isolation"] = str(lost.top / "isolate.yml")
+    else:
+        lost.isolate_by_commands()
+        lost.variables["dsm_isolate_argv"] = ["complain", "dr1", "{{ vault_firewall }}"]
+    if "play" in speaker:
+        play = "- {hosts: dr1, gather_facts: false, no_log: true, roles: [kmsops.fortanix_dsm.dr_restore]}"
+        (lost.top / "own.yml").write_text(play)
+        played = lost.play("own.yml", dsm_confirm="dr1", dr_restore_store="store1")
+    else:
+        played = lost.play("fail_over", *configure_as_a_company(lost), dsm_confirm="dr1")
+    assert "COMMAND_FAILED" in played.output and secret not in played.output, played.output
+    files = [*lost.file("store1", "/").rglob("*"), lost.top / "ansible.log"]
+    assert [path for path in files if path.is_file() and secret.encode() in path.read_bytes()] == []

@@ -27,7 +27,7 @@ from . import names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .parsers import secret_trimming
 from .process.runner import DetachedOperations, ProcessSettings, Runner
-from .process.site_commands import HIDDEN, redact_texts
+from .process.site_commands import HIDDEN, HIDDEN_OUTPUT, redact_texts
 from .reasons import Reason, Reasons, parse_accepted_codes
 from .settings import appliance
 
@@ -119,10 +119,12 @@ class ModuleContext:
         check_mode: bool = False,
         runner: Runner | None = None,
         warn: t.Callable[[str], None] | None = None,
+        no_log: bool = False,
     ) -> None:
         self.params = params
         self.check_mode = check_mode
         self.runner = runner if runner is not None else Runner()
+        self.runner.no_log = no_log
         self.appliance = settings = appliance.parse_appliance(params.get("appliance"))
         _apply_appliance_defaults(params, settings)
         self.operations = DetachedOperations(
@@ -136,6 +138,10 @@ class ModuleContext:
         """Show a warning to the user."""
         if self._warn is not None:
             self._warn(text)
+
+    def quote_output(self, printed: str) -> str:
+        """Return what a command has printed for a message. Playbooks show and record messages despite ``no_log``."""
+        return HIDDEN_OUTPUT if printed and self.runner.no_log else printed
 
     def read_host_identity(self) -> LocalHostIdentity:
         """Return name, addresses and serial of this host, as they are now."""
@@ -318,7 +324,7 @@ def run_module(
     module.no_log_values.update(secret_trimming.trim_secrets(params, argument_spec))
     if "accept" in params:
         params["accept"] = parse_accepted_codes(params["accept"])
-    context = ModuleContext(params, module.check_mode, warn=module.warn)
+    context = ModuleContext(params, module.check_mode, warn=module.warn, no_log=module.no_log)
     try:
         unfit = check_ansible_version(getattr(module, "ansible_version", None))
         wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.hard]

@@ -234,6 +234,7 @@ class ClusterCreation:
         except TimedOut as error:
             hint = self._hint if ended.rc == 0 and self._hint else vendor_command.format_settings_hint("create_args")
             raise vendor_command.build_command_error(
+                self._context,
                 OPERATION,
                 ended,
                 "but the cluster is not complete",

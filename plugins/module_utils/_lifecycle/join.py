@@ -151,8 +151,11 @@ class NodeJoin:
         """Return the reasons against starting. A peer that is invalid by the ``known`` codes is not contacted."""
         params = self._params
         said = params["own_version"] or ""
+        unparsed = (
+            said if versions.is_same_release(said, params["cluster_version"]) else self._context.quote_output(said)
+        )
         reasons = Reasons(
-            core.check_dsm_versions(versions.find_version_in_output(said) or said, params["cluster_version"])
+            core.check_dsm_versions(versions.find_version_in_output(said) or unparsed, params["cluster_version"])
         )
         reasons += core.check_token_expiry(_parse_token_expiry(params["token_expires"]), time.time())
         if standing == LEFTOVER:
@@ -271,6 +274,7 @@ class NodeJoin:
         by_playbook = build_offer("The playbook prepare_dr_node does all that if you add", dsm_also_dead=member.name)
         offers = [by_playbook] if self._params["guest"] else []
         error = vendor_command.build_command_error(
+            self._context,
             OPERATION,
             status,
             f"and {member.name} is in the cluster, but did not become a full member within {HALF_DONE_AFTER:g} s",
@@ -286,6 +290,7 @@ class NodeJoin:
         if self._wants_approval(ended):
             return self._outcome("awaiting_approval", words=ended.output_tail)
         raise vendor_command.build_command_error(
+            self._context,
             OPERATION,
             ended,
             "and this host is not a member",

@@ -119,10 +119,10 @@ def check_conflicting_operations(context: ModuleContext, name: str) -> list[Reas
 
 
 def build_command_error(
-    name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any
+    context: ModuleContext, name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any
 ) -> CommandFailed:
     """Return the error for a command that did not reach the wanted state. ``found`` describes the actual state."""
-    output = ended.output_tail.strip()[-300:] or "no output"
+    output = context.quote_output(ended.output_tail.strip()[-300:]) or "no output"
     return CommandFailed(
         f"sdkms-cluster {name} ended with exit code {ended.rc}, {found}: {output}",
         code,

@@ -2,22 +2,46 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes why a command of the site has failed. Its task has ``no_log``, because arguments may be secrets."""
+"""Quotes the errors of commands and of other modules in messages, which are shown and recorded despite ``no_log``."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ansible import constants
+
 from ...module_utils._base.filesystem.text_encoding import list_printed_lines
-from ...module_utils._base.process.site_commands import SiteCommand, redact_secrets
+from ...module_utils._base.process.site_commands import HIDDEN_OUTPUT, SiteCommand, redact_secrets
+from ...module_utils._base.settings.site_task_files import read_task_error_line
 
 Data = t.Mapping[str, t.Any]
 #: Characters of the output that are repeated
 _TAIL = 600
 
 
+def quote_output(printed: str) -> str:
+    """Return foreign text for a message, unless Ansible is configured to log nothing."""
+    return HIDDEN_OUTPUT if constants.DEFAULT_NO_LOG else printed
+
+
+def quote_task_error(result: Data) -> str:
+    """Return the last line of what a task has said, for a message."""
+    return quote_output(read_task_error_line(result))
+
+
+def describe_step_failure(result: Data, task: Data) -> str:
+    """Return the error of a task with its remedy. The modules of this collection mind ``no_log`` themselves."""
+    said = str(result.get("msg", task.get("name", "")))
+    is_foreign = "error_code" not in result
+    if is_foreign and task.get("no_log"):
+        return f"The task '{task.get('name')}' has failed: {quote_output(said)}"
+    return " What to do: ".join(filter(None, (said, result.get("remedy"))))
+
+
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:
     """Return how each step that has failed has ended, and what it has printed last.
+
+    Its task always has ``no_log``, because arguments may be secrets. That alone does not hide its output.
 
     :param result: of a task with module ``command``, which has run one step or a loop of them
     :param steps: each with ``name`` and ``argv``
@@ -42,4 +66,5 @@ def _describe_failed_step(step: Data, end: Data) -> str:
     # A colour in the middle of a secret would keep it from being found.
     said = "\n".join(list_printed_lines(redact_secrets(said, command.possible_secrets)))
     last_words = " ".join(redact_secrets(said, command.possible_secrets).split())[-_TAIL:]
-    return f"{step.get('name')} ({command.shown[0]}) {how}: {last_words.rstrip('.')}."
+    quoted = HIDDEN_OUTPUT if end.get("inherits_no_log") else quote_output(last_words.rstrip("."))
+    return f"{step.get('name')} ({command.shown[0]}) {how}: {quoted}."

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which records ``nsupdate.yml`` and ``route53.yml`` in ``roles/carry_out/tasks/redirect/`` write. Pure."""
+"""Decides which records ``nsupdate.yml`` and ``route53.yml`` in ``roles/carry_out/tasks/redirect/`` write."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.settings import site_task_files
 from ...module_utils._base.settings.site_task_files import RedirectFindings
+from .._output.failed_commands import quote_output, quote_task_error
 
 Data = t.Mapping[str, t.Any]
 
@@ -158,8 +159,9 @@ def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
     failed: Data = next((result for result in results if result.get("failed")), {})
     said = f"it answers {refusal}" if refusal else site_task_files.read_task_error_line(failed)
     remedy = next((f" What to do: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
+    shown = said if refusal else quote_output(said)
     return (
-        f"{_read_record_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {said}.{remedy}"
+        f"{_read_record_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {shown}.{remedy}"
     )
 
 
@@ -280,7 +282,7 @@ def describe_route53_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
     failed: Data = next((result for result in results if result.get("failed")), {})
     return (
-        f"{_read_record_name(step)} cannot be updated in Route 53: {site_task_files.read_task_error_line(failed)}. "
+        f"{_read_record_name(step)} cannot be updated in Route 53: {quote_task_error(failed)}. "
         "What to do: check the key, its rights, and the settings zone, private_zone and hosted_zone_id."
     )
 

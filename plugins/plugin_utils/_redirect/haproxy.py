@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which servers ``roles/carry_out/tasks/redirect/haproxy.yml`` enables and disables. Pure."""
+"""Decides which servers ``roles/carry_out/tasks/redirect/haproxy.yml`` enables and disables."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ import typing as t
 
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.settings.site_task_files import RedirectFindings, read_task_error_line
+from ...module_utils._base.settings.site_task_files import RedirectFindings
+from .._output.failed_commands import quote_task_error
 
 Data = t.Mapping[str, t.Any]
 
@@ -121,7 +122,7 @@ def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
             except _UnusableBalancerError as error:
                 problems += [f"HAProxy on {name} {reason}." for reason in error.args]
         elif step["trial"] or len(lost) == len(answers):
-            problems.append(f"{name} is unreachable: {read_task_error_line(result)}.")
+            problems.append(f"{name} is unreachable: {quote_task_error(result)}.")
     if not answers or not _list_backends(step):
         problems.append("The step haproxy needs at least one name in each of the settings hosts and backend.")
     if not _read_wait(step):
@@ -169,7 +170,7 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
     """Return the servers of all backends."""
     if result.get("rc") != 0:
         raise _UnusableBalancerError(
-            f"cannot be asked ({read_task_error_line(result)}): check that it runs, and the setting socket"
+            f"cannot be asked ({quote_task_error(result)}): check that it runs, and the setting socket"
         )
     states = result["stdout"].partition(_STATISTICS)[0]
     lines = [line.split() for line in states.splitlines() if line.strip()]
@@ -353,10 +354,10 @@ def _describe_failed_switch(result: Data, state: t.Literal["disabled", "enabled"
     """The module reports success when HAProxy refuses a command."""
     server = result["__carry_out_server"]
     if result.get("unreachable"):
-        return f"{server['balancer']} has become unreachable: {read_task_error_line(result)}."
+        return f"{server['balancer']} has become unreachable: {quote_task_error(result)}."
     has_not = f"HAProxy on {server['balancer']} has not {state} {server['backend']}/{server['name']}"
     if not result.get("state_after"):
-        return f"{has_not}: {read_task_error_line(result)}."
+        return f"{has_not}: {quote_task_error(result)}."
     status = result["state_after"][0]["status"]
     is_switched = status.startswith("MAINT") if state == "disabled" else not status.startswith(("MAINT", "DRAIN"))
     return "" if is_switched else f"{has_not}, whose status is {status}."

@@ -49,7 +49,7 @@
       ansible.builtin.fail:
         msg: >-
           SSHD_REFUSES: sshd would not restrict {{ backup_store_drop_user }} to its directory
-          ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) }}). The new sshd configuration was
+          ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}). The new sshd configuration was
           removed, and sshd was not reloaded. What to do: include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config
           before any Match, which needs OpenSSH 8.2 or newer, then run this playbook again.
       no_log: false

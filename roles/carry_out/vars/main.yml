@@ -114,8 +114,7 @@ __carry_out_isolation:
   service_name: "{{ __carry_out_service_name }}"
   service_address: "{{ __carry_out_service_address }}"
   production_endpoints: "{{ __carry_out_step.production }}"
-__carry_out_failure: >-
-  {{ [ansible_failed_result.msg | default(ansible_failed_task.name), ansible_failed_result.remedy | default('')] | select | join(' What to do: ') }}
+__carry_out_failure: "{{ ansible_failed_result | kmsops.fortanix_dsm._describe_step_failure(ansible_failed_task | default({})) }}"
 __carry_out_user: "{{ carry_out_push_user | default(__carry_out_login.stdout, true) }}"
 # As in _lifecycle/survey/leftover_secrets.py, which finds such lines.
 __carry_out_push_key_pattern: '^restrict,expiry-time="\d+",command="(internal-sftp" |.*/kmsops-sftp\.py)'

@@ -12,7 +12,8 @@
   ansible.builtin.fail:
     msg: >-
       TIMED_OUT: {{ join_node_name }} has not appeared in Kubernetes within {{ __join_node_object_timeout }} s. Its command said last:
-      {{ (__join_node_started.vendor_words | default('nothing', true))[-300:] | trim }} What to do: have the node approved if it waits for
+      {{ (__join_node_started.vendor_words | default('nothing', true))[-300:] | trim | kmsops.fortanix_dsm._quote_output }}
+      What to do: have the node approved if it waits for
       that, then run this again, which attaches to the join.
   no_log: false
   when: __join_node_waited | int >= __join_node_object_timeout | int

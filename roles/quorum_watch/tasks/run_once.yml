@@ -23,7 +23,7 @@
       ansible.builtin.fail:
         msg: >-
           WATCHER_FAILED: the quorum watcher is installed, but its first run failed
-          ({{ __quorum_watch_log.stdout | default('', true) | trim | default(ansible_failed_result.msg, true) }}).
+          ({{ __quorum_watch_log.stdout | default('', true) | trim | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}).
           What to do: correct that, then run this playbook again. The whole log:
           journalctl -u kmsops-quorum-watch on {{ inventory_hostname }}.
       no_log: false

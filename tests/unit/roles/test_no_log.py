@@ -1,12 +1,22 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run says to people is no secret, so ``no_log = True`` in ansible.cfg does not hide it."""
+"""``no_log = True`` in ansible.cfg hides what other programs print, but not what a run says to people."""
 
 from __future__ import annotations
 
+import pytest
 import yaml
+from ansible import constants
 from playbook_files import CHILDREN
 from playbook_site import ROOT
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import SiteCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.vendor_command import build_command_error
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import failed_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import dns_records, haproxy
 
 #: They run on the controller, and write nothing to the system log of a host.
 FOR_PEOPLE = {"ansible.builtin.fail", *(f"kmsops.fortanix_dsm.{name}" for name in ("plan", "refuse", "show"))}
@@ -30,3 +40,24 @@ def test_tasks_for_people_switch_no_log_off_and_no_others():
     tasks = [task for entries in files for task in flatten(entries)]
     assert sum(map(is_for_people, tasks)) > 100
     assert [task["name"] for task in tasks if is_for_people(task) != (task.get("no_log") is False)] == []
+
+
+@pytest.mark.parametrize("no_log", [False, True])
+def test_no_message_quotes_foreign_output_under_no_log(monkeypatch, no_log):
+    monkeypatch.setattr(constants, "DEFAULT_NO_LOG", no_log)
+    failed = {"failed": True, "rc": 1, "start": "now", "msg": "planted", "stderr": "planted"}
+    step = {"service_name": "dsm.example.com", "trial": False, "settings": {"server": "ns", "backend": "dsm"}}
+    context = ModuleContext({}, no_log=no_log)
+    with pytest.raises(CommandFailed) as raised:
+        context.runner.run(SiteCommand(["sh", "-c", "echo planted; false"]))
+    ended = OperationResult(1, "planted", "now", attached=False, seconds=0.0, running=False)
+    messages = [
+        raised.value.message,
+        build_command_error(context, "reset", ended, "and left data", "RESET_INCOMPLETE", "Repeat it.").message,
+        failed_commands.describe_failed_commands(failed, [{"name": "isolate", "argv": ["firewall"]}]),
+        failed_commands.describe_step_failure(failed, {"name": "Copy", "no_log": no_log}),
+        dns_records.describe_nsupdate_failure([failed], step),
+        dns_records.describe_route53_failure([failed], step),
+        haproxy.plan_server_switch([{**failed, "__carry_out_balancer": "lb1"}], step)["problem"],
+    ]
+    assert [message for message in messages if ("planted" in message) == no_log] == []

@@ -133,6 +133,8 @@ class Runner:
 
     def __init__(self) -> None:
         self.actions: list[dict[str, t.Any]] = []
+        #: whether errors leave out what a command of the site has printed
+        self.no_log = False
 
     def run(
         self,
@@ -201,8 +203,10 @@ class Runner:
                 last_state={"stdout": stdout, "stderr": stderr},
             )
         if check and done.rc != 0:
+            is_secret = self.no_log and isinstance(argv, SiteCommand)
+            said = site_commands.HIDDEN_OUTPUT if is_secret else _find_last_line(stderr or stdout)
             raise CommandFailed(
-                f"{shlex.join(shown)} ended with exit code {done.rc}: {_find_last_line(stderr or stdout)}",
+                f"{shlex.join(shown)} ended with exit code {done.rc}: {said}",
                 argv=shown,
                 rc=done.rc,
                 stdout=stdout,

@@ -16,6 +16,8 @@ import typing as t
 from ..reasons import Reason
 
 HIDDEN = "********"
+#: Stands in a message for what a program has printed
+HIDDEN_OUTPUT = "[no_log hides this; if ansible.cfg sets that, repeat the run with ANSIBLE_NO_LOG=false]"
 #: ``${name}`` belongs to a shell, and ``%{name}`` to a program such as curl.
 PLACEHOLDER = re.compile(r"(?<![$%])\{([a-z][a-z0-9_]*)\}")
 
