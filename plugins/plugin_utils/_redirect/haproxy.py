@@ -30,6 +30,8 @@ _UNRESOLVED = 0x20
 #: How long the step waits for a first health check, and the pause between two looks (s)
 _WAIT = 120
 _PAUSE = 2
+#: After so many looks, a balancer that does not answer is given up. Each look at it may take a time-out.
+_LOOKS_AT_SILENCE = 15
 
 #: How the answer to ``show stat`` begins
 _STATISTICS = "# pxname,"
@@ -291,8 +293,10 @@ def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
 
 
 def has_checked_servers(answer: Data, balancer: str, enabled: Data, is_patient: bool = False) -> bool:
-    """Return whether a balancer has a verdict on each of its servers in the loop that has enabled them."""
+    """Return whether a balancer has a verdict on each server that a loop has enabled there, or stays silent."""
     statistics = _parse_statistics(answer)
+    if not statistics and answer.get("attempts", 0) >= _LOOKS_AT_SILENCE:
+        return True
     for result in _read_loop_results(enabled):
         server = result["__carry_out_server"]
         if server["balancer"] != balancer or _describe_failed_switch(result, "enabled"):

@@ -220,7 +220,7 @@ def with_enabled(enabled: str, name: str = "lb1") -> dict[str, Any]:
     return balancer(*(server(one, at, state=int(one not in enabled)) for one, at in addresses.items()), name=name)
 
 
-def disabling(name: str, status: str) -> dict[str, Any]:
+def switching(name: str, status: str) -> dict[str, Any]:
     looped = {"balancer": "lb1", "backend": "dsm", "name": name}
     return {"results": [{"__carry_out_server": looped, "state_after": [{"status": status}] if status else None}]}
 
@@ -230,10 +230,10 @@ def disabling(name: str, status: str) -> dict[str, Any]:
     [
         pytest.param("old", {}, "old new", [OLD], True, id="the new one is down"),
         pytest.param("old", {}, "old new", [], True, id="nothing knows the old nodes"),
-        pytest.param("old", disabling("old", "UP"), "old new", [OLD], True, id="the old one refuses"),
-        pytest.param("old", disabling("old", ""), "new", [OLD], False, id="only the answer is lost"),
+        pytest.param("old", switching("old", "UP"), "old new", [OLD], True, id="the old one refuses"),
+        pytest.param("old", switching("old", ""), "new", [OLD], False, id="only the answer is lost"),
         pytest.param("old", {}, None, [OLD], True, id="silent before the switch"),
-        pytest.param("old", disabling("old", "MAINT"), None, [OLD], False, id="silent after the switch"),
+        pytest.param("old", switching("old", "MAINT"), None, [OLD], False, id="silent after the switch"),
         pytest.param("old new", {}, "old new", [OLD], True, id="after a killed run"),
         pytest.param("old new", {}, "old new", [node("other", "")], True, id="and under another name"),
         pytest.param("new", {}, "new", [OLD], False, id="switched before"),
@@ -254,7 +254,7 @@ def test_a_failure_leaves_each_backend_with_one_cluster(before, disabled, after,
 
 @pytest.mark.parametrize(("status", "said"), [("MAINT", "Disabled again"), ("", "TWO CLUSTERS MAY")])
 def test_a_failure_says_what_became_of_the_new_servers(status: str, said: str) -> None:
-    told = haproxy.describe_withdrawal(disabling("new", status))
+    told = haproxy.describe_withdrawal(switching("new", status))
     assert told.startswith(said) and told.count("dsm/new on lb1") == 1
 
 
@@ -280,3 +280,9 @@ def test_a_name_keeps_an_address_and_leads_to_one_cluster_if_it_can(existing, ad
     changes = dict(dns_records.order_record_changes(found, dns_records.build_dns_records(step(addresses=addresses))))
     assert bool(changes.pop("if_failed")) == may_split
     assert {when: kinds for when, kinds in changes.items() if kinds} == order
+
+
+@pytest.mark.parametrize(("attempts", "is_given_up"), [(1, False), (15, True)])
+def test_a_silent_balancer_does_not_get_the_whole_wait(attempts: int, is_given_up: bool) -> None:
+    enabled = switching("new", "UP 1/3")
+    assert haproxy.has_checked_servers({"rc": 1, "attempts": attempts}, "lb1", enabled) == is_given_up
