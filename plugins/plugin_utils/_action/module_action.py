@@ -55,7 +55,8 @@ PROBES_ISOLATION = "__dsm_probes_isolation"
 PROBES_FOR_STATUS = "__dsm_probes_for_status"
 #: The task logs in anew, instead of using a connection that SSH has kept open.
 NEW_LOGIN = "__dsm_new_login"
-#: Options that the task leaves empty get the variables of its node, as the row of the module says.
+#: The options in the row of the module get the variables of the node. It is true, or has the values that the role has
+#: for some of them. As arguments of the task, these could not be told from the ``module_defaults`` of the play.
 NODE_OPTIONS = "__dsm_node_options"
 #: The task is the last of its step that changes the node. Its module then reads the node, as the last observation did.
 READS_BACK = "__dsm_reads_back"
@@ -83,8 +84,8 @@ class ModuleAction(ActionBase):
         try:
             if unclear and not self._handling.reports_unclear_durations:
                 raise duration_settings.build_duration_error(unclear)
-            if self._variable(NODE_OPTIONS):
-                self._fill_in_node_options()
+            if node_options := self._variable(NODE_OPTIONS):
+                self._fill_in_node_options(of_role={} if node_options is True else node_options)
         except Refused as error:
             return {**result, **error.as_result(), "failed": True, "changed": False}
         if unclear:
@@ -114,10 +115,14 @@ class ModuleAction(ActionBase):
             keep_node_state(self._cache, self._host, state, question)
         return result
 
-    def _fill_in_node_options(self) -> None:
+    def _fill_in_node_options(self, of_role: Data) -> None:
+        """Take the value of the role, else that of the node. ``module_defaults`` only replace our own defaults."""
         settings = Settings(self._vars, self._templar.template)
         for option, variable in self._handling.node_options.items():
-            if value := self._task.args.pop(option, None) or settings.read_for_module(self._host, variable):
+            module_default = self._task.args.pop(option, None)
+            if module_default and variable in settings.read_for_host(self._host, [variable]):
+                module_default = None
+            if value := of_role.get(option) or module_default or settings.read_for_module(self._host, variable):
                 self._task.args[option] = value
 
     def _share_no_connection(self) -> None:

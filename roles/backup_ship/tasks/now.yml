@@ -44,7 +44,6 @@
 
 - name: Run the backup command on the member
   kmsops.fortanix_dsm.backup_run:
-    kubeconfig: "{{ backup_ship_kubeconfig }}"
     mode: now
     run_id: "{{ (backup_ship_run_id | length > 0) | ternary(backup_ship_run_id, omit) }}"
     argv: "{{ backup_ship_now_argv }}"
@@ -52,7 +51,9 @@
     accept: "{{ backup_ship_accept }}"
   delegate_to: "{{ witnesses_member }}"
   register: __backup_ship_started
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ backup_ship_kubeconfig }}"
 
 - name: Record the start of the snapshot and the cluster members
   kmsops.fortanix_dsm.ledger:

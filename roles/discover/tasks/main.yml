@@ -11,7 +11,6 @@
 
 - name: Read how the host works, and search for config.yaml
   kmsops.fortanix_dsm.appliance_info:
-    kubeconfig: "{{ discover_kubeconfig }}"
     config_path: "{{ discover_config_path }}"
     thorough: false
     timeout: 20
@@ -19,7 +18,9 @@
   any_errors_fatal: false
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ discover_kubeconfig }}"
 
 - name: Compare the answers with what the collection assumes
   ansible.builtin.set_fact:

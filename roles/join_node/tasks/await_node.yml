@@ -4,10 +4,6 @@
 # Only a member sees the node appear, and only the node sees its command fail. So they are asked in turn.
 - name: Wait until the node appears in Kubernetes (at most {{ join_node_object_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_wait_for:
-    kubeconfig: "{{ join_node_kubeconfig }}"
-    api_address: "{{ join_node_peer }}"
-    ca_path: "{{ join_node_node_api_ca }}"
-    api_host: "{{ join_node_service_name }}"
     condition: node_object
     node: "{{ join_node_name }}"
     # Check often, because the label must be set before the database of the node starts.
@@ -18,7 +14,12 @@
   failed_when:
     - __join_node_appeared is failed
     - __join_node_appeared.error_code | default('') != 'TIMED_OUT'
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ join_node_kubeconfig }}"
+      api_address: "{{ join_node_peer }}"
+      ca_path: "{{ join_node_node_api_ca }}"
+      api_host: "{{ join_node_service_name }}"
 
 - name: Look after the join
   ansible.builtin.include_tasks: watch.yml

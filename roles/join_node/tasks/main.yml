@@ -33,12 +33,13 @@
 
     - name: Set the data centre label of the node
       kmsops.fortanix_dsm.datacenter_label:
-        kubeconfig: "{{ join_node_kubeconfig }}"
         labels: "{{ join_node_labels | combine({join_node_name: join_node_datacenter}) }}"
         accept: "{{ join_node_accept }}"
       delegate_to: "{{ join_node_member }}"
       when: join_node_datacenter | length > 0
-      vars: {__dsm_node_options: true}
+      vars:
+        __dsm_node_options:
+          kubeconfig: "{{ join_node_kubeconfig }}"
 
     - name: Wait until the node reports that it has joined (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_join:
@@ -67,10 +68,6 @@
 
     - name: Wait until the cluster reports the node as healthy (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_wait_for:
-        kubeconfig: "{{ join_node_kubeconfig }}"
-        api_address: "{{ join_node_peer }}"
-        ca_path: "{{ join_node_node_api_ca }}"
-        api_host: "{{ join_node_service_name }}"
         condition: "{{ __join_node_condition }}"
         node: "{{ (__join_node_condition == 'member_ready') | ternary(join_node_name, omit) }}"
         timeout: "{{ join_node_timeout }}"
@@ -80,7 +77,12 @@
         - "{{ (__join_node_down | length > 0) | ternary('health_quorum', 'health_all') }}"
       loop_control:
         loop_var: __join_node_condition
-      vars: {__dsm_node_options: true}
+      vars:
+        __dsm_node_options:
+          kubeconfig: "{{ join_node_kubeconfig }}"
+          api_address: "{{ join_node_peer }}"
+          ca_path: "{{ join_node_node_api_ca }}"
+          api_host: "{{ join_node_service_name }}"
   always:
     - name: Delete the join token
       kmsops.fortanix_dsm.join_token:

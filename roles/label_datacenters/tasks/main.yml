@@ -19,14 +19,15 @@
 
 - name: Compare the labels with the inventory
   kmsops.fortanix_dsm.datacenter_label:
-    kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ label_datacenters_labels }}"
     accept: "{{ __label_datacenters_accept }}"
   delegate_to: "{{ witnesses_member }}"
   check_mode: true
   changed_when: false
   register: __label_datacenters_checked
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ label_datacenters_kubeconfig }}"
 
 - name: Compute the plan
   ansible.builtin.set_fact:
@@ -50,12 +51,13 @@
 
 - name: Label the nodes whose database stays where it is
   kmsops.fortanix_dsm.datacenter_label:
-    kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ label_datacenters_plan.label }}"
     accept: "{{ __label_datacenters_checked_accept }}"
   delegate_to: "{{ witnesses_member }}"
   when: label_datacenters_plan.label | length > 0
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ label_datacenters_kubeconfig }}"
 
 - name: Move the databases to their data centres, one node at a time
   ansible.builtin.include_tasks:

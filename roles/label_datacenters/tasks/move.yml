@@ -8,11 +8,12 @@
 
 - name: Change the label of {{ __label_datacenters_move.node }}
   kmsops.fortanix_dsm.datacenter_label:
-    kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ {__label_datacenters_move.node: __label_datacenters_move.datacenter} }}"
     accept: "{{ __label_datacenters_checked_accept }}"
   delegate_to: "{{ witnesses_member }}"
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ label_datacenters_kubeconfig }}"
 
 - name: Move the database
   block:

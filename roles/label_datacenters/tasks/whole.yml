@@ -3,14 +3,15 @@
 ---
 - name: Wait until the database ring and the global quorum are healthy
   kmsops.fortanix_dsm.cluster_wait_for:
-    kubeconfig: "{{ label_datacenters_kubeconfig }}"
-    api_address: "{{ witnesses_address }}"
-    ca_path: "{{ label_datacenters_node_api_ca }}"
-    api_host: "{{ label_datacenters_service_name }}"
     condition: "{{ __label_datacenters_condition }}"
     timeout: "{{ label_datacenters_timeout }}"
   delegate_to: "{{ witnesses_member }}"
   loop: [ring_normal, health_all]
   loop_control:
     loop_var: __label_datacenters_condition
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ label_datacenters_kubeconfig }}"
+      api_address: "{{ witnesses_address }}"
+      ca_path: "{{ label_datacenters_node_api_ca }}"
+      api_host: "{{ label_datacenters_service_name }}"

@@ -21,15 +21,15 @@
 
 - name: Repeat what the node has reported
   kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ node_state_kubeconfig | default(omit) }}"
-    api_address: "{{ node_state_address | default(omit) }}"
-    ca_path: "{{ node_state_node_api_ca | default(omit) }}"
-    api_host: "{{ node_state_service_name | default(omit) }}"
   ignore_unreachable: true
   any_errors_fatal: false
   failed_when: false
   vars:
-    __dsm_node_options: true
+    __dsm_node_options:
+      kubeconfig: "{{ node_state_kubeconfig | default('') }}"
+      api_address: "{{ node_state_address | default('') }}"
+      ca_path: "{{ node_state_node_api_ca | default('') }}"
+      api_host: "{{ node_state_service_name | default('') }}"
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
   register: node_state_own

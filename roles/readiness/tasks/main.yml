@@ -50,13 +50,13 @@
 - name: Read the addresses of the store
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
-    kubeconfig: "{{ readiness_kubeconfig }}"
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
   vars:
-    __dsm_node_options: true
+    __dsm_node_options:
+      kubeconfig: "{{ readiness_kubeconfig }}"
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
 

@@ -46,7 +46,6 @@
 
 - name: Wait until the pods and the database of each node are ready
   kmsops.fortanix_dsm.cluster_wait_for:
-    kubeconfig: "{{ recover_nodes_kubeconfig }}"
     condition: member_ready
     node: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(__recover_nodes_node) | default(__recover_nodes_node, true) }}"
     timeout: "{{ 'recover_nodes_pod_timeout' | kmsops.fortanix_dsm._seconds }}"
@@ -59,7 +58,9 @@
   loop_control:
     loop_var: __recover_nodes_node
   register: __recover_nodes_waits
-  vars: {__dsm_node_options: true}
+  vars:
+    __dsm_node_options:
+      kubeconfig: "{{ recover_nodes_kubeconfig }}"
 
 - name: Find missing nodes
   ansible.builtin.set_fact:

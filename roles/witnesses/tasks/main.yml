@@ -3,10 +3,7 @@
 ---
 - name: Read the cluster state on every member
   kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ witnesses_kubeconfig }}"
     timeout: "{{ 'witnesses_timeout' | kmsops.fortanix_dsm._seconds }}"
-    ca_path: "{{ witnesses_node_api_ca }}"
-    api_host: "{{ witnesses_service_name }}"
     config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__witnesses_member) }}"
     version_argv: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__witnesses_member) | default(omit, true) }}"
   delegate_to: "{{ __witnesses_member }}"
@@ -17,7 +14,10 @@
   any_errors_fatal: false
   failed_when: false
   vars:
-    __dsm_node_options: true
+    __dsm_node_options:
+      kubeconfig: "{{ witnesses_kubeconfig }}"
+      ca_path: "{{ witnesses_node_api_ca }}"
+      api_host: "{{ witnesses_service_name }}"
     __dsm_skip_if_silent: true
     ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
     __dsm_reuse_seconds: 60

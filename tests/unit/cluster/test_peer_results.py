@@ -308,6 +308,18 @@ def test_a_module_gets_no_setting_that_its_task_does_not_pass(action):
     assert call["module_args"] == {"accept": ["NODE_UNKNOWN"]}
 
 
+@pytest.mark.parametrize(("option", "variable"), module_action.MODULES["cluster_info"].node_options.items())
+def test_the_role_counts_before_the_node_and_the_node_before_module_defaults(action, option, variable):
+    def passed(of_role, of_node):
+        task_vars = {module_action.NODE_OPTIONS: of_role, "hostvars": {"n1": {variable: of_node}}}
+        _result, (call,) = action("cluster_info", Task({option: "default"}, delegate_to="n1"), {}, task_vars)
+        return call["module_args"][option]
+
+    assert passed({option: "role"}, "node") == "role"
+    assert passed({option: ""}, "node") == passed(True, "node") == "node"
+    assert passed(True, None) == "default"
+
+
 OBSERVES = {module_action.BEGINS_OBSERVATION: True, module_action.TAKES_READ_BACK: True}
 
 

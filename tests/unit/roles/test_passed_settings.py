@@ -49,6 +49,14 @@ def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
         assert writes_no_rules or needed <= {*(options or ()), *filled_in}, task["name"]
 
 
+def test_no_argument_of_a_task_is_mistaken_for_a_module_default() -> None:
+    for module, handling in MODULES.items():
+        for task in tasks_of(module):
+            if of_role := task.get("vars", {}).get("__dsm_node_options"):
+                assert set(handling.node_options).isdisjoint(task[f"{COLLECTION}.{module}"] or ()), task["name"]
+                assert of_role is True or set(of_role) <= set(handling.node_options), task["name"]
+
+
 def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:
     reporting = [module for module, handling in MODULES.items() if handling.kind is ModuleKind.REPORTS]
     for module in reporting:
