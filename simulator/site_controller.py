@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import multiprocessing
 import os
 import pickle
@@ -43,6 +44,18 @@ def slow_down_listings(seconds: int) -> None:
         return time.monotonic() + seconds * len(listings)
 
     mock.patch.object(ObservationCache, "__init__", partialmethod(ObservationCache.__init__, clock=clock)).start()
+
+
+def copy_observations() -> None:
+    """Append all that the controller ever keeps to a file. A kill at the right moment would leave any of it behind."""
+    write = ObservationCache._write
+
+    def write_and_copy(cache: ObservationCache, kind: str, host: str, **more: Any) -> None:
+        write(cache, kind, host, **more)
+        with open(TOP / "observations", "a", encoding="utf-8") as file:
+            print(kind, host, json.dumps(more, default=str), file=file)
+
+    mock.patch.object(ObservationCache, "_write", write_and_copy).start()
 
 
 def kill_controller() -> None:

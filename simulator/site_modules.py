@@ -34,7 +34,7 @@ from ansible.module_utils import basic
 from ansible.plugins.action import ActionBase
 from site_commands import Commands
 from site_constants import ROOT
-from site_controller import between_retries, kill_controller, remembered, resolve, slow_down_listings
+from site_controller import between_retries, copy_observations, kill_controller, remembered, resolve, slow_down_listings
 from site_files import TOP, files_of
 from site_network import Network, connect, real_buckets
 from site_operations import Operations, complaint_of, end_failing_join, operate, restore_error, write_database
@@ -233,6 +233,8 @@ def take_over() -> None:
         MODULES["node_firewall"].find_source_address = lambda _to: world.hosts["localhost"].address
         if world.listing_seconds:
             slow_down_listings(world.listing_seconds)
+    if (TOP / "observations").exists():
+        copy_observations()
     socket.getaddrinfo = resolve
     controller_probe.start_probe = start_probe
     ActionBase._execute_module = execute

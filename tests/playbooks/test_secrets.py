@@ -89,6 +89,8 @@ def left_behind(top: Path) -> Iterator[tuple[str, bytes]]:
 def test_a_first_day_a_kit_and_a_failover_leave_no_secret_behind(site: GuideSite) -> None:
     site.share_wheels()
     plant(site)
+    observations = site.top / "observations"
+    observations.touch()
     found: set[tuple[str, str]] = set()
     searched: set[str] = set()
 
@@ -98,6 +100,8 @@ def test_a_first_day_a_kit_and_a_failover_leave_no_secret_behind(site: GuideSite
         texts = [(f"output of {playbook}", played.output.encode()), *left_behind(site.top)]
         searched.update(name for name, _content in texts)
         found.update((name, secret) for name, data in texts for secret in PLANTED.findall(data.decode("latin-1")))
+        assert playbook != "fail_over" or observations.stat().st_size
+        observations.write_text("")
         return played
 
     play("check_appliance")

@@ -14,6 +14,9 @@ from __future__ import annotations
 import json
 import typing as t
 
+from ...module_utils._base.errors import Refused
+from .._settings.setting_lookup import Settings
+from .module_table import OWN_API
 from .observation_cache import ObservationCache
 
 Data = t.Dict[str, t.Any]
@@ -21,6 +24,24 @@ Data = t.Dict[str, t.Any]
 READ_BACK_SECONDS = 20.0
 #: What Ansible puts in a result in place of a secret of the module
 _MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
+#: What ``observe/ask_hosts.yml`` of role ``carry_out`` passes to ``cluster_info``
+OBSERVATION_TIMEOUT = 10
+OBSERVATION_OPTIONS = {
+    "config_path": "dsm_config_path",
+    "secrets_path": "dsm_secrets_path",
+    "version_argv": "dsm_version_argv",
+}
+
+
+def build_read_back_options(settings: Settings, host: str) -> Data:
+    """Return the options with which a node is observed. They can have secrets, so no task keeps them for another."""
+    names = {**OWN_API, **OBSERVATION_OPTIONS}
+    try:
+        values = {option: settings.read_for_module(host, variable) for option, variable in names.items()}
+    except Refused:
+        # The step does not need them. The observation after it names the setting.
+        return {}
+    return {"timeout": OBSERVATION_TIMEOUT, **{option: value for option, value in values.items() if value}}
 
 
 def keep_node_state(cache: ObservationCache, host: str, state: Data, question: str) -> None:

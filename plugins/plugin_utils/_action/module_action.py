@@ -28,7 +28,13 @@ from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
 from . import controller_probe, observation_reuse, status_probes
-from .joined_calls import begins_same_phase, forget_node_state, keep_node_state, take_node_state
+from .joined_calls import (
+    begins_same_phase,
+    build_read_back_options,
+    forget_node_state,
+    keep_node_state,
+    take_node_state,
+)
 from .module_table import MODULES, ModuleHandling, ModuleKind
 from .observation_cache import MAX_AGE, ObservationCache
 from .stopwatch import Stopwatch
@@ -58,7 +64,7 @@ NEW_LOGIN = "__dsm_new_login"
 #: The options in the row of the module get the variables of the node. It is true, or has the values that the role has
 #: for some of them. As arguments of the task, these could not be told from the ``module_defaults`` of the play.
 NODE_OPTIONS = "__dsm_node_options"
-#: The task is the last of its step that changes the node. Its module then reads the node, as the last observation did.
+#: The task is the last of its step that changes the node. Its module then reads the node, as an observation does.
 READS_BACK = "__dsm_reads_back"
 #: The task needs no call for a node that was just read back.
 TAKES_READ_BACK = "__dsm_takes_read_back"
@@ -107,11 +113,14 @@ class ModuleAction(ActionBase):
             Stopwatch().note_attempt(self._task._uuid)
         if self._variable(NEW_LOGIN):
             self._share_no_connection()
+        self._read_back: Data = {}
+        if self._variable(READS_BACK):
+            self._read_back = build_read_back_options(Settings(self._vars, self._templar.template), self._host)
         began = time.monotonic()
         result.update(handlers[self._handling.kind]())
         self._note_vendor_time(result, whole_call=time.monotonic() - began)
         if state := result.pop("node_state", None):
-            question = observation_reuse.build_report_cache_key("cluster_info", self._cache.last("asked", self._host))
+            question = observation_reuse.build_report_cache_key("cluster_info", self._read_back)
             keep_node_state(self._cache, self._host, state, question)
         return result
 
@@ -142,7 +151,6 @@ class ModuleAction(ActionBase):
         """Return the state that a module reports, and keep it unless the module fails or runs in the background."""
         if self._variable(BEGINS_OBSERVATION):
             self._cache.note_observation(self._task._uuid)
-            self._cache.put("asked", self._host, self._task.args)
         question = observation_reuse.build_report_cache_key(self._module, self._task.args)
         appends = observation_reuse.appends_event(self._task.args)
         if question and not appends and (known := self._known_report(question)):
@@ -331,8 +339,8 @@ class ModuleAction(ActionBase):
         if failure := arguments.get(self._handling.recorded_failure):
             arguments[self._handling.recorded_failure] = mask_secrets(str(failure))
         forget_node_state(self._cache, self._host)
-        if self._variable(READS_BACK) and (asked := self._cache.last("asked", self._host)):
-            arguments["read_back"] = self._add_api_ca(asked, MODULES["cluster_info"])
+        if self._read_back:
+            arguments["read_back"] = self._add_api_ca(self._read_back, MODULES["cluster_info"])
         result: Data = self._execute_module(
             module_name=f"kmsops.fortanix_dsm.{self._module}",
             module_args=arguments,

@@ -8,6 +8,7 @@
 
 The action plugin stores them in the private temporary directory that Ansible creates for each run and deletes at its
 end. It passes recent ones on to module ``plan``, and to the modules that can destroy data.
+A killed run leaves that directory behind, so it must get no arguments of modules, and no other secrets.
 """
 
 from __future__ import annotations
@@ -63,7 +64,7 @@ class ObservationCache:
 
         :param kind: name of the module
         :param host: inventory name of the host that the module ran on
-        :param question: the arguments of the module
+        :param question: the digest of the arguments of the module
         """
         known = self.last(kind, host)
         kept = {name: known[name] for name in _OPTIONAL if known.get(name) is not None and result.get(name) is None}
@@ -82,7 +83,7 @@ class ObservationCache:
     def recall(self, kind: str, host: str, question: str | None, max_age: float) -> dict[str, t.Any] | None:
         """Return a result that is at most ``max_age`` seconds old and newer than the last change.
 
-        :param question: the arguments that the module must have had; any if None
+        :param question: the digest of the arguments that the module must have had; any if None
         """
         report = self._read(kind, host)
         if report is None or question not in (None, report.get("question")) or self._clock() - report["at"] > max_age:

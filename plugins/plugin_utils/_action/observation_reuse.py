@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import typing as t
 
@@ -22,9 +23,9 @@ _ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv
 
 
 def build_cache_key(arguments: t.Mapping[str, t.Any]) -> str:
-    """Return the arguments of a module that its answer depends on, as text to compare."""
+    """Return a digest of the arguments that the answer of a module depends on. They can have secrets."""
     essential = {name: value for name, value in arguments.items() if name not in _ADDITIONS and value not in (None, {})}
-    return json.dumps(essential, sort_keys=True, default=str)
+    return hashlib.sha256(json.dumps(essential, sort_keys=True, default=str).encode()).hexdigest()
 
 
 def build_report_cache_key(module: str, arguments: t.Mapping[str, t.Any]) -> str:

@@ -331,8 +331,9 @@ def observe_node(action, task_vars=OBSERVES, **arguments):
 
 def restore_and_read_back(action, release="read back"):
     observe_node(action)
-    result, (call,) = action("restore", Task({}), {"node_state": {"release": release}}, {module_action.READS_BACK: 1})
-    assert result == {} and call["module_args"]["read_back"] == {"config_path": "/config.yaml"}
+    task_vars = {module_action.READS_BACK: True, "dsm_config_path": "/config.yaml", "hostvars": {}}
+    result, (call,) = action("restore", Task({}), {"node_state": {"release": release}}, task_vars)
+    assert result == {} and call["module_args"]["read_back"]["config_path"] == "/config.yaml"
 
 
 def test_what_a_step_has_read_back_answers_one_observation_and_counts_for_guards(action):
