@@ -18,7 +18,8 @@
 - name: Read the role options
   ansible.builtin.set_fact:
     __carry_out_options: >-
-      {{ query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._key_values_by_variable(__carry_out_given) }}
+      {{ __carry_out_earlier_options | default({}) | combine(
+           query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._key_values_by_variable(__carry_out_given)) }}
   vars:
     __carry_out_given: >-
       {{ query('ansible.builtin.varnames', '^(dr_restore|' ~ carry_out_entry ~ ')_') | kmsops.fortanix_dsm._map_options_to_variables(carry_out_entry) }}
