@@ -28,7 +28,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import g
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_cleanup, source_clocks
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _legacy_filters
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import observation_cache, stopwatch
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import (
+    observation_cache,
+    restore_choices,
+    stopwatch,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import (
     discovery,
     host_selection,
@@ -304,6 +308,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     observation_cache.read_reported_fingerprint,
     pruning_timer.check_pruning_timer,
     read_api_port,
+    restore_choices.read_restore_choices,
+    restore_choices.select_standing_choices,
     role_options.key_values_by_variable,
     role_options.map_options_to_variables,
     scenarios.parse_scenario,

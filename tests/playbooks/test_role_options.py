@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import time
 from typing import Any
 
 from guide_site import SOURCE, GuideSite
@@ -86,9 +87,13 @@ def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: GuideSi
 
 
 def test_fail_over_twice_in_one_playbook(prepared: Site) -> None:
+    """The data is only recent enough by the time of the disaster, which the first one is given."""
+    lost_at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
     prepared.lose_production()
+    prepared.wait(3 * 86400)
     fail_over = {"ansible.builtin.import_playbook": "kmsops.fortanix_dsm.fail_over"}
-    played = own(prepared, fail_over, {**fail_over, "vars": {"dsm_open_service": True, "dsm_accepted_by": "Ada"}})
+    restore = {**fail_over, "vars": {"dr_restore_reference_time": lost_at}}
+    played = own(prepared, restore, {**fail_over, "vars": {"dsm_open_service": True, "dsm_accepted_by": "Ada"}})
     assert played.code == 0 and played.ran("backup_run") and prepared.events("accepted"), played.output
 
 
@@ -144,7 +149,7 @@ def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: 
 
     restored = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=good)
     assert f"""'YOUR-NAME'" -e dsm_backup_id={good}""" in restored.summary, restored.output
-    planned = own(prepared, opening, check=True, dsm_backup_id=good)
+    planned = own(prepared, role("dr_restore", {"backup": good}), opening, check=True)
     assert planned.code == 0 and "redirect clients" in planned.output and "wipe dr1" not in planned.output, (
         planned.output
     )

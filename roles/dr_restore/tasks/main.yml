@@ -45,3 +45,5 @@
     dr_restore_candidates: "{{ [(carry_out_plan.restores.backup | default(carry_out_copy | default({}), true)).id | default('')] | select | list }}"
     dr_restore_proof: "{{ carry_out_proof | default({}) }}"
     dr_restore_page: "{{ carry_out_page | default({}) }}"
+    # For role open_service
+    __dsm_restore_choices: "{{ inventory_hostname | kmsops.fortanix_dsm._read_restore_choices }}"  # noqa: var-naming[no-role-prefix]

@@ -11,17 +11,24 @@
 #   redirect        run dsm_open_service_steps          -              steps/redirect.yml
 #   enable_backups  enable backups, and take the first  backup_config  steps/enable_backups.yml, then role backup_config
 
+- name: Read what this command has chosen for the restore
+  ansible.builtin.set_fact:
+    __open_service_choices: >-
+      {{ inventory_hostname | kmsops.fortanix_dsm._read_restore_choices
+         | kmsops.fortanix_dsm._select_standing_choices(__dsm_restore_choices | default(none), 'dsm_start_over' | kmsops.fortanix_dsm._setting) }}
+
 - name: Redirect clients, record the acceptance and enable backups
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     rolespec_validate: false
   vars:
     carry_out_entry: open_service
+    __carry_out_earlier_options: "{{ __open_service_choices }}"
     carry_out_goal:
       goal: open
       # Playbook fail_over may restore and open in one run.
       keep: "{{ not __open_service_may_restore | default(false) }}"
-      backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
+      backup: "{{ __open_service_choices.dsm_backup_id | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | string }}"
       again: "{{ 'dsm_start_over' | kmsops.fortanix_dsm._setting }}"
     carry_out_hosts: "{{ (open_service_members + [inventory_hostname]) | unique }}"
     carry_out_confirm: "{{ open_service_confirm }}"
