@@ -59,11 +59,15 @@ jobs:
         # Together, they would exceed the time limit of a job.
         parts:
           - units system-units playbooks integration docs-test bench-test
-          - compat
+          - compat last-release
           - stories
           - lab-selftest truth rehearsal rehearsal-read-only rehearsal-way-home
           - search explore conform
     steps:
       - *prepare
-      - *checkout
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          # last-release reads an earlier commit.
+          fetch-depth: 0
       - run: make nightly PARTS="${{ matrix.parts }}"
