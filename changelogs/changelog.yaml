@@ -188,6 +188,8 @@ releases:
         - Run ``check_setup``. A number or a switch for which it reports ``VARIABLE_TYPE`` now stops the playbooks that use
           it.
         - If a script restores with ``dsm_backup_id`` and redirects clients in a second run, give that run the same ``dsm_backup_id``.
+        - If the store cannot be written, ``fail_over`` fails after it has served clients. Let a script go on to ``expand_cluster``
+          all the same.
         - Take ``--start-at-task`` out of your scripts. Playbooks refuse it, because it skips their checks.
         - With rclone 1.60, give the key of a locked copy ``s3:GetObjectVersion``.
         - 'Update your links to the manual: most pages have moved to ``docs/options`` and ``docs/reference``.'

@@ -22,7 +22,7 @@ def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
     text = _read_text(value)
     if kind == "bool" and text not in (*_TRUE, *_FALSE):
         return [Reason("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
-    if kind != "bool" and not re.fullmatch(r"[+-]?\d*\.?\d+", text):
+    if kind != "bool" and not _is_number(text):
         return [Reason("VARIABLE_TYPE", f"{name} must be a number", "write it without a unit or text")]
     if kind == "int" and not float(text).is_integer():
         return [Reason("VARIABLE_TYPE", f"{name} must be a whole number", "write it without a fraction")]
@@ -42,3 +42,10 @@ def _read_text(value: t.Any) -> str:
     """Return a value as text. People switch a limit off with false, which is 0."""
     text = str(value).strip().lower()
     return "0" if text == "false" else text
+
+
+def _is_number(text: str) -> bool:
+    try:
+        return math.isfinite(float(text))
+    except ValueError:
+        return False

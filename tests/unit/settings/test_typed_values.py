@@ -48,6 +48,7 @@ def settings(**given):
         ("dsm_keep", "14.0", 14),
         ("dsm_keep_wiped_days", "0", 0),
         ("dsm_max_copies", False, 0),
+        ("dsm_backup_min_ratio", "1e-1", 0.1),
         ("dsm_tries", "false", 0),
         ("dsm_backup_min_ratio", ".5", 0.5),
         ("dsm_open_service", "false", False),
