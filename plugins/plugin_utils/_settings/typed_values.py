@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-import re
+import math
 import typing as t
 
 from ...module_utils._base.errors import refuse_unless_accepted
