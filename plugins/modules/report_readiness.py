@@ -319,7 +319,9 @@ def report_readiness(context: ModuleContext) -> ModuleOutcome:
         disk.write_to_store(params["output"], encode_canonical_json(reports[0]) + b"\n", mode=0o644)
     order = list(readiness_types.VERDICTS.values())
     worst = reports[0]
-    limit = params["fail_when"]
+    # Otherwise no job would fail for the very setting that says when it fails.
+    is_limit_unknown = "dsm_fail_when" in params["surroundings"].get("unreadable", {})
+    limit = "at_risk" if is_limit_unknown and params["fail_when"] != "never" else params["fail_when"]
     return ModuleOutcome(
         False,
         report=worst,

@@ -174,10 +174,12 @@ def test_leaving_an_option_out_answers_no_question(prepared: GuideSite) -> None:
 
 
 def test_a_setting_that_cannot_be_read_stops_what_it_guards(prepared: GuideSite) -> None:
-    guards = ("dsm_target_data_loss", "dsm_keep_wiped_days", "dsm_keep")
+    guards = ("dsm_target_data_loss", "dsm_keep_wiped_days", "dsm_keep", "dsm_fail_when")
     prepared.variables.update(dict.fromkeys(guards, "{{ renamed }}"), dsm_recovery_kit_days="31d")
     assert "VARIABLE_UNREADABLE: dsm_keep refers to renamed" in prepared.play("prune_backups").summary
-    readiness = prepared.play("report_readiness").summary
+    reported = prepared.play("report_readiness")
+    assert reported.code != 0, reported.output
+    readiness = reported.summary
     assert "AT RISK" in readiness and "dsm_keep_wiped_days refers" in readiness and "kit_days must be" in readiness
     prepared.lose_production()
     asked = prepared.play("fail_over", "--check", **OPENING)

@@ -20,6 +20,8 @@ from .site import Backup, Cluster, LimitName, Node, Site
 DAY = 86400
 #: Seconds that people are assumed to take from a disaster to the failover, unless they say when it happened
 TIME_TO_DECIDE = DAY
+#: Seconds by which a backup may be later than the disaster, because people round times, and clocks differ
+TIME_TOLERANCE = 3600
 #: Stands for the choice of a backup by its ID, which gives up all others
 ALL_TIME = -math.inf
 #: If one of these cannot be read, every age is a question.
@@ -88,8 +90,8 @@ def measure_data_age(backup: Backup, named_times: t.Sequence[float], site: Site)
     # A time far in the future shows a wrong clock, and hides any age.
     if not backup.taken or backup.taken.earliest > site.now + DAY:
         return DataAge(math.inf)
-    # A time long before the backup is mistyped, or is left from an earlier disaster.
-    possible = [time for time in named_times if backup.taken.earliest - DAY <= time <= site.now]
+    # Production still worked when it made the backup. An earlier time is mistyped, or is that of another disaster.
+    possible = [time for time in named_times if backup.taken.earliest - TIME_TOLERANCE <= time <= site.now]
     if not possible:
         return DataAge(backup.taken.age(site.now))
     return DataAge(backup.taken.age(min(possible)), until=min(possible))

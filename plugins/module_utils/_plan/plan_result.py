@@ -58,7 +58,9 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
     failures = [f"{host}: {result['msg']}" for host, result in seen.reports["silent"].items() if result.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *failures, *describe_requested_time(params["backup"])))
     if goal.traits.is_failover and planned.steps:
-        planned = planned._replace(notes=(*planned.notes, *seen.failover_notes))
+        planned = planned._replace(notes=(*planned.notes, *seen.recovery_backup_notes))
+    if goal.traits.restores:
+        planned = planned._replace(notes=(*planned.notes, *seen.setting_notes))
     run = ObservedRun(goal, site, seen.hosts, seen.reports, seen.given)
     planned = next_observation.refuse_impossible_probes(run, planned)
     shown = params["after"].get("shown") or []

@@ -51,7 +51,11 @@ def build_plan(goal: Goal, site: Site) -> Plan:
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
     if goal.asks_gate and goal.kind == "fail_over" and not planned.refusals:
         planned = planned._replace(refusals=_ask_gate(goal, predict_site(planned.steps, site)))
-    warnings = [plan_notes.choose_plan_warning(goal, planned, site), *map(plan_notes.announce_refusal, postponed)]
+    warnings = [
+        plan_notes.warn_of_future_choice(goal, site),
+        plan_notes.choose_plan_warning(goal, planned, site),
+        *map(plan_notes.announce_refusal, postponed),
+    ]
     if goal.kind == "fail_over" and not planned.refusals:
         warnings.append(warn_of_newer_data(goal, predict_site(planned.steps, site)))
     return planned._replace(warning=" ".join(filter(None, warnings)))

@@ -31,7 +31,8 @@ class PlannerInput(t.NamedTuple):
     this_run: RunIdentity
     today: str
     runners: t.Mapping[str, str]  # the variables that name hosts for commands and requests, as far as they are set
-    failover_notes: t.Sequence[str]
+    recovery_backup_notes: t.Sequence[str]
+    setting_notes: t.Sequence[str]  # about those that cannot be read, and that a restore does without
     # See :class:`site.Site` for the rest.
     second_store: str
     unread: tuple[str, ...]

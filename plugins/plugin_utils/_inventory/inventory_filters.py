@@ -421,6 +421,9 @@ def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterabl
     unreadable = {host: _find_unreadable_names(known) for host, known in hosts.items()}
     wrong = [reason for reason in setup_check.check_variables(named, unreadable) if reason.hard]
     wrong += value_checks.check_backup_id_typos(_select_readable(first, mistyped))
+    if not said.get("dsm_disaster_at"):
+        similar = _select_readable(first, value_checks.list_disaster_time_typos(first))
+        wrong += value_checks.check_disaster_time_typos(similar)
     return wrong + value_checks.check_run_variables(said, [*names, *nodes])
 
 

@@ -134,6 +134,21 @@ def check_backup_id_typos(similar: Known) -> list[Reason]:
     return found
 
 
+def list_disaster_time_typos(given: t.Iterable[t.Any]) -> list[str]:
+    """Return the names of variables that no playbook reads, and that are similar to ``dsm_disaster_at``."""
+    unknown = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
+    return [name for name in unknown if difflib.get_close_matches(name.lower(), ["dsm_disaster_at"], 1, 0.8)]
+
+
+def check_disaster_time_typos(similar: Known) -> list[Reason]:
+    """Find the time of a disaster under a mistyped name. A failover would allow data that is a day older."""
+    with_a_time = [name for name, value in similar.items() if parse_zoned_time(str(value))]
+    return [
+        Reason("VARIABLE_UNKNOWN", f"{name} has a time, but no playbook reads it", "write dsm_disaster_at")
+        for name in with_a_time
+    ]
+
+
 def check_variable_name(name: str) -> list[Reason]:
     """Find a mistyped name: no playbook reads it, but it is similar to a known one. Other names are the operator's."""
     if name in variables.BY_NAME:

@@ -48,7 +48,7 @@ def _explain_disaster_time(restored: Backup, age: DataAge, site: Site) -> list[s
         earlier = recall_limits(("disaster_at",), restored, site)
         return [f"An earlier command had dsm_disaster_at={format_utc_time(time)}" for time in earlier]
     if age.until is None and not math.isinf(age.seconds):
-        return ["dsm_disaster_at does not count, because it is in the future or long before that backup"]
+        return ["dsm_disaster_at does not count, because it is in the future, or production made that backup later"]
     return []
 
 

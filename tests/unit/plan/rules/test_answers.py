@@ -149,6 +149,12 @@ def test_which_spellings_accept_a_reason():
     assert not refusal._replace(code="WAS_OPENED").is_accepted(names("WAS_OPENED"))
 
 
+def test_a_last_good_time_in_the_future_is_the_first_thing_that_people_read():
+    goal = OPEN._replace(choice=BackupChoice(before_time="1970-01-31T00:00:01Z"))
+    assert build_plan(goal, old_data()).warning.startswith("THAT TIME IS IN THE FUTURE")
+    assert "FUTURE" not in build_plan(goal, old_data()._replace(now=30 * DAY + 1)).warning
+
+
 # -- the check of the keys ---------------------------------------------------------------------------------------------
 
 

@@ -113,7 +113,7 @@ def test_an_expansion_does_not_end_below_its_target_unasked():
     goal, serving = Goal("expand", "d1"), site(accepted_recovery(), service="d1")
     (refusal,) = check_expanded_size(goal, serving)
     assert (refusal.code, refusal.about, refusal.risk) == ("TOO_FEW_NODES", accepted_recovery().name, DELAY)
-    assert "1 of 3 nodes" in refusal.why and "expand_cluster" in refusal.remedy.text
+    assert "1 of 3 nodes" in refusal.why and "fortanix_dsm.expand_cluster" in refusal.remedy.text
     for same in ({"grows_only_if_served": True}, {"accept": names("TOO_FEW_NODES:other")}):
         assert check_expanded_size(goal._replace(**same), serving) == [refusal]
     for other in (

@@ -11,6 +11,8 @@ from many_backups import FINGERPRINT, MEMBERS, Filler
 from store_runs import module, prune
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import unknown_releases
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 OLD, NEW = "5.4.2031", "5.6.100"
 DAMAGED = None
@@ -76,3 +78,11 @@ def test_check_mode_counts_with_an_upgrade_and_records_none(tmp_path: Path, prod
     filler = fill_by_timer(tmp_path).close()
     assert len(prune(filler, keep=1, max_copies=1, production=production, check=True).removed) == expired
     assert len(prune(filler, keep=1, max_copies=1).removed) == 8
+
+
+@pytest.mark.parametrize(("replaced_at", "newest"), [({OLD: 60}, 60), ({}, 48)])
+def test_the_newest_that_stays_is_from_when_the_upgrade_was_seen(replaced_at: dict[str, float], newest: int) -> None:
+    last = Backup(0, "prod", OLD)
+    later = [Backup(71, "prod"), *(Backup(number, "prod", taken=BackupTime.at(number)) for number in range(70, 0, -1))]
+    seen = unknown_releases.SeenReleases(NEW, replaced_at)
+    assert unknown_releases.select_backups_around_upgrade([*later, last], later, last, seen)[-1].number == newest
