@@ -136,6 +136,9 @@ class Files(endpoint.LocalSession):
     def read(self, path: str, limit: int) -> bytes:
         return super().read(self._placed(path), limit)
 
+    def stream_whole(self, path: str, throttle: Any) -> Iterator[bytes]:
+        return super().stream_whole(self._placed(path), throttle)
+
     def fetch(self, following: Callable[[int], Any]) -> Iterator[tuple[Any, bytes]]:
         while (piece := following(endpoint.LONGEST)) is not None:
             yield piece, Path(self._placed(piece.path)).read_bytes()[piece.start : piece.end]

@@ -16,6 +16,7 @@ import typing as t
 from .._base.errors import DsmError, Refused
 from . import ssh
 from .sftp import LONGEST, ConnectionLost, EndOfFile, FileAttributes, FilePiece, SftpSession
+from .throttle import Throttle
 
 _Answer = t.TypeVar("_Answer")
 
@@ -99,6 +100,12 @@ class LocalSession:
         if len(data) > limit:
             raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
         return data
+
+    def stream_whole(self, path: str, throttle: Throttle) -> t.Iterator[bytes]:
+        with open(_open_for_reading(path), "rb") as file:
+            while piece := file.read(LONGEST):
+                throttle.wait_for(len(piece))
+                yield piece
 
     def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
         while (piece := following(LONGEST)) is not None:

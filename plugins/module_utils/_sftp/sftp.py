@@ -336,6 +336,10 @@ class SftpSession:
             raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
         return b"".join(self.stream(path, size, throttle))
 
+    def stream_whole(self, path: str, throttle: Throttle) -> t.Iterator[bytes]:
+        """Yield the bytes that a file of any size has now, in order."""
+        return self.stream(path, self._call(_STAT, encode_string(path), _ATTRS, path).attributes().size, throttle)
+
     def stream(self, path: str, size: int, throttle: Throttle = UNLIMITED) -> t.Iterator[bytes]:
         """Yield the first ``size`` bytes of a file, in order."""
         length = min(LONGEST, throttle.size_request(TOGETHER))

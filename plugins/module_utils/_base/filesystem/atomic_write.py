@@ -9,18 +9,25 @@ import contextlib
 import json
 import os
 import tempfile
-from typing import Any
+from typing import Any, BinaryIO, Iterator
 
 from ..errors import Unreadable
 
 
 def write_atomic(path: str, data: bytes, mode: int = 0o600, owner: int | None = None) -> None:
     """Replace a file atomically and durably. The new file gets ``owner``, or that of the old one."""
+    with open_replacement(path, mode, owner) as handle:
+        handle.write(data)
+
+
+@contextlib.contextmanager
+def open_replacement(path: str, mode: int = 0o600, owner: int | None = None) -> Iterator[BinaryIO]:
+    """Like :func:`write_atomic`, with what a block writes. If the block fails, the old file stays."""
     directory = os.path.dirname(path) or "."
     descriptor, temporary = tempfile.mkstemp(prefix="." + os.path.basename(path) + ".", dir=directory)
     try:
         with os.fdopen(descriptor, "wb") as handle:
-            handle.write(data)
+            yield handle
             handle.flush()
             os.fchmod(handle.fileno(), mode)
             with contextlib.suppress(FileNotFoundError, PermissionError):
