@@ -19,7 +19,9 @@ description:
     The module also fails if the store has no stored backup.
   - Unless O(ids) is set, it fails with the overridable reason V(SUSPECT) while the newest backup is suspect (see
     M(kmsops.fortanix_dsm.backup_ship)). Suspect backups do not count for O(max_age) and O(cron_schedule).
-  - Each result is recorded in the event log. This is not reported as a change.
+  - Each first, changed or failed result is recorded in the event log at once. The others share one event. This is not
+    reported as a change.
+  - Without O(ids) and O(newest), it also checks each line of the event log, and renews the checkpoint of that log.
   - Each manifest is compared with the event log entry from the publication of the backup. If they differ, the backup is
     reported as C(TAMPERED), even if the checksum of the manifest is correct.
 options:
@@ -276,6 +278,8 @@ def run_verification(context: ModuleContext) -> ModuleOutcome:
     store = open_chosen_store(params)
     run = Verification(store, request, not context.check_mode)
     run.run()
+    for warning in run.warnings:
+        context.warn(warning)
     if params["metrics"] and not context.check_mode:
         write_store_metrics(store, params["metrics"], list_reasons_to_keep)
     return ModuleOutcome(

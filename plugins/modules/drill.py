@@ -318,7 +318,7 @@ def update_drill_record(context: ModuleContext) -> ModuleOutcome:
         )
         found["log"] = _read_event_log_head(store)
     if params["state"] == "served" and not found.get("approved"):
-        found = drill_record.add_approval(found, store.ledger.chain().events)
+        found = drill_record.add_approval(found, store.ledger.chain().summary.rare_events)
     if not context.check_mode:
         drill_files.write_drill(store, found)
     hold = retention_notes.explain_hold(read_expiry_record(store))
@@ -333,8 +333,8 @@ def _begin_step(
 
 
 def _read_event_log_head(store: ClusterStore) -> dict[str, t.Any]:
-    events = store.ledger.chain().events
-    return {"events": len(events), "head": events[-1].hash if events else ""}
+    chain = store.ledger.chain()
+    return {"events": chain.count, "head": chain.head.hash if chain.head else ""}
 
 
 def main() -> None:

@@ -140,6 +140,7 @@ EXAMPLES = r"""
   kmsops.fortanix_dsm.ledger:
     store: /srv/dsm-store
     state: repaired
+    events: false
 """
 
 RETURN = r"""
@@ -308,6 +309,7 @@ folded:
 """
 
 import contextlib
+import io
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.disk import check_directory_writable
@@ -317,17 +319,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
-    FoldedLog,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.next_phase import begin_next_phase
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.checked_chain import CheckedChain
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import (
     KINDS,
     STATE_KINDS,
-    EventChain,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import repair_event_log
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
@@ -389,20 +387,18 @@ def _append_event(context: ModuleContext) -> ModuleOutcome:
     )
     changed = new and params["kind"] in STATE_KINDS
     state = {"kind": event.kind, "subject": event.subject, "data": dict(event.data)}
-    chain = store.ledger.chain()
     return ModuleOutcome(
         changed,
         before=None if changed else state,
         after=state,
         appended=new,
         event=event.as_dict(),
-        **_build_common_results(store, chain, context),
+        **_build_common_results(store, context),
     )
 
 
 def _repair_event_log(context: ModuleContext) -> ModuleOutcome:
     store = open_chosen_store(context.params)
-    before = [problem.message for problem in store.ledger.chain().problems]
     repaired, damaged_file = repair_event_log(store, context.params["run_id"], write=not context.check_mode)
     if repaired.lost:
         context.warn(
@@ -414,18 +410,16 @@ def _repair_event_log(context: ModuleContext) -> ModuleOutcome:
             f"{len(repaired.unverified)} backups are not verified. Verify them, also before a failover: "
             f"{format_command('verify_backups')}"
         )
-    chain = store.ledger.chain()
     return ModuleOutcome(
         damaged_file is not None,
-        before={"problems": before if damaged_file else []},
+        before={"problems": [problem.message for problem in repaired.problems]},
         after={"problems": []},
-        events=[event.as_dict() for event in chain.events],
         kept=repaired.kept,
         lost=[lost._asdict() for lost in repaired.lost],
         unverified=list(repaired.unverified),
         gone=list(repaired.gone),
         damaged_file=damaged_file,
-        **_build_common_results(store, chain, context),
+        **_build_common_results(store, context),
     )
 
 
@@ -434,18 +428,13 @@ def _read_event_log(context: ModuleContext) -> ModuleOutcome:
     checked = params["state"] == "verified"
     store = open_chosen_store(params) if checked else ClusterStore.find(params["store"], **read_cluster_options(params))
     if store is None:
-        return ModuleOutcome(False, events=[], **_build_common_results(None, EventChain(), context))
+        return ModuleOutcome(False, **_build_common_results(None, context))
+    if checked:
+        store.ledger.distrust_checkpoint()
     chain = store.ledger.require_intact() if checked else store.ledger.chain()
     if chain.problems:
-        context.warn(f"The event log is damaged after {len(chain.events)} events. {store.ledger.remedy}")
-    if params["events"]:
-        return ModuleOutcome(
-            False, events=[event.as_dict() for event in chain.events], **_build_common_results(store, chain, context)
-        )
-    common = _build_common_results(store, chain, context)
-    folded: FoldedLog = common["folded"]
-    folded["pruned"] = {}
-    return ModuleOutcome(False, events=[], **common)
+        context.warn(f"The event log is damaged after {chain.count} events. {store.ledger.remedy}")
+    return ModuleOutcome(False, **_build_common_results(store, context))
 
 
 def _list_backups(store: ClusterStore) -> dict[str, t.Any]:
@@ -455,17 +444,22 @@ def _list_backups(store: ClusterStore) -> dict[str, t.Any]:
     return {}
 
 
-def _build_common_results(store: ClusterStore | None, chain: EventChain, context: ModuleContext) -> dict[str, t.Any]:
-    catalogue = _list_backups(store) if store and context.params["catalogue"] else {}
-    folded = (store.ledger.state_at(chain) if store else fold_events(())).as_dict()
+def _build_common_results(store: ClusterStore | None, context: ModuleContext) -> dict[str, t.Any]:
+    params = context.params
+    catalogue = _list_backups(store) if store and params["catalogue"] else {}
+    chain = store.ledger.chain() if store else CheckedChain(io.BytesIO)
+    is_append = params["state"] == "appended"
+    folded = chain.summary.state.as_dict(with_pruned=(params["events"] or is_append) and not params["brief"])
+    events = chain.events if params["events"] and not is_append else ()
     return {
         **catalogue,
+        **({} if is_append else {"events": [event.as_dict() for event in events]}),
         "cluster_id": store.identity.cluster_id if store else None,
         "known": store is not None,
         "head": chain.head.as_dict() if chain.head else None,
         "problems": [{"code": item.code, "message": item.message} for item in chain.problems],
-        "folded": shorten_event_log(folded) if context.params["brief"] else folded,
-        "unwritable": check_directory_writable(store.root if store else context.params["store"]),
+        "folded": shorten_event_log(folded) if params["brief"] else folded,
+        "unwritable": check_directory_writable(store.root if store else params["store"]),
     }
 
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, Sequence
 
 import pytest
+from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
     format_utc_time,
@@ -104,7 +105,7 @@ class Filler:
         """Add an event, which :meth:`close` writes. It follows the events that modules have appended to the file."""
         written = self.path / "ledger.jsonl"
         if not self.lines and written.exists():
-            self.head = ledger_state.parse_event_log(written.read_bytes()).head
+            self.head = parse_event_log(written.read_bytes()).head
         self.head = ledger_state.build_event(
             self.head, time=format_utc_time(when), run_id="fill", kind=kind, subject=subject, data=data
         )

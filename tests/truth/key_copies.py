@@ -24,6 +24,7 @@ from typing import Any
 from many_backups import FINGERPRINT, Filler
 from memory_store import MemoryStore
 from standin import api, sealing
+from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_input
@@ -146,7 +147,7 @@ class History:
     def back_up(self) -> None:
         """Take a scheduled or a requested backup. Only requested ones record whether a node was a member."""
         self.now += 60
-        folded = ledger_state.fold_events(ledger_state.parse_event_log(b"".join(self.filler.lines)).events).as_dict()
+        folded = ledger_state.fold_events(parse_event_log(b"".join(self.filler.lines)).events).as_dict()
         seen = {"fingerprint": FINGERPRINT, "version": self.production.release}
         seen["nodes"] = [{"name": one.name} for one in self._members()]
         asked = self.chance.random() < 0.5

@@ -69,9 +69,9 @@ def test_the_store_has_what_dsm_delivered_and_proved_it(host, events):
         metrics = host.file(f"{STORE}/dsm.prom").content_string
     shipped = [event for event in events if event["kind"] == "shipped"]
     assert len(shipped) == len(waiting) == 3, "pulling removes nothing"
-    good = [event["subject"] for event in events if event["kind"] == "verified" and event["data"]["verdict"] == "ok"]
-    assert {event["subject"] for event in shipped} == set(good)
-    assert len(good) >= 5, "each when it came, two once more"
+    good = [event for event in events if event["kind"] == "verified" and event["data"]["verdict"] == "ok"]
+    assert {event["subject"] for event in shipped} == {event["subject"] for event in good} - {"backups"}
+    assert sum(event["data"].get("count", 1) for event in good) >= 5, "each when it came, two once more"
     assert "verified_copies{" in metrics and "last_success_timestamp_seconds" in metrics
 
 

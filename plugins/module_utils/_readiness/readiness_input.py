@@ -66,7 +66,7 @@ def build_readiness_reports(
         entries = store.entries()
         history = _describe_stored_history(store, entries, seen.rotated_at, now + behind)
         chain = store.ledger.chain()
-        folded = store.ledger.state_at(chain).as_dict()
+        folded = chain.summary.state.as_dict()
         log = EventLog(folded)
         looked = bool(seen.production or seen.standby)
         own = looked and (len(stores) == 1 or _is_queried_cluster(store, log, seen))
@@ -77,7 +77,7 @@ def build_readiness_reports(
             cluster_id=store.identity.cluster_id,
             folded=folded,
             log={
-                "events": len(chain.events),
+                "events": chain.count,
                 "head": chain.head.hash if chain.head else "",
                 "problems": [{"code": problem.code, "message": problem.message} for problem in chain.problems],
             },

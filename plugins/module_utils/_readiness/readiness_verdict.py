@@ -473,7 +473,9 @@ def _build_site_facts(known: ReadinessInput) -> list[ReadinessFact]:
         found.append(ReadinessFact(reason.code, known.cluster_id, AT_RISK, UNKNOWN, reason.message, reason.remedy))
     for problem in known.log.get("problems") or ():
         message = f"the event log is damaged, so later events do not count: {problem['message']}"
-        repair = format_store_command("ledger", state="repaired", store=known.store_path, cluster_id=known.cluster_id)
+        repair = format_store_command(
+            "ledger", state="repaired", store=known.store_path, cluster_id=known.cluster_id, events="false"
+        )
         remedy = f"Repair it: {repair}. Then: {format_command('verify_backups')}"
         found.append(ReadinessFact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     return found

@@ -73,11 +73,12 @@ class DeliveryCollector:
         self.copies: dict[tuple[Source, str], float | None] = {}
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
-        log = run.store.ledger.chain().events
+        summary = run.store.ledger.chain().summary
+        log = summary.rare_events
         self.mine: str = self.options["cluster"]["fingerprint"]
-        state = EventLog(run.store.ledger.state().as_dict())
+        state = EventLog(summary.state.as_dict())
         self.production = state.production
-        known = state, [event.data for event in log if event.kind == "shipped"]
+        known = state, summary.trail.list_shipments(summary.state.backups.values())
         accept = self.options["accept"]
         named_anywhere = frozenset(kind for source in sources for kind in source.named_for)
         self.places: dict[Source, backup_owners.SourceOwnership] = {}
@@ -92,7 +93,7 @@ class DeliveryCollector:
             str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in restores
         }
         #: what was last recorded of a cluster
-        self.recall = functools.lru_cache(None)(functools.partial(read_recorded_cluster, log))
+        self.recall = functools.lru_cache(None)(functools.partial(read_recorded_cluster, summary))
         resets = [event for event in log if event.kind == "trial_reset" and event.data.get("called_off")]
         #: when each recovery was called off
         self.called_off = {
@@ -115,7 +116,7 @@ class DeliveryCollector:
         quiet = self._await_quiet(selected)
         for source, found in self.listed.items():
             as_last_seen = {delivery.name: delivery for delivery in (*found, *quiet) if delivery.source is source}
-            split_deliveries.refuse_split_file_parts(as_last_seen.values(), {*self.history.stored, *self.history.gone})
+            split_deliveries.refuse_split_file_parts(as_last_seen.values(), self.history.settled)
         sound = [delivery for delivery in _merge_duplicates(quiet) if self._is_sound(delivery)]
         sound.sort(key=self._order)
         if self.options["snapshot_started"]:
@@ -318,13 +319,14 @@ class DeliveryCollector:
     def _await_quiet(self, found: list[Delivery]) -> list[Delivery]:
         """Wait until the deliveries have not changed for ``quiet`` seconds. Returns them as they are then."""
         quiet = self.options["quiet"]
-        complete = {*self.history.stored, *self.options["complete"]}
+        complete = set(self.options["complete"])
         # Even after a long wait for a backup, there must be time to see that it does not change.
         deadline = max(self.deadline, time.monotonic() + min(self.options["patience"], quiet + 1))
         done: list[Delivery] = []
         young: list[Delivery] = []
         for delivery in found:
-            if delivery.key in complete or _compute_lowest_age(delivery) >= quiet:
+            is_complete = delivery.key in complete or delivery.key in self.history.stored
+            if is_complete or _compute_lowest_age(delivery) >= quiet:
                 done.append(delivery)
             else:
                 young.append(delivery)
@@ -394,7 +396,7 @@ class DeliveryCollector:
         place = (delivery.source.endpoint.place, delivery.source.path)
         if looks is not None and place not in [(look["place"], look["path"]) for look in looks]:
             return f"{delivery.source.label} could not be listed before the backup was requested"
-        if self._before(delivery) - self.history.complete:
+        if any(key not in self.history.complete for key in self._before(delivery)):
             return "a delivery of this name that was not transferred yet was there before the backup was requested"
         return ""
 

@@ -57,6 +57,16 @@ class WaitingDelivery(t.NamedTuple):
     size: int
 
 
+class _KeySet:
+    """The keys of the deliveries that pass a test. Those of years are too many to list in each run."""
+
+    def __init__(self, test: t.Callable[[str], object]) -> None:
+        self._test = test
+
+    def __contains__(self, key: object) -> bool:
+        return bool(self._test(str(key)))
+
+
 class DeliveryHistory:
     """The backups that came before this run.
 
@@ -65,13 +75,17 @@ class DeliveryHistory:
 
     def __init__(self, store: ClusterStore, lazy: bool = False) -> None:
         self._store = store
-        self._log = store.ledger.chain().events
-        self._pruned = [event.data for event in self._log if event.kind == "pruned"]
-        #: the records of the backups that were shipped from each host and path, by their ids
-        self._shipped: dict[tuple[str, str], dict[str, t.Mapping[str, t.Any]]] = collections.defaultdict(dict)
-        for event in self._log:
-            if event.kind == "shipped" and (source := event.data.get("source")):
-                self._shipped[source.get("host"), source.get("path")][event.subject] = event.data
+        summary = store.ledger.chain().summary
+        self._past = summary.state.past
+        self._rare_events = tuple(summary.rare_events)
+        #: deliveries of which the store has a copy that is not known to be damaged
+        self.stored = _KeySet(self.find_stored)
+        #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
+        self.gone = _KeySet(self._is_gone)
+        #: deliveries that need no transfer
+        self.settled = _KeySet(lambda key: key in self.stored or key in self.gone)
+        #: deliveries that an earlier run has found complete
+        self.complete = _KeySet(lambda key: key in self._published_keys or key in self.settled)
         self._file = Path(store.path, "repeated.json")
         note = read_optional_json(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
@@ -113,7 +127,6 @@ class DeliveryHistory:
         added = self._store.entries(names) if names else ()
         self._entries = sorted([*self._entries, *added], key=lambda entry: entry.id)
         self._index_backups()
-        self._index_deleted()
         self._index_deliveries()
 
     def _index_backups(self) -> None:
@@ -141,34 +154,36 @@ class DeliveryHistory:
         #: contents of all backups, also of those that this run has published
         self.contents = {manifest.content for manifest in self.manifests}
 
-    def _index_deleted(self) -> None:
-        """Note which contents retention has deleted on purpose."""
-        last_verdicts = {pruned.get("digest"): pruned.get("verdict") for pruned in self._pruned}
-        pruned_while_good = {digest for digest, verdict in last_verdicts.items() if verdict != "failed"}
-        present = {manifest.digest for manifest in self.manifests}
-        present_unread = {record.get("digest") for record in self._unread.values()}
-        #: digests of backups whose last copy was good when retention deleted it
-        self.deleted = pruned_while_good - present - present_unread
-
     def _index_deliveries(self) -> None:
-        """Note which deliveries need no transfer, by their keys."""
-        # The digests of deliveries that have no backup of their own: duplicates, and those that were pruned while good.
-        digests: dict[str, t.Any] = dict(self._repeated)
-        for pruned in self._pruned:
-            if pruned.get("verdict") != "failed":
-                digests[str(pruned.get("key"))] = pruned.get("digest")
+        """Note which deliveries and contents the store has now."""
+        self._duplicates = dict(self._repeated)
+        self._usable_by_key = {manifest.source["key"]: manifest for manifest in self._usable}
+        self._usable_by_digest = {manifest.digest: manifest for manifest in self._usable}
+        self._published_keys = {manifest.source["key"] for manifest in self.manifests}
+        self._present_digests = {record.get("digest") for record in self._unread.values()}
+        self._present_digests.update(manifest.digest for manifest in self.manifests)
+        arrived = _KeySet(lambda key: key in self._usable_by_key or self._find_digest(key) is not None)
+        self._passed_over = ledger_state.list_skipped_deliveries(self._rare_events, arrived)
 
-        usable_by_digest = {manifest.digest: manifest for manifest in self._usable}
-        #: deliveries of which the store has a copy that is not known to be damaged
-        self.stored = {key: usable_by_digest[digest] for key, digest in digests.items() if digest in usable_by_digest}
-        self.stored.update((manifest.source["key"], manifest) for manifest in self._usable)
+    def _find_digest(self, key: str) -> str | None:
+        """Return the digest of a delivery without a backup of its own: it was pruned while good, or is a duplicate."""
+        pruned = self._past.find_pruned_delivery(key)
+        return self._duplicates.get(key) if pruned is None else pruned
 
-        deleted = {key for key, digest in digests.items() if not digest or digest in self.deleted}
-        passed_over = ledger_state.list_skipped_deliveries(self._log, {*self.stored, *digests})
-        #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
-        self.gone = (deleted | passed_over) - set(self.stored)
-        #: deliveries that an earlier run has found complete
-        self.complete = {*self.stored, *self.gone, *(manifest.source["key"] for manifest in self.manifests)}
+    def _is_gone(self, key: str) -> bool:
+        if key in self.stored:
+            return False
+        digest = self._find_digest(key)
+        was_deleted = digest is not None and (not digest or self.is_deleted(digest))
+        return was_deleted or key in self._passed_over
+
+    def is_deleted(self, digest: str) -> bool:
+        """Return whether the last copy of a content was good when retention deleted it."""
+        return digest not in self._present_digests and bool(self._past.find_pruned_content(digest))
+
+    def find_stored(self, key: str) -> Manifest | None:
+        """Return the store's copy of a delivery, unless that is known to be damaged."""
+        return self._usable_by_key.get(key) or self._usable_by_digest.get(self._find_digest(key) or "")
 
     def find_equal_backup(self, content: str) -> Manifest | None:
         """Return the backup with this content, if its last verification succeeded and none of its files is missing."""
@@ -195,15 +210,14 @@ class DeliveryHistory:
         is_fully_listed = not any(reason.hard for reason in delivery.reasons)
         if is_one_file or not is_fully_listed or delivery.key in self.complete:
             return ""
-        for backup_id, record in self._shipped.get((delivery.source.endpoint.host, delivery.name), {}).items():
+        for backup_id, record in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name).items():
             manifest = self._by_id.get(backup_id)
             if _is_part_of(delivery, manifest) if manifest else _fits_into(delivery, backup_id, record):
                 return backup_id
         # The files of a pruned backup are unknown, but not the times and the size that a copy of it had here.
         extent = self._extents.get(_format_place(delivery))
-        if extent and extent.digest in self.deleted and extent.covers(delivery):
-            pruned = (event for event in reversed(self._log) if event.kind == "pruned")
-            return next(str(event.subject) for event in pruned if event.data.get("digest") == extent.digest)
+        if extent and self.is_deleted(extent.digest) and extent.covers(delivery):
+            return self._past.find_pruned_content(extent.digest)
         return ""
 
     def add(self, manifest: Manifest) -> None:
@@ -213,12 +227,11 @@ class DeliveryHistory:
         if self._wholes and not manifest.suspect:
             self._wholes.add(manifest)
 
-    def list_names_and_sizes(self) -> set[tuple[str, int]]:
-        """Return the file name and the bytes of each good backup that the store has or had."""
-        shipped = [event.data for event in self._log if event.kind == "shipped" and event.data.get("source")]
-        good = [(record["source"]["path"], record.get("bytes", 0)) for record in shipped if not record.get("suspect")]
-        good += [(manifest.source["path"], manifest.bytes) for manifest in self.trusted]
-        return {(posixpath.basename(path), size) for path, size in good}
+    def select_familiar(self, deliveries: t.Iterable[Delivery]) -> set[Delivery]:
+        """Return the deliveries with the file name and the bytes of a good backup that the store has or had."""
+        trusted = {(posixpath.basename(manifest.source["path"]), manifest.bytes) for manifest in self.trusted}
+        looks = {delivery: (posixpath.basename(delivery.name), delivery.size) for delivery in deliveries}
+        return {delivery for delivery, look in looks.items() if look in trusted or self._past.has_name_and_size(*look)}
 
     def schedules(self) -> dict[str, float]:
         """Return each schedule that shipments were given, with the time until which it was in force."""

@@ -24,7 +24,8 @@ from .._report.formatting import format_count
 from .._sftp.endpoint import ReconnectingLink, TransferFile
 from .._sftp.meter import TransferMeter
 from .._sftp.transfer import Transfer
-from .._store.ledger import events, ledger_state
+from .._store.backups.manifest import Manifest
+from .._store.ledger import events
 from .._store.options import build_progress_logger
 from .._store.retention import leftovers
 from .._store.retention.free_space import DiskSpace, add_headroom, count_fitting_backups
@@ -57,23 +58,25 @@ class IntakeRun:
         self.reasons = Reasons()
         self.accepted = Reasons()
 
-    def begin(self, copied: t.Callable[[str], Options] = lambda _hash: {}) -> None:
-        """Finish what a killed run has left. ``copied`` adds to the record of a backup, by the event before it."""
+    def begin(self, copied: t.Callable[[list[Manifest]], t.Mapping[str, Options]] = lambda _all: {}) -> None:
+        """Finish what a killed run has left. ``copied`` adds to the records of backups, by their ids."""
         chain = self.store.ledger.chain()
         known = self.store.ledger.state().backups
         if chain.problems:
-            what = f"The event log of this store is damaged after {len(chain.events)} events."
+            what = f"The event log of this store is damaged after {chain.count} events."
             remedy = f"{self.store.ledger.remedy} Backups are still transferred, but not recorded until then."
             self.passes([Reason("LEDGER_BROKEN", what, remedy, hard=False)])
         if self.write:
             with self.attempt():
                 self.store.undo_partial_publications()
             leftovers.delete_leftovers(self.store)
-        for manifest in [self.store.entry(name).manifest for name in self.store.backup_names() if name not in known]:
-            if manifest is not None:
-                self.record(
-                    ("shipped", manifest.id, {**events.build_shipped_data(manifest), **copied(manifest.ledger["hash"])})
-                )
+        entries = [self.store.entry(name) for name in self.store.backup_names() if name not in known]
+        unrecorded = [entry.manifest for entry in entries if entry.manifest]
+        origins = copied(unrecorded)
+        for manifest in unrecorded:
+            self.record(
+                ("shipped", manifest.id, {**events.build_shipped_data(manifest), **origins.get(manifest.id, {})})
+            )
 
     def passes(self, reasons: t.Sequence[Reason]) -> bool:
         """Report reasons. Returns whether all of them are soft and accepted."""
@@ -136,7 +139,7 @@ class IntakeRun:
         sizes = [size for *_names, size in wanted]
         count = count_fitting_backups(sizes, free + spare, inodes, headroom)
         left_out = wanted[count:]
-        log = self.store.ledger.chain().events
+        log = self.store.ledger.chain().summary
         if not left_out:
             return count
         fate = "older and are skipped permanently" if skip and count else "waiting"
@@ -153,9 +156,9 @@ class IntakeRun:
             need = DiskSpace(add_headroom(size.bytes, headroom), size.files)
             data = {"name": name, "host": host, **need._asdict(), "newer": newer}
             is_recorded = (
-                events.find_repeated_event(log, "", "no_room", key, data)
+                events.find_repeated_event(log.rare_events, "", "no_room", key, data)
                 if count
-                else ledger_state.read_needed_space(log) == need
+                else log.read_needed_space() == need
             )
             if not is_recorded:
                 with self.attempt():

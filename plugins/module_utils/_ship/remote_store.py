@@ -11,7 +11,7 @@ import typing as t
 
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError
-from .._sftp.endpoint import ReconnectingLink, TransferFile
+from .._sftp.endpoint import LocalSession, ReconnectingLink, TransferFile
 from .._sftp.sftp import FileAttributes, SftpSession
 from .._sftp.throttle import UNLIMITED, Throttle
 from .._store.archives import sidecar_files
@@ -54,8 +54,17 @@ class RemoteDirectory:
     def read(self, name: str, limit: int = 64 << 20) -> bytes | None:
         return self._ask(lambda: self._read_file(f"{self.path}/{name}", limit))
 
+    def stream(self, name: str, take: t.Callable[[t.Iterator[bytes]], None]) -> None:
+        """Give the pieces of a file of any size to ``take``, and all of them again if the connection fails."""
+        self._ask(lambda: take(self._stream_file(f"{self.path}/{name}")))
+
+    def _stream_file(self, path: str) -> t.Iterator[bytes]:
+        # A store is never a bucket.
+        session = t.cast("SftpSession | LocalSession", self.link.session)
+        return session.stream_whole(path, self._throttle)
+
     def _read_file(self, path: str, limit: int) -> bytes:
-        """Read a document within the rate limit: an event log or a bundle can be large."""
+        """Read a document within the rate limit: a bundle can be large."""
         session = self.link.session
         if isinstance(session, SftpSession):
             return session.read(path, limit, self._throttle)

@@ -19,11 +19,9 @@ from pathlib import Path
 
 from .._base.errors import Refused, Unreadable, refuse_unless_accepted
 from .._base.filesystem.disk import (
-    build_side_copy_path,
     count_written_bytes,
     make_directory,
     remove_tree,
-    write_to_store,
 )
 from .._base.parsers.json_documents import InvalidDocumentError, format_utc_time
 from .._base.reasons import Reason
@@ -38,11 +36,12 @@ from .._store.archives import archive_check
 from .._store.backups.backup_status import BackupEntry
 from .._store.backups.manifest import BACKUP_ID, Manifest
 from .._store.backups.verify import check_files_against_manifest
-from .._store.ledger import events, ledger_state
+from .._store.ledger import events
+from .._store.ledger.log_lines import open_log, select_recorded_hashes
 from .._store.retention import pins
 from .._store.retention.free_space import DiskSpace
 from .._store.store import ClusterStore, list_directory, read_store_identities
-from . import arguments, remote_store, source_checksums
+from . import arguments, other_log, remote_store, source_checksums
 from .glob import WILD
 from .intake import IntakeRun, UnfitBackupError
 from .remote_store import RemoteDirectory
@@ -62,8 +61,8 @@ _REMEDIES = {
     "was changed. From now on, transfer backups to one store only, and replicate to the other. The "
     "existing backups of the other store remain usable there.",
     "HELD": "Check it with backup_info: it may be of a newer release or of another cluster.",
-    "OTHER_LEDGER_BROKEN": "Repair it there (module ledger, state repaired); it gets its lost events back when that "
-    "store replicates from this one. To replicate backups anyway, accept OTHER_LEDGER_BROKEN. "
+    "OTHER_LEDGER_BROKEN": "Repair it there (module ledger, state repaired, events false); it gets its lost events "
+    "back when that store replicates from this one. To replicate backups anyway, accept OTHER_LEDGER_BROKEN. "
     "No events are copied from that event log then.",
     "OTHER_LEDGER_ROLLED_BACK": "It was reset to an older state, or replaced. The copy in this store (other.jsonl) "
     "has what is missing there. To replicate backups nevertheless, accept "
@@ -92,10 +91,10 @@ def replicate_store(options: arguments.Options, write: bool) -> tuple[State, Sta
         store = ClusterStore(options["store"], theirs)
         if write:
             make_directory(store.path)
-        with store.locked(write):
+        with store.locked(write), contextlib.ExitStack() as opened:
             mine = read_store_identities(options["store"]).get(theirs.cluster_id)
             store.identity = replica_rules.merge_identities(mine, theirs, site=site, now=now, run_id=options["run_id"])
-            run = Replication(options, store, write, root / theirs.cluster_id, site)
+            run = Replication(options, store, write, root / theirs.cluster_id, site, opened)
             if write and store.identity != mine:
                 store.save_identity()
             before, after, returns = run.go()
@@ -108,17 +107,24 @@ class Replication(IntakeRun):
     """One run of :func:`replicate_store`. It does not begin if the other event log is damaged or was reset."""
 
     def __init__(
-        self, options: arguments.Options, store: ClusterStore, write: bool, other: RemoteDirectory, site: str
+        self,
+        options: arguments.Options,
+        store: ClusterStore,
+        write: bool,
+        other: RemoteDirectory,
+        site: str,
+        opened: contextlib.ExitStack,
     ) -> None:
         super().__init__("backup_replicate", options, store, write)
         self.other = RemoteDirectory(other.link, other.path, self.meter.throttle)
         self.site = site
         self.only_repair = options["state"] == "repaired"
-        self.log = self.other.read("ledger.jsonl", 1 << 30) or b""
-        self.chain, self.doubts = replica_rules.check_other_event_log(store.read_other_event_log(), self.log)
+        self.log = opened.enter_context(other_log.fetch_other_log(self.other, store.path if write else None))
+        with open_log(store.other_log_path) as seen:
+            self.chain, self.doubts = other_log.check_other_event_log(seen, self.log)
         reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")
-        records = ledger_state.fold_events(self.chain.events).backups
+        records = self.chain.summary.state.backups
         #: the backups of the other store, each with what its event log says
         self.there = {name: records.get(name, {}) for name in (other / "backups").names() if BACKUP_ID.match(name)}
         #: the backups that are missing or damaged here, each with the action that it needs
@@ -131,8 +137,7 @@ class Replication(IntakeRun):
 
         The newest backup comes first: if the run fails later, that one is here.
         """
-        hashes = {event.hash for event in self.chain.events}
-        self.begin(lambda before: {events.COPIED_FROM: self.site} if before in hashes else {})
+        self.begin(self._note_origin)
         entries = {entry.id: entry for entry in self.store.entries() if BACKUP_ID.match(entry.id)}
         names = {*entries, *self.there, *filter(BACKUP_ID.match, self.store.ledger.state().backups)}
         wanted = list(filter(None, (self._wanted(name, entries.get(name)) for name in sorted(names, reverse=True))))
@@ -172,6 +177,11 @@ class Replication(IntakeRun):
         if pinned:
             before["unpinned"], after["unpinned"] = pinned, []
         return before, after, returns
+
+    def _note_origin(self, manifests: t.Sequence[Manifest]) -> dict[str, arguments.Options]:
+        """Return what the records of backups have to add if their manifests follow events of the other store."""
+        theirs = select_recorded_hashes(self.chain.stream_lines(), {one.ledger["hash"] for one in manifests})
+        return {one.id: {events.COPIED_FROM: self.site} for one in manifests if one.ledger["hash"] in theirs}
 
     def _read_last_backups(self) -> t.Iterator[tuple[str, pins.Annotation]]:
         """Yield the backups that are pinned there as last backups, with that pin. It may come long after its backup."""
@@ -215,8 +225,9 @@ class Replication(IntakeRun):
         if entry is None:
             if record:
                 return self._wanted_for_repair(name, None, record)
-            was_pruned_while_good = name in state.pruned and state.pruned[name].get("verdict") != "failed"
-            was_pruned_without_its_pin = name in self.last_backups and not state.pruned.get(name, {}).get("unpinned")
+            pruned = state.past.find_pruned(name)
+            was_pruned_while_good = bool(pruned) and pruned.get("verdict") != "failed"
+            was_pruned_without_its_pin = name in self.last_backups and not pruned.get("unpinned")
             return None if was_pruned_while_good and not was_pruned_without_its_pin else self._wanted_as_new(name)
         if entry.state == "removing":
             return None
@@ -356,20 +367,14 @@ class Replication(IntakeRun):
         if self.doubts:
             return 0
         mine = self.store.ledger.chain()
-        seen = self.store.read_other_event_log()
-        path = f"{self.store.path}/other.jsonl"
         new = (
             []
             if self.only_repair or mine.problems
-            else replica_rules.select_events_to_replicate(mine.events, self.chain.events)
+            else replica_rules.select_events_to_replicate(mine.stream_events(), self.chain.stream_events())
         )
         self.record(*new)
-        complete_lines = self.log[: len(self.log) - self.chain.torn]
-        if self.write and complete_lines != seen:
-            if not complete_lines.startswith(seen):
-                # The other event log was repaired. Keep the previous copy, which has the events that were lost there.
-                write_to_store(build_side_copy_path(path, seen, "before-repair"), seen)
-            write_to_store(path, complete_lines)
+        if self.write:
+            other_log.keep_other_log(self.log, self.chain.size, self.store.other_log_path)
         return len(new)
 
     def _take_documents(self) -> t.Iterator[str]:

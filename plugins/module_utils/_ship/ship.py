@@ -35,7 +35,7 @@ from .._store.archives import archive_check, sidecar_files
 from .._store.backups import backup_time, suspects
 from .._store.backups.backup_time import MAX_SKEW
 from .._store.backups.freshness import find_scheduled_start, parse_backup_schedule
-from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, SealedKeyCopy
+from .._store.backups.manifest import FileEntry, Manifest, SealedKeyCopy
 from .._store.backups.node_compatibility import build_backup_result
 from .._store.document_formats import convert_to_reasons
 from .._store.ledger import events
@@ -158,7 +158,8 @@ class Shipment(IntakeRun):
             **options["cluster"],
             "members": [_build_member(node) for node in options["cluster"]["members"]],
         }
-        self.observed = [event for event in store.ledger.chain().events if event.kind == "observed_members"]
+        recorded = store.ledger.chain().summary.rare_events
+        self.observed = [event for event in recorded if event.kind == "observed_members"]
         #: the new backups of this run
         self.filed: dict[Delivery, Manifest] = {}
         #: the keys of the deliveries that this run has stored, or has found in the store
@@ -183,9 +184,9 @@ class Shipment(IntakeRun):
                     with self._remembering_unfit(delivery), self._leaving_archived(delivery, ids[delivery]):
                         self.bring(delivery, ids[delivery])
                     self.settled.add(delivery.key)
-                elif delivery.key in self.history.stored:
-                    self._report(delivery, self.history.stored[delivery.key], already=True)
-                    self._check_late_sums(delivery, self.history.stored[delivery.key])
+                elif stored := self.history.find_stored(delivery.key):
+                    self._report(delivery, stored, already=True)
+                    self._check_late_sums(delivery, stored)
         self._report_suspects()
         self._report_other_clusters()
         self._note_waiting()
@@ -417,7 +418,7 @@ class Shipment(IntakeRun):
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
         """Return the ids for the newest deliveries that fit, and discard unfinished transfers that are of no use."""
         incoming = Path(self.store.incoming_path)
-        used_ids = self.store.list_used_ids()
+        highest = self.store.find_highest_id()
         unfinished = {name: read_optional_json(incoming / name / "source.json") for name in self.store.incoming()}
         landed = {name: count_written_bytes(str(incoming / name)) for name in unfinished}
         newest_first = [_build_space_request(delivery) for delivery in reversed(new)]
@@ -437,7 +438,6 @@ class Shipment(IntakeRun):
             free = self._discard(others, landed, coming, free)
         self._warn_if_the_next_will_not_fit(coming, free)
 
-        highest = max(filter(BACKUP_ID.match, used_ids), default="")
         for delivery in coming:
             highest = max(highest, ids.setdefault(delivery, build_next_id([highest], delivery.newest)))
         return ids
@@ -491,7 +491,7 @@ class Shipment(IntakeRun):
             return False
         if stored := self.history.find_equal_backup(manifest.content) or self._find_twin(delivery, manifest):
             what = f"the same as {stored.id}"
-        elif manifest.digest in self.history.deleted:
+        elif self.history.is_deleted(manifest.digest):
             what = "a backup that was deleted from the store earlier"
         elif stored := self.history.find_containing_backup(manifest):
             what = f"a fragment of {stored.id}, with {len(manifest.core)} of its {len(stored.core)} files"

@@ -10,19 +10,17 @@ itself: a store that lost its event log gets its history back.
 
 from __future__ import annotations
 
-from typing import Any, Iterable, Mapping, Sequence
+from typing import Any, Iterable, Mapping
 
 from .._base.errors import Refused
-from .._base.parsers.json_documents import DocumentProblem, hash_json
+from .._base.parsers.json_documents import hash_json
 from .ledger.events import (
     COPIED_FROM,
     ORIGIN,
     READ_FROM,
     REPAIRED,
     Event,
-    EventChain,
     is_recovery,
-    parse_event_log,
     sanitize_event,
 )
 from .store_identity import StoreIdentity, check_store_owner
@@ -75,39 +73,30 @@ def merge_identities(
     return identity
 
 
-def check_other_event_log(seen: bytes, theirs: bytes) -> tuple[EventChain, list[DocumentProblem]]:
-    """Return the other store's event log, and why it is not trusted: it is damaged, or lacks events that it had at the
-    last check (``seen``).
-    """
-    chain = parse_event_log(theirs)
-    if chain.problems:
-        message = f"the event log of the other store is damaged after {len(chain.events)} events"
-        return chain, [DocumentProblem("OTHER_LEDGER_BROKEN", message)]
-    if not theirs.startswith(seen) and not _repairs_explain_loss(parse_event_log(seen).events, chain.events):
-        message = (
-            f"the event log of the other store does not have all {seen.count(10)} events that it had at the last check"
-        )
-        return chain, [DocumentProblem("OTHER_LEDGER_ROLLED_BACK", message)]
-    return chain, []
-
-
 def select_events_to_replicate(mine: Iterable[Event], theirs: Iterable[Event]) -> list[tuple[str, str, dict[str, Any]]]:
     """Return the kind, subject and data of the events to replicate: those about the cluster that are not recorded here
     yet.
 
     Each gets its origin. An event that was first recorded here is replicated back only if this event log lost it.
     """
-    mine = list(mine)
-    theirs = list(theirs)
-    known = {name for event in mine for name in (event.hash, _read_origin(event)["hash"])}
-    repaired = any(map(_says_repaired, (*mine, *theirs)))
-    if repaired:
-        known.update(map(_hash_content, filter(None, map(sanitize_event, mine))))
-    served = {event.data.get("fingerprint") for event in mine if repaired and is_recovery(event)}
+    known: set[str] = set()
+    contents = set()
+    recoveries = set()
+    repaired = False
+    for event in filter(_matters_to_replication, mine):
+        known.update((event.hash, _read_origin(event)["hash"]))
+        repaired = repaired or _says_repaired(event)
+        if well_formed := sanitize_event(event):
+            contents.add(_hash_content(well_formed))
+        if is_recovery(event):
+            recoveries.add(str(event.data.get("fingerprint")))
+    unknown = [event for event in filter(_matters_to_replication, theirs) if _read_origin(event)["hash"] not in known]
+    repaired = repaired or any(map(_says_repaired, unknown))
+    served = recoveries if repaired else set()
     taken = []
-    for event in filter(None, map(sanitize_event, theirs)):
+    for event in filter(None, map(sanitize_event, unknown)):
         origin = _read_origin(event)
-        if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _hash_content(event) in known):
+        if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _hash_content(event) in contents):
             continue
         # A repair of the other event log replaced a lost event, of which this store may know more.
         is_replacement = event.data["fingerprint"] in served if is_recovery(event) else READ_FROM in event.data
@@ -118,26 +107,36 @@ def select_events_to_replicate(mine: Iterable[Event], theirs: Iterable[Event]) -
     return taken
 
 
+def _matters_to_replication(event: Event) -> bool:
+    return event.kind not in OF_COPIES or _says_repaired(event)
+
+
 def _says_repaired(event: Event) -> bool:
     return event.kind == "verified" and event.subject == REPAIRED
 
 
-def _hash_content(event: Event) -> str:
+def _hash_content(event: Event) -> int:
     """Return a hash of an event's content and first recording.
 
-    A repair of the event log changes the event's own hash and number, but not this one.
+    A repair of the event log changes the event's own hash and number, but not this one. It is a number, which takes
+    half the memory of a text.
     """
     data = {name: value for name, value in event.data.items() if name not in (ORIGIN, COPIED_FROM)}
     origin = _read_origin(event)
-    return hash_json([event.kind, event.subject, data, origin.get("time"), origin.get("run_id")])
+    return int(hash_json([event.kind, event.subject, data, origin.get("time"), origin.get("run_id")]), 16)
 
 
-def _repairs_explain_loss(seen: Sequence[Event], now: Sequence[Event]) -> bool:
+def repairs_explain_loss(seen: Iterable[Event], now: Iterable[Event]) -> bool:
     """Return whether the repairs that an event log records since the last check explain all events that it lost."""
-    before = set(map(_hash_content, seen))
-    after = set(map(_hash_content, now))
-    lost = [event.data.get("lost") for event in now if _says_repaired(event) and _hash_content(event) not in before]
-    return bool(lost) and len(before - after) <= sum(count for count in lost if isinstance(count, int))
+    is_missing = dict.fromkeys(map(_hash_content, seen), True)
+    lost = []
+    for event in now:
+        content = _hash_content(event)
+        if content in is_missing:
+            is_missing[content] = False
+        elif _says_repaired(event):
+            lost.append(event.data.get("lost"))
+    return bool(lost) and sum(is_missing.values()) <= sum(count for count in lost if isinstance(count, int))
 
 
 def _read_origin(event: Event) -> dict[str, Any]:

@@ -32,6 +32,7 @@ from .backups.manifest import BACKUP_ID, CLUSTER_ID, Manifest
 from .document_formats import convert_to_reasons
 from .ledger import events
 from .ledger.ledger_file import LedgerFile
+from .ledger.log_lines import open_log, read_lines, select_recorded_hashes
 from .locks import hold_file_lock, ignore_unsupported_locks, refuse_older_release
 from .retention import pins
 
@@ -84,6 +85,8 @@ class ClusterStore:
         self.incoming_path = os.path.join(self.path, "incoming")
         self.repairs_path = os.path.join(self.path, "repair")
         self.ledger = LedgerFile(os.path.join(self.path, "ledger.jsonl"))
+        #: The event log of the other site at the last replication
+        self.other_log_path = os.path.join(self.path, "other.jsonl")
         #: the valid manifests that this process has parsed, by their ids and the SHA-256 of their files
         self._parsed: dict[tuple[str, bytes], Manifest] = {}
         self._last_members: tuple[t.Mapping[str, t.Any], ...] = ()
@@ -163,7 +166,7 @@ class ClusterStore:
 
     def _adding(self, fingerprint: str) -> events.Event | None:
         """Return the event that made a cluster a generation of this one."""
-        added = filter(events.adds_generation, self.ledger.chain().events)
+        added = filter(events.adds_generation, self.ledger.chain().summary.rare_events)
         return next((event for event in added if event.data.get("fingerprint") == fingerprint), None)
 
     def save_identity(self) -> None:
@@ -208,10 +211,10 @@ class ClusterStore:
     def repairs(self) -> list[str]:
         return list(filter(BACKUP_ID.match, list_directory(self.repairs_path)))
 
-    def list_used_ids(self) -> list[str]:
-        """Return all backup ids that were ever used here, according to the directories and the event log."""
-        state = self.ledger.state()
-        return [*self.backup_names(), *self.incoming(), *state.backups, *state.pruned]
+    def find_highest_id(self) -> str:
+        """Return the highest backup id that was ever used here, according to the directories and the event log."""
+        used = [*self.backup_names(), *self.incoming(), self.ledger.state().highest_id]
+        return max(filter(BACKUP_ID.match, used), default="")
 
     def entries(self, names: t.Sequence[str] = (), document: str = MANIFEST) -> list[BackupEntry]:
         """Return directories of ``backups/``, by default all in the order of their ids."""
@@ -243,7 +246,7 @@ class ClusterStore:
         except FileNotFoundError:
             entry.state = "incomplete"
             entry.problems = [DocumentProblem("NO_MANIFEST", f"{name} has no manifest")]
-            if os.path.lexists(self.path_of(name, REMOVED)) or name in self.ledger.state().pruned:
+            if os.path.lexists(self.path_of(name, REMOVED)) or self.ledger.state().past.find_pruned(name):
                 entry.state = "removing"
                 entry.problems = [DocumentProblem("REMOVING", f"{name} is not completely deleted")]
         except (Unreadable, InvalidDocumentError) as error:
@@ -308,12 +311,6 @@ class ClusterStore:
                 return DocumentProblem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its stored state")
         return None
 
-    def read_other_event_log(self) -> bytes:
-        """Return the event log of the other site at the last check; empty if there is none."""
-        with contextlib.suppress(FileNotFoundError):
-            return read_bytes(os.path.join(self.path, "other.jsonl"))
-        return b""
-
     def lost_history(self, entries: t.Iterable[BackupEntry]) -> list[Reason]:
         """Return a soft reason if the event that a manifest follows is neither in this event log nor in the other
         site's.
@@ -322,9 +319,10 @@ class ClusterStore:
         """
         own = [entry.manifest for entry in entries if entry.manifest and events.COPIED_FROM not in entry.record]
         lost = {manifest.ledger["hash"] for manifest in own if manifest.ledger["sequence"]}
-        lost -= {event.hash for event in self.ledger.chain().events}
+        lost -= select_recorded_hashes(self.ledger.chain().stream_lines(), lost)
         if lost:
-            lost -= {event.hash for event in events.parse_event_log(self.read_other_event_log()).events}
+            with open_log(self.other_log_path) as other:
+                lost -= select_recorded_hashes(read_lines(other), lost)
         for manifest in own:
             if manifest.ledger["hash"] in lost:
                 number = manifest.ledger["sequence"]

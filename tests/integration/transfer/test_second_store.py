@@ -16,6 +16,7 @@ from typing import Any, Callable
 import pytest
 from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, disk, failing, fill, golden, resealed
 from store_runs import Killed
+from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_files
@@ -743,7 +744,7 @@ def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores
         ("observed_members", CLUSTER, {"members": [{"name": ["a"]}], "fingerprint": "f"}),
         ("restored", "dr1", {"fingerprint": FINGERPRINT, "backup": ids[0], "drill": "no"}),
     ):
-        head = events.parse_event_log(path.read_bytes()).head
+        head = parse_event_log(path.read_bytes()).head
         with path.open("ab") as file:
             file.write(
                 events.link_event(head, time=head.time, run_id="old", kind=kind, subject=subject, data=data).line()

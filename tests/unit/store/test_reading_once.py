@@ -52,11 +52,3 @@ def test_each_backup_keeps_its_own_members(filler):
     fill(filler, "ok", members=MEMBERS[:1])
     fill(filler, "ok")
     assert [len(entry.manifest.members) for entry in store_of(filler).entries()] == [3, 3, 3, 1, 3]
-
-
-def test_the_state_at_an_earlier_chain_lacks_what_was_appended_since(filler):
-    log = store_of(filler).ledger
-    earlier = log.chain()
-    fill(filler, "ok")
-    assert len(log.state().backups) == 4
-    assert len(log.state_at(earlier).backups) == 3

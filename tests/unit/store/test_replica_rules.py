@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import itertools
+from io import BytesIO
 from typing import Any
 
 import pytest
@@ -12,9 +13,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.other_log import check_other_event_log
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import (
-    check_other_event_log,
     choose_cluster_to_replicate,
     select_events_to_replicate,
 )
@@ -80,7 +81,8 @@ ALL = [
 
 def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says() -> None:
     def codes(seen: list[Any], now: list[Any]) -> list[str]:
-        return [problem.code for problem in check_other_event_log(lines(chain(*seen)), lines(chain(*now)))[1]]
+        _chain, doubts = check_other_event_log(BytesIO(lines(chain(*seen))), BytesIO(lines(chain(*now))))
+        return [problem.code for problem in doubts]
 
     def says(lost: Any) -> tuple[str, str, dict[str, Any]]:
         return ("verified", replica_rules.REPAIRED, {"verdict": "failed", "lost": lost})
@@ -88,7 +90,8 @@ def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says(
     rolled_back = ["OTHER_LEDGER_ROLLED_BACK"]
     shipped_again = ("shipped", "x", {replica_rules.COPIED_FROM: "ledger.jsonl.damaged-1"})
     assert codes(ALL, [shipped_again, *ALL[2:], says(1)]) == []
-    assert codes(ALL, [*ALL[2:], says(2)]) == check_other_event_log(b"", lines(chain(*ALL)) + b'{"torn')[1] == []
+    assert codes(ALL, [*ALL[2:], says(2)]) == []
+    assert check_other_event_log(BytesIO(), BytesIO(lines(chain(*ALL)) + b'{"torn'))[1] == []
     assert codes(ALL, [*ALL[2:], says(1)]) == codes(ALL, [*ALL[2:], says("2")]) == codes(ALL, ALL[2:]) == rolled_back
     # The report of an earlier repair does not excuse events that were lost after it.
     once = [*ALL[2:], says(2)]

@@ -15,7 +15,7 @@ import shutil
 import typing as t
 
 from ..errors import DsmError, Refused, Unreadable
-from .atomic_write import sync_directory, write_atomic
+from .atomic_write import open_replacement, sync_directory, write_atomic
 
 #: errno values for a full disk or quota, and for files that are too large
 FULL = frozenset((errno.ENOSPC, errno.EDQUOT, errno.EFBIG))
@@ -165,9 +165,28 @@ def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
         raise explain_write_error(path, error) from None
 
 
-def build_side_copy_path(path: str, data: bytes, why: str) -> str:
-    """Return the path for a copy of ``data`` next to its file. The same data always gets the same path."""
-    return f"{path}.{why}-{hashlib.sha256(data).hexdigest()[:12]}"
+@contextlib.contextmanager
+def replace_in_store(path: str) -> t.Iterator[t.BinaryIO]:
+    """Like :func:`write_to_store`, for a file of any size, which a block writes."""
+    try:
+        with open_replacement(path) as file:
+            yield file
+    except OSError as error:
+        raise explain_write_error(path, error) from None
+
+
+def copy_within_store(source: str, path: str) -> None:
+    """Like :func:`write_to_store`, with the content of another file."""
+    with replace_in_store(path) as file:
+        file.writelines(read_in_chunks(source))
+
+
+def build_side_copy_path(path: str, why: str) -> str:
+    """Return the path for a copy next to a file. The same content always gets the same path."""
+    hasher = hashlib.sha256()
+    for piece in read_in_chunks(path):
+        hasher.update(piece)
+    return f"{path}.{why}-{hasher.hexdigest()[:12]}"
 
 
 def make_directory(path: str) -> None:

@@ -16,6 +16,7 @@ from ..._base.parsers.json_documents import parse_utc_time
 from ..._base.reasons import Reason
 from ..._cluster.event_log import EventLog, list_node_aliases
 from ..._cluster.quorum import is_majority
+from ..._store.ledger.delivery_trail import read_time_written
 
 Record = t.Mapping[str, t.Any]
 #: The kinds of clusters for which the inventory names a source
@@ -69,7 +70,7 @@ class SourceOwnership:
         earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from_source(record.get("source"), *at), own))
         marks = [*earlier_elsewhere, *self._takeovers(from_here)]
         #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
-        self._since = marks[-1].get("oldest_mtime", 0) - marks[-1].get("clock_skew", 0) if marks else 0
+        self._since = read_time_written(marks[-1]) if marks else 0
         delivers_elsewhere = bool(earlier_elsewhere) or self._is_sent_elsewhere()
         #: whether the place is the rival's alone
         self.is_foreign = bool(self.rival) and delivers_elsewhere and not self.is_used
@@ -177,7 +178,7 @@ def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record
     others: list[Record] = []
     own_time = 0
     for record in records:
-        written = record.get("oldest_mtime", 0) - record.get("clock_skew", 0)
+        written = read_time_written(record)
         if record.get("fingerprint") == mine:
             own_time = written
         is_late = written < own_time and record.get("snapshot_source") != "observed"

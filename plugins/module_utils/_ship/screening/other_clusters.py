@@ -13,21 +13,18 @@ from ..._base.reasons import Reason
 from ..._report.formatting import format_count
 from ..._store.backups.backup_time import read_manifest_time
 from ..._store.backups.manifest import Manifest
-from ..._store.ledger.events import Event
+from ..._store.ledger.log_summary import LogSummary
 from ..delivery_history import DeliveryHistory
 from ..intake import IntakeRun
 from ..sources import Source
 
 
-def read_recorded_cluster(events: t.Iterable[Event], fingerprint: str) -> dict[str, t.Any]:
+def read_recorded_cluster(log: LogSummary, fingerprint: str) -> dict[str, t.Any]:
     """Return what a manifest needs of a cluster whose nodes were not asked, as it was last recorded.
 
     Its release is unknown: it may have been upgraded since.
     """
-    facts: dict[str, t.Any] = {"members": [], "sealed_for": []}
-    for event in events:
-        if event.kind in ("observed_members", "shipped") and event.data.get("fingerprint") == fingerprint:
-            facts.update({key: event.data[key] for key in facts if event.data.get(key)})
+    facts = {"members": [], "sealed_for": [], **log.last_nodes.get(fingerprint, {})}
     return {**facts, "fingerprint": fingerprint, "version": ""}
 
 

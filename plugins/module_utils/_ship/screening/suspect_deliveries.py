@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import contextlib
-import posixpath
 import typing as t
 from dataclasses import replace
 from pathlib import Path
@@ -65,8 +64,7 @@ class SuspectScreening:
         #: deliveries with the name and the size of a good backup, which are probably that one with another time
         self._familiar: set[Delivery] = set()
         if new and parse_backup_schedule(options["cron_schedule"]):
-            known = history.list_names_and_sizes()
-            self._familiar = {delivery for delivery in new if _read_name_and_size(delivery) in known}
+            self._familiar = history.select_familiar(new)
             for source in dict.fromkeys(delivery.source for delivery in new):
                 self._find_floods(source, [delivery for delivery in new if delivery.source is source])
 
@@ -188,10 +186,6 @@ class SuspectScreening:
         # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
         usual = [delivery for delivery in fit if not self._differences(delivery, _peek_at_source(delivery))]
         return check_delivery_flood(len(usual), trusted, schedules)
-
-
-def _read_name_and_size(delivery: Delivery) -> tuple[str, int]:
-    return posixpath.basename(delivery.name), delivery.size
 
 
 def _build_delivery_shape(delivery: Delivery, heads: t.Sequence[bytes]) -> BackupShape:

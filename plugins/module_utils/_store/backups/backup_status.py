@@ -106,7 +106,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
         return entry
     entry.content = manifest.content
     entry.verdict = record.get("verdict", "unverified")
-    earlier = state.first_shipped.get(manifest.digest, entry.first)
+    earlier = state.find_first_arrival(manifest.digest) or entry.first
     if earlier[0] < manifest.sequence:
         entry.first = earlier
     if log_damaged and entry.verdict == "ok":

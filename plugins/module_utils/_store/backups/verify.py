@@ -26,12 +26,15 @@ from .. import bundles
 from ..ad_hoc_commands import format_store_command
 from ..archives import archive_check
 from ..ledger import events
+from ..ledger.unchanged_verdicts import MOST_UNCHANGED, UNCHANGED, build_unchanged_data
 from ..site_lag import check_replication_lag, list_site_statuses, read_other_site
 from ..store import ClusterStore
 from . import freshness, suspects
 from .backup_status import BackupEntry, describe_unchecked_backups, list_distinct_backups, list_latest_suspects
 from .manifest import Manifest
 
+#: Seconds after which unchanged verdicts are recorded during a run, so that a killed one has not read in vain
+_LONGEST_UNRECORDED = 3600
 _NOTHING_NEW = f"{CHECK_BACKUP_JOB}. Override this only if no backup can arrive now, as while production is lost."
 _REMEDIES = {
     "NO_BACKUP": f"Ship one: {format_command('ship_backups')}.",
@@ -64,6 +67,10 @@ class VerifyOptions(t.NamedTuple):
     provenance: str | None
     require: t.Sequence[str]
     run_id: str
+
+    @property
+    def is_about_all_backups(self) -> bool:
+        return not self.ids and not self.newest
 
 
 @dataclass
@@ -153,15 +160,31 @@ class Verification:
         self.verdicts: list[BackupVerdict] = []
         self.reasons = Reasons()  # about the store as a whole
         self.notes: list[str] = []
+        self.warnings: list[str] = []
+        #: backups that were read and are as intact as before, which is not recorded yet
+        self._unchanged: set[str] = set()
+        self._unchanged_since = time.monotonic()
 
     def run(self) -> None:
-        """Check the store as a whole, read the chosen backups, and record each verdict."""
+        """Check the store as a whole, read the chosen backups, and record the verdicts."""
+        if self.request.is_about_all_backups:
+            self._audit_checkpoint()
         entries = [entry for entry in self.store.entries() if entry.state != "removing"]
         entries = [entry for entry in entries if not entry.select_problems("CHECKSUM_FILE")]
         self._check_newest(entries)
         self._check_event_log(entries)
         self._read_chosen(entries)
+        self._record_unchanged()
         self._check_unread(entries)
+
+    def _audit_checkpoint(self) -> None:
+        log = self.store.ledger
+        if not log.audit_checkpoint(self.write):
+            self.warnings.append(
+                f"The cache {log.checkpoint_path} contradicted the event log, so earlier runs may have reported wrong "
+                "facts. This run has not used it. If this is reported again, delete that file, and find out who "
+                "writes to the store."
+            )
 
     def _check_newest(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add the reasons why the newest backup is missing, too old, incomplete or suspect."""
@@ -183,8 +206,7 @@ class Verification:
             return
         lost_history = self.store.lost_history(entries)
         self.reasons += lost_history
-        is_about_all_backups = not self.request.ids and not self.request.newest
-        if is_about_all_backups and not lost_history:
+        if self.request.is_about_all_backups and not lost_history:
             self._compare_with_log(entries)
 
     def _chosen(self, entries: t.Sequence[BackupEntry]) -> t.Sequence[str]:
@@ -300,19 +322,18 @@ class Verification:
         turns = self.request.turns
         if self.turn:
             return {entry.id for entry in entries if int(hash_json(entry.id), 16) % turns + 1 == self.turn}
-        reads = [event for event in self.store.ledger.chain().events if event.kind == "verified"]
-        last_turn = next((event.data.get("slice") for event in reversed(reads) if event.data.get("turns") == turns), 0)
+        summary = self.store.ledger.chain().summary
+        last_turn = summary.last_slices.get(str(turns), 0)
         self.turn = last_turn % turns + 1 if isinstance(last_turn, int) else 1
-        last_read = {event.subject: event.sequence for event in reads}
         unverified = {entry.id for entry in entries if entry.verdict == "unverified"}
         queue = [entry.id for entry in entries if entry.id not in unverified]
-        queue.sort(key=lambda name: last_read.get(name, 0))
+        queue.sort(key=lambda name: summary.last_reads.get(name, 0))
         return unverified.union(queue[: math.ceil(len(entries) / turns)])
 
     def _verify(self, name: str, due: bool) -> bool:
         """Verify one backup. Returns false if it was pruned in the meantime."""
         verdict = BackupVerdict(name)
-        known = len(self.store.ledger.chain().events)
+        known = self.store.ledger.chain().count
         started = time.monotonic()
         with contextlib.ExitStack() as held:
             try:
@@ -325,14 +346,21 @@ class Verification:
                 verdict.reasons.append(DocumentProblem("UNREADABLE", str(error)))
             verdict.seconds = round(time.monotonic() - started, 3)
             self.verdicts.append(verdict)
-            try:
-                if self.write and (verdict.reasons or not verdict.partial):
-                    self.store.ledger.append_all(self.request.run_id, self._record(verdict, known))
-            except (OSError, DsmError) as error:
-                failure = error if isinstance(error, DsmError) else Unreadable(str(error), remedy="Check the disk.")
-                if all(reason.code != failure.code for reason in self.reasons):
-                    self.reasons.add(failure.code, failure.message, failure.remedy)
+            if self.write and (verdict.reasons or not verdict.partial):
+                self._append(self._record(verdict, known))
+        is_overdue = time.monotonic() - self._unchanged_since > _LONGEST_UNRECORDED
+        if is_overdue or len(self._unchanged) >= MOST_UNCHANGED:
+            self._record_unchanged()
         return True
+
+    def _append(self, records: t.Iterator[events.Record]) -> None:
+        """Record events. If that fails, the other backups are still read."""
+        try:
+            self.store.ledger.append_all(self.request.run_id, records)
+        except (OSError, DsmError) as error:
+            failure = error if isinstance(error, DsmError) else Unreadable(str(error), remedy="Check the disk.")
+            if all(reason.code != failure.code for reason in self.reasons):
+                self.reasons.add(failure.code, failure.message, failure.remedy)
 
     def _read(self, entry: BackupEntry, verdict: BackupVerdict, due: bool) -> None:
         manifest = entry.manifest
@@ -357,32 +385,56 @@ class Verification:
             )
 
     def _record(self, verdict: BackupVerdict, known: int) -> t.Iterator[events.Record]:
-        """Yield the event of a verdict.
+        """Yield the event of a first, changed or failed verdict. Any other waits for :meth:`_record_unchanged`.
 
         An ``ok`` does not overrule what others recorded after the first ``known`` events.
         """
         name = verdict.id
-        request = self.request
-        recorded = self.store.ledger.chain().events
-        for event in (later for later in recorded[known:] if later.subject == name and not verdict.reasons):
-            if event.kind == "shipped":
-                self.notes.append(f"{name} was recorded as transferred while it was read: it remains unverified.")
-                return
-            if event.kind == "verified" and event.data.get("verdict") != "ok":
-                found = ", ".join(event.data.get("codes") or ["failed"])
-                verdict.reasons.append(
-                    DocumentProblem("CONTRADICTED", f"another run found it damaged meanwhile: {found}")
-                )
-                return
+        summary = self.store.ledger.chain().summary
+        record = summary.state.backups.get(name, {})
+        failure = summary.last_failures.get(name)
+        if not verdict.reasons and failure and failure.sequence > known:
+            found = ", ".join(failure.data.get("codes") or ["failed"])
+            verdict.reasons.append(DocumentProblem("CONTRADICTED", f"another run found it damaged meanwhile: {found}"))
+            return
+        if not verdict.reasons and record.get("sequence", 0) > known:
+            self.notes.append(f"{name} was recorded as transferred while it was read: it remains unverified.")
+            return
         codes = sorted({reason.code for reason in verdict.reasons})
         data = {"verdict": verdict.verdict, "digest": verdict.digest, "bytes": verdict.bytes, "codes": codes}
         if not codes:
             data["not_checked"] = verdict.not_checked
-        if request.turns > 1:
-            # Each read of a rotation is recorded, because that moves the backup to the end of the queue.
-            yield "verified", name, dict(data, slice=self.turn, turns=request.turns)
-        elif not events.find_repeated_event(recorded, request.run_id, "verified", name, data):
-            yield "verified", name, data
+        if self._is_repeated(name, data):
+            return
+        if not codes and record.get("verdict") == "ok" and record.get("not_checked") == verdict.not_checked:
+            self._unchanged.add(name)
+        else:
+            yield self._build_record(name, data)
+
+    def _record_unchanged(self) -> None:
+        if self._unchanged:
+            self._append(self._summarize_unchanged())
+        self._unchanged = set()
+        self._unchanged_since = time.monotonic()
+
+    def _summarize_unchanged(self) -> t.Iterator[events.Record]:
+        """Yield one event for the unchanged verdicts, without those that another run has overruled since."""
+        stored = self.store.ledger.state().backups
+        intact = {name for name in self._unchanged if stored.get(name, {}).get("verdict") == "ok"}
+        data = build_unchanged_data(intact, stored)
+        if intact and not self._is_repeated(UNCHANGED, data):
+            yield self._build_record(UNCHANGED, data)
+
+    def _is_repeated(self, subject: str, data: t.Mapping[str, t.Any]) -> bool:
+        """Return whether this run has recorded that before. In a rotation, each read counts: it advances the queue."""
+        last = self.store.ledger.chain().summary.last_verdicts.get(subject)
+        if last is None or self.request.turns > 1:
+            return False
+        return events.find_repeated_event([last], self.request.run_id, "verified", subject, data) is not None
+
+    def _build_record(self, subject: str, data: t.Mapping[str, t.Any]) -> events.Record:
+        rotation = {"slice": self.turn, "turns": self.request.turns} if self.request.turns > 1 else {}
+        return "verified", subject, {**data, **rotation}
 
     def results(self, accept: t.Sequence[str], report_only: bool) -> dict[str, t.Any]:
         """Return the module's results. Raises with all reasons if anything failed, unless ``report_only``."""

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import re
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
 from ..._base.parsers.json_documents import (
@@ -127,18 +126,6 @@ _KIND = ValueRule(str, KINDS.__contains__, "known to this release: was it writte
 _EVENT = {**dict.fromkeys(Event._fields, str), "sequence": int, "time": TIME, "kind": _KIND, "data": dict}
 
 
-class EventChain(NamedTuple):
-    """The content of an event log file, up to its first damaged line."""
-
-    events: tuple[Event, ...] = ()
-    problems: tuple[DocumentProblem, ...] = ()
-    torn: int = 0  # bytes of an unfinished last line, which is ignored: its writer was killed
-
-    @property
-    def head(self) -> Event | None:
-        return self.events[-1] if self.events else None
-
-
 def link_event(head: Event | None, **fields: Any) -> Event:
     """Return the event that follows ``head`` (None: the first), without checking its fields."""
     fields.update(sequence=head.sequence + 1 if head else 1, previous=head.hash if head else GENESIS)
@@ -190,45 +177,35 @@ def _select_well_formed(data: Mapping[str, Any], form: Mapping[str, Any]) -> dic
     return {name: value for name, value in data.items() if fits_format({name: value}, form, False)}
 
 
-def parse_event_log(data: bytes, before: Sequence[Event] = ()) -> EventChain:
-    """Parse an event log file, or the part of it that follows the events ``before``."""
-    events = list(before)
-    torn = len(data) - data.rfind(b"\n") - 1
-    # One at a time, because a list of them would be another copy of the whole log.
-    lines = (match[0] for match in re.finditer(rb".*\n?", data))
-    try:
-        for event in parse_event_lines(lines, before[-1] if before else None):
-            events.append(event)
-    except InvalidDocumentError as error:
-        return EventChain(tuple(events), tuple(error.problems), torn)
-    return EventChain(tuple(events), (), torn)
-
-
-def parse_event_lines(lines: Iterable[bytes], head: Event | None = None) -> Iterator[Event]:
-    """Yield the events of complete lines that follow ``head``.
-
-    Raises :class:`InvalidDocumentError` at a damaged one.
-    """
-    for number, line in enumerate(lines, head.sequence + 1 if head else 1):
+def parse_event_lines(lines: Iterable[bytes]) -> Iterator[Event]:
+    """Yield the events of the complete lines of a log. Raises :class:`InvalidDocumentError` at a damaged one."""
+    head = None
+    for line in lines:
         if not line.endswith(b"\n"):
             return
-        what = f"event log line {number}"
-        value = parse_json_object(line, what)
-        if not fits_format(value, _EVENT, True):
-            raise InvalidDocumentError(check_format(value, _EVENT, f"{what}: event"))
-        event = Event(**value)
-        # A line is in canonical form, so it is what was hashed once the hash itself is cut out.
-        start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))
-        if hashlib.sha256(start + end).hexdigest() != event.hash or not end.startswith(b'"kind":'):
-            raise InvalidDocumentError(
-                [DocumentProblem("CHAIN", f"{what}: its hash does not match its content: it was changed")]
-            )
-        if (event.sequence, event.previous) != (number, head.hash if head else GENESIS):
-            raise InvalidDocumentError(
-                [DocumentProblem("CHAIN", f"{what} does not match the line before: lines were removed or inserted")]
-            )
-        head = event
-        yield event
+        head = parse_event_line(line, head)
+        yield head
+
+
+def parse_event_line(line: bytes, head: Event | None) -> Event:
+    """Return the event of a complete line that follows ``head``. Raises :class:`InvalidDocumentError`."""
+    number = head.sequence + 1 if head else 1
+    what = f"event log line {number}"
+    value = parse_json_object(line, what)
+    if not fits_format(value, _EVENT, True):
+        raise InvalidDocumentError(check_format(value, _EVENT, f"{what}: event"))
+    event = Event(**value)
+    # A line is in canonical form, so it is what was hashed once the hash itself is cut out.
+    start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))
+    if hashlib.sha256(start + end).hexdigest() != event.hash or not end.startswith(b'"kind":'):
+        raise InvalidDocumentError(
+            [DocumentProblem("CHAIN", f"{what}: its hash does not match its content: it was changed")]
+        )
+    if (event.sequence, event.previous) != (number, head.hash if head else GENESIS):
+        raise InvalidDocumentError(
+            [DocumentProblem("CHAIN", f"{what} does not match the line before: lines were removed or inserted")]
+        )
+    return event
 
 
 def find_repeated_event(

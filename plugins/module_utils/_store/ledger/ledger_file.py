@@ -2,31 +2,34 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads and extends the file ``ledger.jsonl``. A process parses each line once, however often it asks."""
+"""Reads and extends the file ``ledger.jsonl``. A reading begins at its checkpoint, and parses each line once."""
 
 from __future__ import annotations
 
 import contextlib
 import fcntl
+import functools
 import os
 import time
 import typing as t
 
 from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem.atomic_write import sync_directory
-from ..._base.filesystem.disk import LARGEST, explain_write_error, read_bytes
+from ..._base.filesystem.disk import explain_write_error
 from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time
 from ..ad_hoc_commands import format_store_command
 from ..document_formats import convert_to_reasons
 from ..locks import hold_file_lock
 from . import events
-from .events import Event, EventChain, Record
+from .checked_chain import CheckedChain
+from .checkpoint import have_same_checkpoint, read_checkpoint, write_checkpoint
+from .events import Event, Record
 from .ledger_state import EventLogState
+from .log_lines import LONGEST_LINE, open_log
+from .log_summary import ROUTINE_KINDS
 
-#: Bytes up to which the file is read at once, and bytes that no event has
-_AT_ONCE, _LONGEST_LINE = 64 << 20, 4 << 20
-#: Stands for a part of a large file that has no events.
-_DAMAGE = b"damaged\n"
+#: Bytes behind the checkpoint from which on a writer saves a new one: about a thousand events
+CHECKPOINT_DISTANCE = 512 << 10
 
 
 class LedgerFile:
@@ -35,65 +38,77 @@ class LedgerFile:
     def __init__(self, path: str) -> None:
         self.path = path
         root, cluster_id = os.path.split(os.path.dirname(path))
-        repair = format_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id)
+        repair = format_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id, events="false")
         self.remedy = (
             f"Repair it: {repair}. This keeps the damaged file and all intact events, and reports the lost ones."
         )
+        self.checkpoint_path = f"{os.path.splitext(path)[0]}.checkpoint"
+        self._open = functools.partial(open_log, path)
         self._stamp: object = None
-        self._data = bytearray()
-        self._chain = EventChain()
-        self._state = EventLogState()
+        self._chain = CheckedChain(self._open)
+        self._trusts_checkpoint = True
+        #: bytes that the checkpoint covers, as far as this process knows
+        self._covered = 0
 
-    def chain(self) -> EventChain:
-        """Return the events up to the first damaged line."""
+    def chain(self) -> CheckedChain:
+        """Return the log up to its first damaged line. Later calls add new events to the same object."""
         stamp = self._stamp_now()
-        if stamp != self._stamp or self._chain.torn:
-            data = self.content() if stamp else b""
-            if self._chain.problems or self._chain.torn or not data.startswith(self._data):
-                self._data = bytearray()
-                self._chain = EventChain()
-                self._state = EventLogState()
-            self._take(data[len(self._data) :], stamp)
+        has_changed = stamp != self._stamp
+        if has_changed or self._chain.torn:
+            self._stamp = None
+            with self._open() as file:
+                if has_changed and not (self._chain.head and self._chain.fits(file)):
+                    saved = self._find_checkpoint(file) if self._trusts_checkpoint else None
+                    self._chain = saved or CheckedChain(self._open)
+                    self._covered = self._chain.size
+                self._chain.read_on(file)
+            self._stamp = stamp
         return self._chain
 
-    def is_large(self) -> bool:
-        return self._stamp_now()[1:2] > (_AT_ONCE,)
-
-    def content(self, past_damage: bool = False) -> bytes:
-        """Read the file. Of a large one, only lines that may be events: up to the first other one, or all of them."""
-        if not self.is_large():
-            return read_bytes(self.path)
-        found = bytearray()
-        try:
-            with open(self.path, "rb", 1 << 20) as file:
-                while line := file.readline(_LONGEST_LINE):
-                    if line.startswith(b'{"data":') and len(line) < _LONGEST_LINE and len(found) < LARGEST:
-                        found += line
-                    elif not found.endswith(_DAMAGE):
-                        found += _DAMAGE
-                        if not past_damage:
-                            break
-        except OSError as error:
-            raise Unreadable(f"{self.path} cannot be read: {error.strerror}.", remedy="Check the disk.") from None
-        return bytes(found)
-
-    def require_intact(self) -> EventChain:
-        """Return all events. Raises :class:`Unreadable` (LEDGER_BROKEN) if the file is damaged."""
+    def require_intact(self) -> CheckedChain:
+        """Return the whole log. Raises :class:`Unreadable` (LEDGER_BROKEN) if the file is damaged."""
         chain = self.chain()
         if chain.problems:
-            message = f"The event log {self.path} is damaged after {len(chain.events)} events."
+            message = f"The event log {self.path} is damaged after {chain.count} events."
             raise Unreadable(message, "LEDGER_BROKEN", self.remedy, convert_to_reasons(chain.problems))
         return chain
 
     def state(self) -> EventLogState:
         """Return the state of the cluster. Later calls apply new events to the same object."""
-        return self.state_at(self.chain())
+        return self.chain().summary.state
 
-    def state_at(self, chain: EventChain) -> EventLogState:
-        """Like :meth:`state`, for a chain that was read earlier, whatever others have appended since."""
-        if chain is not self._chain:
-            return EventLogState().apply(chain.events)
-        return self._state.apply(chain.events[self._state.applied :])
+    def distrust_checkpoint(self) -> None:
+        """From now on, answer only from lines that this process has checked itself."""
+        self._trusts_checkpoint = False
+        self._chain = CheckedChain(self._open)
+        self._stamp = None
+
+    def audit_checkpoint(self, write: bool) -> bool:
+        """Check every line, and renew the checkpoint. Returns false if the old one has given other answers."""
+        self.distrust_checkpoint()
+        with self._open() as file:
+            saved = self._find_checkpoint(file)
+            self._chain.read_on(file, saved.size if saved else 0)
+        was_right = saved is None or have_same_checkpoint(saved, self._chain)
+        self.chain()
+        if write:
+            if not was_right:
+                # There may be no room for a new one.
+                with contextlib.suppress(OSError):
+                    os.unlink(self.checkpoint_path)
+            self._covered = 0
+            self.advance_checkpoint()
+        return was_right
+
+    def advance_checkpoint(self) -> None:
+        """Save what this process has read, if that spares the next one enough."""
+        if self._chain.size - self._covered >= CHECKPOINT_DISTANCE:
+            self._covered = self._chain.size
+            write_checkpoint(self.checkpoint_path, self._chain, self.path)
+
+    def _find_checkpoint(self, file: t.BinaryIO) -> CheckedChain | None:
+        saved = read_checkpoint(self.checkpoint_path, self._open)
+        return saved if saved and saved.fits(file) else None
 
     def locked(self) -> t.ContextManager[int]:
         """Wait for other writers, and open the file for writing."""
@@ -107,15 +122,19 @@ class LedgerFile:
         try:
             with self.locked() as descriptor:
                 # Another writer may have replaced its last event within one tick of the file system's clock.
-                end = self._data[-4096:]
-                if os.pread(descriptor, len(end), len(self._data) - len(end)) != end:
-                    self._stamp = None
+                with open(descriptor, "rb", closefd=False) as file:
+                    if not self._chain.has_head_in(file):
+                        self._stamp = None
+                if self.chain().problems:
+                    # A failover goes on, and reads the lines before the damage many more times.
+                    self.advance_checkpoint()
                 self.require_intact()
                 new = self._following(run_id, records)
                 if new:
                     self._write(descriptor, b"".join(event.line() for event in new))
         except OSError as error:
             raise explain_write_error(self.path, error) from None
+        self.advance_checkpoint()
         return new
 
     def append(
@@ -126,7 +145,10 @@ class LedgerFile:
 
         def unless_known() -> t.Iterator[Record]:
             nonlocal known
-            known = events.find_repeated_event(self.require_intact().events, run_id, kind, subject, data)
+            chain = self.require_intact()
+            earlier = chain.stream_events() if kind in ROUTINE_KINDS else chain.summary.rare_events
+            of_subject = [event for event in earlier if event.subject == subject]
+            known = events.find_repeated_event(of_subject, run_id, kind, subject, data)
             if known is None:
                 yield kind, subject, data
 
@@ -143,11 +165,14 @@ class LedgerFile:
             except InvalidDocumentError as error:
                 reasons = convert_to_reasons(error.problems, "Correct kind, subject and data.")
                 raise Refused("This event cannot be recorded.", "BAD_EVENT", reasons=reasons) from None
+            if len(new[-1].line()) >= LONGEST_LINE:
+                message = f"This event cannot be recorded: it must have less than {LONGEST_LINE >> 20} MiB."
+                raise Refused(message, "BAD_EVENT", "Record less data.")
         return new
 
     def _write(self, descriptor: int, lines: bytes) -> None:
         """Write after the last complete line: an unfinished one is from a writer that was killed."""
-        end = len(self._data) - self._chain.torn
+        end = self._chain.size
         written = 0
         try:
             os.ftruncate(descriptor, end)
@@ -160,13 +185,9 @@ class LedgerFile:
             with contextlib.suppress(OSError):
                 os.ftruncate(descriptor, end)
             raise
-        del self._data[end:]
-        self._take(lines, self._stamp_now())
-
-    def _take(self, lines: bytes, stamp: object) -> None:
-        self._data += lines
-        self._chain = events.parse_event_log(lines, self._chain.events)
-        self._stamp = stamp
+        self._stamp = None
+        self._chain.add_lines(lines.splitlines(keepends=True))
+        self._stamp = self._stamp_now()
 
     def _stamp_now(self) -> tuple[int, ...]:
         """Return attributes that change with the file. Opening it refreshes the attribute cache of NFS."""

@@ -12,44 +12,24 @@ it may have joined again since the last backup.
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import time
-from typing import Any, Container, Mapping, NamedTuple, Sequence
+from typing import Any, BinaryIO, Container, Mapping, NamedTuple, Sequence
 
 from ..._base.errors import Unreadable
-from ..._base.filesystem.disk import build_side_copy_path, write_to_store
-from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time, hash_json
+from ..._base.filesystem.disk import build_side_copy_path, copy_within_store, replace_in_store
+from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time
 from ..backups.manifest import Manifest
 from ..document_formats import convert_to_reasons
 from ..store import ClusterStore
 from ..store_identity import Generation, StoreIdentity
-from .events import (
-    COPIED_FROM,
-    KINDS,
-    READ_FROM,
-    REPAIRED,
-    Event,
-    build_shipped_data,
-    is_recovery,
-    link_event,
-    parse_event_log,
-)
-from .ledger_file import LedgerFile
-from .ledger_state import fold_events
+from .damaged_log import DamagedLog, LostEvent
+from .events import COPIED_FROM, READ_FROM, REPAIRED, Event, build_shipped_data, link_event, parse_event_line
+from .ledger_state import EventLogState
+from .log_lines import SMALL_LOG, open_log
 
 #: Code in events that a repair adds for backups that may have failed or been deleted.
 DOUBT = "LEDGER_BROKEN"
-
-
-class LostEvent(NamedTuple):
-    """A lost event and its line number. The other values were read from the damaged line, and may be wrong."""
-
-    line: int
-    kind: str = ""
-    subject: str = ""
-    time: str = ""
-    data: Mapping[str, Any] | None = None
 
 
 class StoreFacts(NamedTuple):
@@ -61,112 +41,98 @@ class StoreFacts(NamedTuple):
 
 
 class RepairedLog(NamedTuple):
-    """The new event log. ``kept``: number of intact events. ``unverified``: backups that have to be verified again.
+    """What a repair did. ``kept``: number of intact events. ``unverified``: backups that have to be verified again.
     ``gone``: backups that are no longer in the store, although no remaining event says that they were pruned."""
 
-    events: Sequence[Event]
     kept: int
     lost: Sequence[LostEvent]
     unverified: Sequence[str]
     gone: Sequence[str]
+    problems: Sequence[DocumentProblem] = ()  # of the damaged file
 
 
 def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[RepairedLog, str | None]:
     """Repair the event log atomically. Also returns the path of the damaged file's copy, None without damage."""
     log = store.ledger
+    log.distrust_checkpoint()
     damaged = bool(log.chain().problems)
     with log.locked() if write and damaged else contextlib.nullcontext():
         # Another run may have repaired it while this one waited for the lock.
-        chain = log.chain()
-        if not (damaged and chain.problems):
-            return RepairedLog(chain.events, len(chain.events), (), (), ()), None
-        data = log.content(past_damage=True)
+        problems = log.chain().problems
+        if not (damaged and problems):
+            return RepairedLog(log.chain().count, (), (), ()), None
         entries = store.entries()
-        aside = build_side_copy_path(log.path, data, "damaged")
         known = StoreFacts(
             store.identity, [entry.manifest for entry in entries if entry.manifest], {entry.id for entry in entries}
         )
         try:
-            found = rebuild_event_log(
-                data, known, aside=os.path.basename(aside), time=format_utc_time(time.time()), run_id=run_id
-            )
+            found, aside = _replace_damaged_file(log.path, known, run_id, write)
         except InvalidDocumentError as error:
             reasons = convert_to_reasons(
                 error.problems, "A newer release wrote into this store: update the collection."
             )
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
-        if write:
-            _keep_damaged_file(log, aside, data)
-            write_to_store(log.path, b"".join(event.line() for event in found.events))
+    if write:
+        log.audit_checkpoint(write)
+    return found._replace(problems=problems), aside
+
+
+def _replace_damaged_file(path: str, known: StoreFacts, run_id: str, write: bool) -> tuple[RepairedLog, str]:
+    with open_log(path) as old:
+        damaged = DamagedLog(old)
+        aside = build_side_copy_path(path, "damaged")
+        now = format_utc_time(time.time())
+        with replace_in_store(path) if write else open(os.devnull, "wb") as new:
+            found = rebuild_event_log(damaged, new, known, aside=os.path.basename(aside), time=now, run_id=run_id)
+            if write:
+                _keep_damaged_file(path, aside)
     return found, aside
 
 
-def _keep_damaged_file(log: LedgerFile, aside: str, data: bytes) -> None:
-    """Keep the damaged file. A large one gets a second name if it can, because ``data`` has only its lines."""
-    if log.is_large():
+def _keep_damaged_file(path: str, aside: str) -> None:
+    """Keep the damaged file. A large one gets a second name if it can, which needs no room."""
+    if os.path.getsize(path) > SMALL_LOG:
         with contextlib.suppress(OSError):
-            os.link(log.path, aside)
+            os.link(path, aside)
             return
-    write_to_store(aside, data)
+    copy_within_store(path, aside)
 
 
-def rebuild_event_log(data: bytes, evidence: StoreFacts, *, aside: str, time: str, run_id: str) -> RepairedLog:
-    """Compute the event log that replaces the damaged ``data``, which is kept in a file named ``aside``.
+def rebuild_event_log(
+    damaged: DamagedLog, new: BinaryIO, evidence: StoreFacts, *, aside: str, time: str, run_id: str
+) -> RepairedLog:
+    """Write the event log that replaces a damaged one, which is kept in a file named ``aside``.
 
-    Raises :class:`InvalidDocumentError` (NEWER_RELEASE) if the apparent damage may be events of a newer release.
+    Raises :class:`InvalidDocumentError` if it could not be read.
     """
-    kept, lost = _split_intact_and_lost(data)
-    book = _LogBuilder(evidence, aside, time, run_id)
-    gone = book.write(kept, lost) if lost else []
-    events = book.events if lost else kept
-    problems = parse_event_log(b"".join(event.line() for event in events)).problems
-    if problems:
-        raise InvalidDocumentError(problems)
-    backups = fold_events(events).backups
-    unverified = sorted(name for name, record in backups.items() if record["verdict"] == "unverified")
-    return RepairedLog(events, len(kept), lost, unverified, gone)
-
-
-def _split_intact_and_lost(data: bytes) -> tuple[list[Event], list[LostEvent]]:
-    """Return the intact events in their order, and the lost ones. An unfinished last line is ignored."""
-    intact: dict[int, Event] = {}
-    damaged: dict[int, LostEvent] = {}
-    behind = 0
-    for line in data.split(b"\n")[:-1]:
-        behind += bool(line)
-        try:
-            value = json.loads(line)
-            number = int(value["sequence"])
-            real_hash = hash_json({key: field for key, field in value.items() if key != "hash"})
-        except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
-            continue
-        if real_hash != value.get("hash"):
-            damaged[number] = LostEvent(number, *(value.get(name) for name in LostEvent._fields[1:]))
-            continue
-        if set(value) != set(Event._fields) or str(value["kind"]) not in KINDS:
-            message = f"line {number} is intact, but has an unknown kind ({value.get('kind')}) or format"
-            raise InvalidDocumentError([DocumentProblem("NEWER_RELEASE", message)])
-        intact.setdefault(number, Event(**value))
-        behind = 0
-    end = max(intact, default=0) + behind
-    lost = [damaged.get(number, LostEvent(number)) for number in range(1, end + 1) if number not in intact]
-    return [intact[number] for number in sorted(intact)], lost
+    book = _LogBuilder(new, evidence, aside, time, run_id)
+    gone = book.write(damaged)
+    unverified = sorted(name for name, record in book.state.backups.items() if record["verdict"] == "unverified")
+    return RepairedLog(damaged.kept, damaged.lost, unverified, gone)
 
 
 class _LogBuilder:
     """The new event log while it is written."""
 
-    def __init__(self, evidence: StoreFacts, aside: str, time: str, run_id: str) -> None:
-        self.events: list[Event] = []
+    def __init__(self, file: BinaryIO, evidence: StoreFacts, aside: str, time: str, run_id: str) -> None:
+        self.state = EventLogState()
+        self._file = file
+        self._head: Event | None = None
         self._evidence = evidence
         self._aside = aside
         self._time = time
         self._run_id = run_id
 
-    def write(self, kept: Sequence[Event], lost: Sequence[LostEvent]) -> list[str]:
+    def write(self, damaged: DamagedLog) -> list[str]:
         """Write the intact events and replacements for the lost ones. Returns the backups that are gone."""
+        kept = damaged.stream_intact_events()
+        lost = damaged.lost
+        if not lost:
+            for event in kept:
+                self._write_event(event)
+            return []
         # Recoveries whose event is intact need no replacement.
-        self._recovered = {event.data.get("fingerprint") for event in kept if is_recovery(event)}
+        self._recovered = set(damaged.recoveries)
         first = lost[0].line
         last = lost[-1].line
         sure = False
@@ -198,11 +164,16 @@ class _LogBuilder:
         return gone
 
     def _add(self, kind: str, subject: str, data: Mapping[str, Any], time: str = "", run_id: str | None = None) -> None:
-        head = self.events[-1] if self.events else None
         run_id = self._run_id if run_id is None else run_id
-        self.events.append(
-            link_event(head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data)
+        self._write_event(
+            link_event(self._head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data)
         )
+
+    def _write_event(self, event: Event) -> None:
+        line = event.line()
+        self._head = parse_event_line(line, self._head)
+        self.state.apply((self._head,))
+        self._file.write(line)
 
     def _add_generation_for_event(self, event: Event) -> None:
         """Add the generation that an event refers to, if the event log does not have it yet."""
@@ -216,7 +187,7 @@ class _LogBuilder:
     def _add_missing_generation(self, generation: Generation) -> None:
         """Add a generation and its nodes from ``store.json`` if the event log does not have them."""
         if generation.generation == 1:
-            if fold_events(self.events).generations:
+            if self.state.generations:
                 return
         elif generation.fingerprint in self._recovered:
             return
@@ -235,7 +206,7 @@ class _LogBuilder:
 
     def _add_missing_joins(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
         """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
-        joins = fold_events(self.events).joins
+        joins = dict(self.state.joins)
         for sealed in sealed_for:
             known = joins.get(sealed["node"])
             if known is None or (sealed.get("joined_at") and known.get("joined_at") != sealed["joined_at"]):
@@ -248,7 +219,7 @@ class _LogBuilder:
         :param last: line of the last lost event
         :param sure: whether it is known when each node joined
         """
-        before = fold_events(self.events).backups
+        before = dict(self.state.backups)
         for manifest in self._evidence.manifests:
             data = {**build_shipped_data(manifest), COPIED_FROM: self._aside}
             if not sure:

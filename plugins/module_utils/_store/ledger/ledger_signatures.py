@@ -31,6 +31,7 @@ from ..._base.parsers.json_documents import (
 from ..._base.process.runner import Runner
 from ..store import ClusterStore, list_directory
 from .events import parse_event_lines
+from .log_lines import open_log, read_lines
 
 #: Namespace of the signatures, which makes them invalid for other purposes (ssh-keygen(1), ``-n``).
 NAMESPACE = "kmsops-evidence"
@@ -160,12 +161,13 @@ def _read_event_hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
     hashes = [""]
     by_timers = set()
     try:
-        with contextlib.suppress(FileNotFoundError), open(store.ledger.path, "rb") as log:
-            for event in parse_event_lines(log):
+        with open_log(store.ledger.path) as log:
+            for event in parse_event_lines(read_lines(log)):
                 hashes.append(event.hash)
                 if event.run_id.startswith(TIMER):
                     by_timers.add(event.sequence)
     except InvalidDocumentError:
+        store.ledger.distrust_checkpoint()
         store.ledger.require_intact()
         # Another run has repaired the log in the meantime.
         return _read_event_hashes(store)

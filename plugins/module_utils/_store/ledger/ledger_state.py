@@ -35,7 +35,9 @@ from ..backups.manifest import BACKUP_ID, SealedKeyCopy
 from ..backups.node_compatibility import classify_pair, read_recorded_sealing_facts
 from ..backups.suspects import IN_DOUBT, is_cleared_with
 from ..retention.free_space import DiskSpace
-from .events import Event, adds_generation, build_event, is_recovery, parse_event_log, sanitize_event
+from .events import Event, adds_generation, build_event, is_recovery, sanitize_event
+from .past_backups import PastBackups
+from .unchanged_verdicts import list_unchanged_backups
 
 __all__ = (
     "STRAY",
@@ -44,7 +46,6 @@ __all__ = (
     "build_event",
     "fold_events",
     "list_skipped_deliveries",
-    "parse_event_log",
     "read_needed_space",
 )
 
@@ -65,7 +66,6 @@ class EventLogState:
     """The state of a cluster. The module ``ledger`` documents its values as the result ``folded``."""
 
     def __init__(self) -> None:
-        self.applied = 0  # number of events
         self.version = ""
         self.upgrades: dict[str, str] = {}  # release -> when production was first seen with another one after it
         self.observed_at: str | None = None
@@ -76,7 +76,8 @@ class EventLogState:
         self.exchanged: dict[str, JoinRecord] = {}
         self.trials: dict[str, TrialRecord] = {}
         self.backups: dict[str, BackupRecord] = {}
-        self.pruned: dict[str, PruneRecord] = {}
+        self.past = PastBackups()
+        self.highest_id = ""  # of all backups that were ever recorded
         self.clusters: dict[str, ClusterRecord] = {}
         self.since_join: dict[str, AttemptsSinceJoin] = {}
         self.proved: list[AttemptRecord] = []
@@ -85,7 +86,7 @@ class EventLogState:
         self.move: MoveRecord | None = None  # of production, from before its first step until after its last
         self.replacement: ReplacementRecord | None = None
         self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
-        self.first_shipped: dict[str, tuple[int, str]] = {}  # digest -> number and time, even if it was pruned
+        self._first_arrivals: dict[str, tuple[int, str] | None] = {}  # what ``past`` says about the stored digests
         self._generations: dict[str, GenerationRecord] = {}
         self._serving: str | None = None  # fingerprint of the newest generation
         self._members: dict[str, MemberRecord] = {}  # of production_fingerprint
@@ -101,16 +102,44 @@ class EventLogState:
     def apply(self, events: Iterable[Event]) -> EventLogState:
         """Apply more events. Each kind that changes the state has a method."""
         for event in map(sanitize_event, events):
-            self.applied += 1
             if event and event.kind != "no_room":
                 getattr(self, f"_on_{event.kind}")(event)
-        self.generations = list(self._generations.values())
-        self.guests = sorted(self._guests)
-        self.members = list(self._members.values())
-        self.accepted_members = list(self._home.values())
         return self
 
-    def as_dict(self) -> FoldedLog:
+    @property
+    def generations(self) -> list[GenerationRecord]:
+        return list(self._generations.values())
+
+    @property
+    def guests(self) -> list[str]:
+        return sorted(self._guests)
+
+    @property
+    def members(self) -> list[MemberRecord]:
+        return list(self._members.values())
+
+    @property
+    def accepted_members(self) -> list[MemberRecord]:
+        return list(self._home.values())
+
+    def dump(self) -> dict[str, Any]:
+        """Return all but the past backups, as values that JSON can hold."""
+        values = {**vars(self), "past": None}
+        return {name: sorted(value) if isinstance(value, set) else value for name, value in values.items()}
+
+    @classmethod
+    def load(cls, values: Mapping[str, Any], past: PastBackups) -> EventLogState:
+        """Return the state that :meth:`dump` has described."""
+        state = cls()
+        vars(state).update({name: values[name] for name in vars(state)})
+        state.past = past
+        state.opened = set(map(tuple, values["opened"]))
+        state._first_arrivals = {digest: tuple(first) for digest, first in values["_first_arrivals"].items()}
+        state._guests = set(values["_guests"])
+        state._out_here = set(values["_out_here"])
+        return state
+
+    def as_dict(self, with_pruned: bool = False) -> FoldedLog:
         return {
             "members": self.members,
             "version": self.version,
@@ -125,7 +154,7 @@ class EventLogState:
             "exchanged": self.exchanged,
             "trials": self.trials,
             "backups": self.backups,
-            "pruned": self.pruned,
+            "pruned": self.past.list_pruned() if with_pruned else {},
             "proved": self.proved,
             "unopened": self.unopened,
             "clusters": self.clusters,
@@ -149,6 +178,10 @@ class EventLogState:
                 if classify_pair(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
                     found.append(_make_golden_pair(name, backup, sealed))
         return found
+
+    def find_first_arrival(self, digest: str) -> tuple[int, str] | None:
+        """Return the number and the time of the first backup with this content, even if it was pruned."""
+        return self._first_arrivals.get(digest) or self.past.find_first_arrival(digest)
 
     def is_cleared(self, backup: str) -> bool:
         """Return whether a person or a restore has vouched for a backup, or since its arrival for one that is like
@@ -391,13 +424,12 @@ class EventLogState:
         self._slices.pop(event.subject, None)
         if event.data.get("suspect"):
             self._suspects[event.subject] = dict(event.data)
+        self.past.note_shipped(event)
         if BACKUP_ID.match(event.subject):
             self._newest = max(self._newest, event.subject)
+            self.highest_id = max(self.highest_id, event.subject)
             digest = str(event.data.get("digest"))
-            this = (int(event.subject[:8]), event.time)
-            self.first_shipped[digest] = min(this, self.first_shipped.get(digest, this))
-        # A second store may fetch a backup again that it pruned because it was damaged.
-        self.pruned.pop(event.subject, None)
+            self._first_arrivals[digest] = self.past.find_first_arrival(digest)
 
     def _on_cleared(self, event: Event) -> None:
         self._vouch(event.subject, event.data.get("up_to") or self._newest)
@@ -407,6 +439,9 @@ class EventLogState:
 
         Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between.
         """
+        for unchanged in list_unchanged_backups(event, self.backups):
+            if self.backups[unchanged]["verdict"] == "ok":
+                self.backups[unchanged]["verified_at"] = event.time
         name = event.subject
         data = event.data
         good = data.get("verdict") == "ok"
@@ -414,8 +449,8 @@ class EventLogState:
         if good and data.get("partial"):
             if slices is None or data.get("slice") is None:
                 return
-            rotation = data.get("digest"), data.get("turns"), data.get("slices")
-            slices.append((rotation, data["slice"]))
+            rotation = [data.get("digest"), data.get("turns"), data.get("slices")]
+            slices.append([rotation, data["slice"]])
             if len({number for slice_rotation, number in slices if slice_rotation == rotation}) != data.get("slices"):
                 return
         blind = not good and (slices is None or not _STRUCTURAL.isdisjoint(data.get("codes") or [""]))
@@ -425,8 +460,12 @@ class EventLogState:
             self.backups.get(name, {}).update({"not_checked": data["not_checked"]})
 
     def _on_pruned(self, event: Event) -> None:
-        self.pruned[event.subject] = _make_record(event, PruneRecord())
-        self.backups.pop(event.subject, None)
+        self.past.note_pruned(event.subject, _make_record(event, PruneRecord()))
+        record = self.backups.pop(event.subject, {})
+        self._first_arrivals.pop(str(record.get("digest")), None)
+        self._slices.pop(event.subject, None)
+        if BACKUP_ID.match(event.subject):
+            self.highest_id = max(self.highest_id, event.subject)
 
     # -- helpers ----------------------------------------------------------------------------------------------------
     def _upgraded(self, member: str, event: Event) -> None:

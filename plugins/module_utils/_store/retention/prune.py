@@ -28,7 +28,7 @@ from ..backups.backup_status import FOREIGN, BackupEntry, compute_entry_position
 from ..backups.backup_time import BackupPosition, is_undated
 from ..backups.manifest import BACKUP_ID
 from ..backups.verify import check_files_against_manifest
-from ..ledger.ledger_state import Event, EventLogState, read_needed_space
+from ..ledger.ledger_state import EventLogState
 from ..store import BAD, MANIFEST, REMOVED, ClusterStore
 from . import backup_fragments, expiry_hold, leftovers, retention_policy
 from .free_space import DiskSpace, sum_disk_space
@@ -316,10 +316,13 @@ class PruneRun:
         self._entries: dict[str, BackupEntry] = {}
         #: what is wrong with each backup that this run has read
         self._damage: dict[str, list[DocumentProblem]] = {}
-        self._events = 0  # that the current plan knows
+        self._last_news = 0  # the event that the current plan rests on
 
     def run(self, accept: t.Sequence[str], *, hold_large_expiry: bool = False) -> dict[str, t.Any]:
         """Return the module's results. Raises LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK before any change."""
+        self.store.ledger.distrust_checkpoint()
+        # The log of years takes a while, during which shipments need not wait.
+        self.store.ledger.chain()
         with self.store.locked(self.write):
             self._read()
             doubts = self.store.lost_history(self._entries.values())
@@ -406,7 +409,7 @@ class PruneRun:
             self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount, then run this again.")
 
     def _read(self) -> None:
-        self._events = len(self.store.ledger.require_intact().events)
+        self._last_news = self.store.ledger.require_intact().summary.last_news
         self._entries = {entry.id: entry for entry in self.store.entries()}
 
     def _tidy_up(self) -> None:
@@ -452,7 +455,7 @@ class PruneRun:
         problem = self.store.check_file_sizes(entry)
         if problem and problem.code == "UNREADABLE":
             raise Refused(problem.message, problem.code, _LACKING)
-        if problem or entry.id in self.store.ledger.state().pruned:
+        if problem or self.store.ledger.state().past.find_pruned(entry.id):
             self._erase(entry, ["UNFINISHED"])
             self._cleared.append(entry.id)
             self.before["backups"].append(entry.id)
@@ -464,7 +467,7 @@ class PruneRun:
 
     def _estimate_need(self) -> None:
         """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
-        size, files = read_needed_space(self.store.ledger.chain().events)
+        size, files = self.store.ledger.chain().summary.read_needed_space()
         trusted = [entry.manifest for entry in self._entries.values() if entry.manifest and not entry.suspect]
         for last in [manifest for manifest in trusted if manifest.is_backup][-1:]:
             size = max(size, int(last.bytes * (1 + self.policy.headroom)))
@@ -532,11 +535,10 @@ class PruneRun:
         name = entry.id
         if item.verdict == "failed" and entry.usable:
             raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", _AGAIN)
-        new_events = self.store.ledger.require_intact().events[self._events :]
-        self._events += len(new_events)
+        log_has_news = self.store.ledger.require_intact().summary.last_news != self._last_news
         planned = self._entries.get(name, entry)
         backup_has_changed = (entry.notes, entry.problems) != (planned.notes, planned.problems)
-        if backup_has_changed or not all(map(_leaves_plan_valid, new_events)):
+        if backup_has_changed or log_has_news:
             self._read()
             self._entries[name] = entry
             self._current = self._plan()
@@ -563,7 +565,7 @@ class PruneRun:
                 data.update(digest=manifest.digest, bytes=manifest.bytes, key=manifest.source["key"])
             if entry.notes.last_backup_pin:
                 data["unpinned"] = True
-            if entry.id not in store.ledger.state().pruned:
+            if not store.ledger.state().past.find_pruned(entry.id):
                 store.ledger.append_all(self.run_id, [("pruned", entry.id, data)])
             remove_tree(store.path_of(entry.id))
         self._freed.append(size)
@@ -585,12 +587,6 @@ def _mark_distrusted(entry: BackupEntry, problem: DocumentProblem) -> BackupEntr
         verdict = "unverified" if entry.usable else "failed"
         return replace(entry, verdict=verdict, problems=[*entry.problems, problem])
     return replace(entry, verdict="failed", problems=[*entry.problems, problem._replace(code="WRECK")])
-
-
-def _leaves_plan_valid(event: Event) -> bool:
-    """Return whether an event needs no new plan: it records a deletion, or a verification that succeeded."""
-    outcome = event.data.get("verdict") if event.kind == "verified" else event.kind
-    return outcome in ("ok", "pruned")
 
 
 def _refuse_if_a_staying_backup_failed(first: RetentionPlan, current: RetentionPlan) -> None:

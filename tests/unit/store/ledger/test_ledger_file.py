@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import Any, Callable
 
 import pytest
+from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Unreadable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import events, ledger_state
@@ -47,7 +48,7 @@ def test_no_line_is_checked_twice_however_many_are_appended(tmp_path: Path, chec
     assert append(other, "theirs").sequence == 31 and checked == [*range(1, 32)]
     assert append(book, "mine").previous == book.chain().events[-2].hash and checked == [*range(1, 32), 31, 32]
     whole = (tmp_path / "ledger.jsonl").read_bytes()
-    assert book.chain() == ledger_state.parse_event_log(whole)
+    assert book.chain().events == parse_event_log(whole).events
 
 
 def stop_clock(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -102,13 +103,13 @@ def test_what_happens_to_the_ledger_behind_the_back_of_a_process_is_seen(
         file.write(harm(data))
     chain = book.chain()
     assert (len(chain.events), [problem.code for problem in chain.problems][: len(codes)]) == (events, codes)
-    assert chain == ledger_state.parse_event_log(harm(data))
+    assert (chain.events, chain.problems) == parse_event_log(harm(data))[:2]
     if codes:
         with pytest.raises(Unreadable):
             append(book, "n9")
     else:
         assert append(book, "n9").sequence == events + 1
-        assert book.chain() == ledger_state.parse_event_log(path.read_bytes())
+        assert (book.chain().events, (), 0) == parse_event_log(path.read_bytes())
 
 
 def test_a_torn_line_that_another_process_replaces_by_one_of_its_length(

@@ -7,11 +7,14 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from io import BytesIO
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
+from whole_log import EventChain, parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
     format_utc_time,
@@ -23,13 +26,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
     SealedKeyCopy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.damaged_log import DamagedLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import (
-    EventChain,
     build_shipped_data,
     is_recovery,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_repair import (
-    RepairedLog,
     StoreFacts,
     rebuild_event_log,
 )
@@ -150,9 +152,14 @@ class Site:
     def lines(self) -> list[bytes]:
         return [event.line() for event in self.events]
 
-    def repaired(self, *lines: bytes) -> RepairedLog:
+    def repaired(self, *lines: bytes) -> SimpleNamespace:
+        """The result of a repair, with the ``events`` that it has written."""
         evidence = StoreFacts(self.identity, list(self.manifests.values()), frozenset(self.manifests))
-        return rebuild_event_log(b"".join(lines), evidence, aside="ledger.jsonl.damaged-1", time=NOW, run_id="repair")
+        damaged, new = DamagedLog(BytesIO(b"".join(lines))), BytesIO()
+        found = rebuild_event_log(damaged, new, evidence, aside="ledger.jsonl.damaged-1", time=NOW, run_id="repair")
+        written = parse_event_log(new.getvalue())
+        assert not written.problems and not written.torn
+        return SimpleNamespace(**found._asdict(), events=list(written.events))
 
 
 def told(events: Any) -> list[tuple[str, str, str]]:
@@ -198,14 +205,14 @@ DAMAGES: dict[str, tuple[Damage, list[int]]] = {
 def test_every_event_that_is_whole_is_kept_and_the_others_are_named(site: Site, what: str) -> None:
     damage, lost = DAMAGES[what]
     lines = damage(site.lines)
-    assert ledger_state.parse_event_log(b"".join(lines)).problems
+    assert parse_event_log(b"".join(lines)).problems
     found = site.repaired(*lines)
     assert [one.line for one in found.lost] == lost and found.kept == len(site.events) - len(lost)
     kept = [event for event in site.events if event.sequence not in lost]
     now = iter(told(found.events))
     assert all(one in now for one in told(kept)), "all that are kept, in their order"
     text = b"".join(event.line() for event in found.events)
-    assert ledger_state.parse_event_log(text) == EventChain(tuple(found.events), (), 0)
+    assert parse_event_log(text) == EventChain(tuple(found.events), (), 0)
     if not lost:
         assert text == b"".join(site.lines)
     folded = ledger_state.fold_events(found.events)
@@ -297,7 +304,7 @@ def test_whatever_is_lost_nothing_looks_better_than_it_is(steps: list[Any], data
         gone = b"" if place + 1 < len(lines) else b"?\n"
         lines[place] = [gone, changed(lines[place]), lines[place][:50] + b"\n"][how]
     found = site.repaired(*lines)
-    assert not ledger_state.parse_event_log(b"".join(event.line() for event in found.events)).problems
+    assert not parse_event_log(b"".join(event.line() for event in found.events)).problems
     is_, seems = ledger_state.fold_events(site.events), ledger_state.fold_events(found.events)
     assert seems.backups.keys() == is_.backups.keys()
     assert not [one for one in seems.backups.values() if one["verdict"] == "ok"]

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
     InvalidDocumentError,
@@ -82,9 +83,7 @@ def test_a_changed_byte_that_leaves_the_content_as_it_was_is_seen() -> None:
         line.replace(b'"5.4"', b'"5\\u002e4"'),
         line.replace(b":", b": ", 1),
     ):
-        assert changed != line and [problem.code for problem in ledger_state.parse_event_log(changed).problems] == [
-            "CHAIN"
-        ]
+        assert changed != line and [problem.code for problem in parse_event_log(changed).problems] == ["CHAIN"]
 
 
 @given(histories, st.data())
@@ -94,7 +93,7 @@ def test_no_changed_byte_goes_unseen(history: list[Record], data: st.DataObject)
     original = lines(events)
     at = data.draw(st.integers(0, len(original) - 2))
     other = data.draw(st.integers(0, 255).filter(lambda byte: byte != original[at]))
-    read = ledger_state.parse_event_log(original[:at] + bytes([other]) + original[at + 1 :])
+    read = parse_event_log(original[:at] + bytes([other]) + original[at + 1 :])
     untouched = original[:at].count(b"\n")
     assert read.problems, "a change passed"
     assert list(read.events) == events[: len(read.events)] and len(read.events) <= untouched
@@ -105,7 +104,7 @@ def test_an_earlier_event_rewritten_with_its_own_hash_recomputed_breaks_the_chai
     first, second = chain(observed(), shipped(1))
     (forged,) = chain(observed(RECOVERED))
     assert forged.sequence == first.sequence
-    read = ledger_state.parse_event_log(lines([forged, second]))
+    read = parse_event_log(lines([forged, second]))
     assert [event.hash for event in read.events] == [forged.hash]
     assert [problem.code for problem in read.problems] == ["CHAIN"]
 
@@ -183,7 +182,7 @@ def test_an_event_whose_hash_fits_is_judged_by_its_content(changes: dict[str, An
     value = {**event.as_dict(), **changes}
     del value["hash"]
     value["hash"] = hash_json(value)
-    read = ledger_state.parse_event_log(encode_canonical_json(value) + b"\n")
+    read = parse_event_log(encode_canonical_json(value) + b"\n")
     assert [problem.code for problem in read.problems] == ([code] if code else [])
     assert len(read.events) == (0 if code else 1)
 
@@ -194,7 +193,7 @@ def test_an_event_whose_hash_fits_is_judged_by_its_content(changes: dict[str, An
 def test_a_value_that_nobody_writes_is_a_broken_line_and_no_crash(written: str, code: str) -> None:
     text = lines(chain(observed())).replace(b'"version":"5.4"', b'"version":' + written.encode())
     assert written.encode() in text
-    assert [problem.code for problem in ledger_state.parse_event_log(text).problems][:1] == [code]
+    assert [problem.code for problem in parse_event_log(text).problems][:1] == [code]
 
 
 @pytest.mark.parametrize(("later", "version"), [("5.6", "5.6"), ("", "5.4"), (None, "5.4")])
@@ -225,7 +224,7 @@ def test_what_is_brought_home_again_is_not_pruned_any_more() -> None:
     folded = ledger_state.fold_events(
         chain((kind, name, data), ("pruned", name, {}), (kind, name, data), ("verified", name, {"verdict": "ok"}))
     )
-    assert folded.pruned == {} and list(folded.backups) == [name]
+    assert folded.past.list_pruned() == {} and list(folded.backups) == [name]
     assert (folded.backups[name]["verdict"], folded.backups[name]["verified_at"]) == ("ok", NOW)
 
 

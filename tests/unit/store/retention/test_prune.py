@@ -734,7 +734,9 @@ def test_a_pin_ends_a_day_after_its_time(filler: Filler, monkeypatch: pytest.Mon
 def test_ids_are_never_used_again(filler: Filler) -> None:
     ids = fill(filler, "ok", "ok", "ok", "ok")
     run(filler)
-    assert ids[0] in store_of(filler).list_used_ids()
+    shutil.rmtree(filler.backups)
+    store_of(filler).ledger.append_all("", [("pruned", name, {}) for name in ids[2:]])
+    assert store_of(filler).find_highest_id() == ids[-1]
     assert not ledger_state.fold_events(store_of(filler).ledger.require_intact().events).backups.keys() & set(ids[:2])
 
 

@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The event log of the other store during a replication, and its copy ``other.jsonl``. It may have any size."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import os
+import tempfile
+import typing as t
+
+from .._base.filesystem import disk
+from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError
+from .._store.ledger.checked_chain import CheckedChain
+from .._store.ledger.events import Event, parse_event_lines
+from .._store.ledger.log_lines import begins_with, open_log, read_lines, read_pieces
+from .._store.replica_rules import repairs_explain_loss
+from .remote_store import RemoteDirectory
+
+#: Bytes up to which the fetched log needs no room on a disk
+_IN_MEMORY = 32 << 20
+
+
+@contextlib.contextmanager
+def fetch_other_log(other: RemoteDirectory, directory: str | None) -> t.Iterator[t.BinaryIO]:
+    """Fetch the log into a file without a name, in this directory or else in that for temporary files."""
+
+    def take(pieces: t.Iterator[bytes]) -> None:
+        file.seek(0)
+        file.truncate()
+        for piece in pieces:
+            try:
+                file.write(piece)
+                file.flush()
+            except OSError as error:
+                place = os.path.join(directory or tempfile.gettempdir(), "other.jsonl")
+                raise disk.explain_write_error(place, error) from None
+
+    file = tempfile.SpooledTemporaryFile(_IN_MEMORY, dir=directory)  # noqa: SIM115
+    try:
+        other.stream("ledger.jsonl", take)
+        yield t.cast(t.BinaryIO, file)
+    finally:
+        # On a full disk this fails once more, which would hide the explanation.
+        with contextlib.suppress(OSError):
+            file.close()
+
+
+def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[CheckedChain, list[DocumentProblem]]:
+    """Return the other store's event log, and why it is not trusted: it is damaged, or lacks events that it had at the
+    last check (``seen``).
+    """
+    chain = CheckedChain(lambda: contextlib.nullcontext(theirs))
+    chain.read_on(theirs)
+    if chain.problems:
+        message = f"the event log of the other store is damaged after {chain.count} events"
+        return chain, [DocumentProblem("OTHER_LEDGER_BROKEN", message)]
+    if not begins_with(theirs, seen) and not repairs_explain_loss(_stream_until_damage(seen), chain.stream_events()):
+        count = sum(1 for _line in read_lines(seen))
+        message = f"the event log of the other store does not have all {count} events that it had at the last check"
+        return chain, [DocumentProblem("OTHER_LEDGER_ROLLED_BACK", message)]
+    return chain, []
+
+
+def keep_other_log(theirs: t.BinaryIO, size: int, path: str) -> None:
+    """Make the first ``size`` bytes of the fetched log the copy that the next replication compares with."""
+    with open_log(path) as seen:
+        was_repaired = not begins_with(theirs, seen)
+        has_grown = size > seen.seek(0, io.SEEK_END)
+    if was_repaired:
+        # The previous copy has the events that were lost there.
+        disk.copy_within_store(path, disk.build_side_copy_path(path, "before-repair"))
+    if was_repaired or has_grown:
+        with disk.replace_in_store(path) as copy:
+            copy.writelines(read_pieces(theirs, size))
+
+
+def _stream_until_damage(file: t.BinaryIO) -> t.Iterator[Event]:
+    with contextlib.suppress(InvalidDocumentError):
+        yield from parse_event_lines(read_lines(file))

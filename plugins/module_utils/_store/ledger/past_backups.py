@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be remembered of every backup that a store ever had, so that none comes back as a new one. Pure.
+
+This is the part of the state that grows with each backup. It stays text, spread over pages by what is looked up. So a
+question loads one page, and parses only its answer.
+"""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import typing as t
+import zlib
+
+from ..._base.parsers.json_documents import encode_canonical_json
+from ..._cluster.log_records import PruneRecord
+from ..backups.manifest import BACKUP_ID
+from .events import Event
+
+PAGES = 2048
+_Key = t.Tuple[object, ...]
+
+
+class PastBackups:
+    """Rows of the form ``[key, value]``, one on each line. They are only added, and the last one of a key is valid.
+
+    :param load_page: returns the rows that a page begins with
+    """
+
+    def __init__(self, load_page: t.Callable[[int], bytes] | None = None) -> None:
+        self._load_page = load_page
+        self._pages: dict[int, bytearray] = {}
+
+    def note_shipped(self, event: Event) -> None:
+        name = event.subject
+        data = event.data
+        if BACKUP_ID.match(name):
+            self._add(("arrival", str(data.get("digest"))), [int(name[:8]), event.time])
+        # A second store may fetch a backup again that it pruned because it was damaged.
+        if self.find_pruned(name):
+            self._add(("pruned", name), {})
+        source = data.get("source")
+        if not isinstance(source, dict):
+            return
+        extent = {fact: data[fact] for fact in ("oldest_mtime", "bytes") if data.get(fact) is not None}
+        self._add(("place", source.get("host"), source.get("path")), [name, extent])
+        if not data.get("suspect"):
+            self._add(("size", posixpath.basename(str(source.get("path"))), data.get("bytes", 0)), True)
+
+    def note_pruned(self, name: str, record: t.Mapping[str, t.Any]) -> None:
+        was_good = record.get("verdict") != "failed"
+        digest = str(record.get("digest") or "")
+        self._add(("pruned", name), record)
+        self._add(("content", digest), name if was_good else "")
+        if was_good:
+            self._add(("delivery", record.get("key")), digest)
+
+    def find_first_arrival(self, digest: str) -> tuple[int, str] | None:
+        """Return the number and the time of the first backup with this content."""
+        return min(((number, time) for number, time in self._list_values(("arrival", digest))), default=None)
+
+    def find_pruned(self, name: str) -> PruneRecord:
+        """Return the record of a backup's deletion; empty if there is none, or if it was stored again."""
+        records: list[PruneRecord] = self._list_values(("pruned", name))
+        return records[-1] if records else {}
+
+    def find_pruned_content(self, digest: str) -> str:
+        """Return the backup with this content that was pruned last; "" unless it was good then."""
+        names: list[str] = self._list_values(("content", digest))
+        return names[-1] if names else ""
+
+    def find_pruned_delivery(self, key: str) -> str | None:
+        """Return the digest of a delivery whose backup was pruned while it was good; "" if that is unknown."""
+        digests: list[str] = self._list_values(("delivery", key))
+        return digests[-1] if digests else None
+
+    def list_shipped_from(self, host: str, path: str) -> dict[str, t.Mapping[str, int]]:
+        """Return ``oldest_mtime`` and ``bytes`` of the backups that had this path at their source, by their ids."""
+        return dict(self._list_values(("place", host, path)))
+
+    def has_name_and_size(self, file_name: str, size: int) -> bool:
+        """Return whether a backup that was not suspect had this name at its source, and so many bytes."""
+        return bool(self._list_values(("size", file_name, size)))
+
+    def list_pruned(self) -> dict[str, PruneRecord]:
+        """Return the records of all deletions, oldest first. This reads every page."""
+        lines = (line for number in range(PAGES) for line in self.read_page(number).splitlines())
+        rows = (json.loads(line) for line in lines if line.startswith(b'[["pruned",'))
+        latest = {name: record for (_table, name), record in rows}
+        pruned = [(name, record) for name, record in latest.items() if record]
+        return dict(sorted(pruned, key=lambda item: item[1]["sequence"]))
+
+    def read_page(self, number: int) -> bytes:
+        """Return the text of a page, without keeping it in memory."""
+        if number in self._pages:
+            return bytes(self._pages[number])
+        return self._load_page(number) if self._load_page else b""
+
+    def _add(self, key: _Key, value: object) -> None:
+        page, beginning = self._open_page(key)
+        page.extend(beginning + encode_canonical_json(value) + b"]")
+
+    def _list_values(self, key: _Key) -> list[t.Any]:
+        page, beginning = self._open_page(key)
+        return [json.loads(rest.partition(b"\n")[0][:-1]) for rest in page.split(beginning)[1:]]
+
+    def _open_page(self, key: _Key) -> tuple[bytearray, bytes]:
+        """Return the page of a key, and the text with which its rows begin."""
+        beginning = b"\n[%s," % encode_canonical_json(key)
+        number = zlib.crc32(beginning) % PAGES
+        if number not in self._pages:
+            self._pages[number] = bytearray(self.read_page(number))
+        return self._pages[number], beginning

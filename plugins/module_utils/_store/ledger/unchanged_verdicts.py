@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The one event for all backups that were read again and are as intact as before. Pure.
+
+It has the kind ``verified``, because releases up to 0.5 take a new kind for damage. They pass over its subject.
+"""
+
+from __future__ import annotations
+
+import bisect
+import itertools
+import typing as t
+
+from ..document_formats import fits_format
+from .events import Event
+
+#: The subject of the event
+UNCHANGED = "backups"
+#: Most backups in one event, which keeps its line far below the limit
+MOST_UNCHANGED = 20_000
+
+
+def build_unchanged_data(read: t.Collection[str], stored: t.Iterable[str]) -> dict[str, t.Any]:
+    """Return the data of the event. ``read`` has the first and the last id of each row of stored backups."""
+    rows = [list(names) for was_read, names in itertools.groupby(sorted(stored), read.__contains__) if was_read]
+    return {"verdict": "ok", "count": len(read), "read": [[names[0], names[-1]] for names in rows]}
+
+
+def list_unchanged_backups(event: Event, stored: t.Iterable[str]) -> list[str]:
+    """Return the backups that an event ``verified`` names in this way, of those that were stored at its time."""
+    rows = event.data.get("read") or []
+    if event.subject != UNCHANGED or event.data.get("verdict") != "ok" or not fits_format(rows, [[str]], True):
+        return []
+    names = sorted(stored)
+    found = []
+    for row in filter(None, rows):
+        found += names[bisect.bisect_left(names, row[0]) : bisect.bisect_right(names, row[-1])]
+    return found
