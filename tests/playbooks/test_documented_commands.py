@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from aged_site import age_site
 from guide_site import (
     LANDING,
     LANDING_ADDRESS,
@@ -24,7 +25,7 @@ from guide_site import (
     UndiscoveredSite,
     examples,
 )
-from playbook_site import API_KEY, NODES, Site, opened
+from playbook_site import API_KEY, NODES, STORE, Site, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
@@ -143,7 +144,10 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
 
 
 def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
-    """The delivery host is lost, too, with a backup that the store has not pulled."""
+    """The delivery host is lost, too, with a backup that the store has not pulled. The site is a year old."""
+    age_site(prepared, 365, backups_a_day=1)
+    assert any(prepared.file("store1", STORE).glob("*/ledger.checkpoint"))
+    prepared.wait(3600)
     prepared.deliver_scheduled("pulled")
     assert prepared.play("ship_backups").code == 0
     prepared.deliver_scheduled("not pulled")

@@ -27,7 +27,8 @@ SLACK = 300
 SCHEDULE = 3600
 #: Files that are no change of the site: those of the controller, and the records and reports of runs
 BOOKKEEPING = re.compile(
-    r"^localhost/|/(ledger\.jsonl|limits\.json|repeated\.json|readiness[^/]*)$|/drills/|\.(html|prom|sig)$|lock$"
+    r"^localhost/|/(ledger\.(jsonl|checkpoint)|limits\.json|repeated\.json|readiness[^/]*)$"
+    r"|/drills/|\.(html|prom|sig)$|lock$"
     # A flush writes these. The keys of each cluster are compared by themselves.
     r"|/var/lib/cassandra/"
 )
