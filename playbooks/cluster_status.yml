@@ -83,6 +83,7 @@
         readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
         readiness_metrics: ''
         readiness_output: ''
+        __readiness_is_brief: true
         # The details above have them.
         __readiness_takeovers: []
 

@@ -126,6 +126,11 @@ options:
   output:
     description: JSON file to write RV(report) to. M(kmsops.fortanix_dsm.report_page) makes a page of it.
     type: path
+  brief:
+    description: Private. Whether to leave the drills out of the results, because Ansible is slow at passing them on.
+    type: bool
+    default: false
+    version_added: 0.5.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -289,6 +294,7 @@ def argument_spec() -> dict[str, t.Any]:
         "controller_time": {"type": "float"},
         "fail_when": {"type": "str", "choices": ["not_ready", "at_risk", "never"], "default": "not_ready"},
         "output": {"type": "path"},
+        "brief": {"type": "bool", "default": False},
     }
 
 
@@ -322,10 +328,11 @@ def report_readiness(context: ModuleContext) -> ModuleOutcome:
     # Otherwise no job would fail for the very setting that says when it fails.
     is_limit_unknown = "dsm_fail_when" in params["surroundings"].get("unreadable", {})
     limit = "at_risk" if is_limit_unknown and params["fail_when"] != "never" else params["fail_when"]
+    returned = [{**report, "drills": []} for report in reports] if params["brief"] else reports
     return ModuleOutcome(
         False,
-        report=worst,
-        reports=reports,
+        report=returned[0],
+        reports=returned,
         lines=wording.format_readiness_report(reports),
         protection=wording.format_protection_checklist(worst),
         line=wording.format_verdict_line(worst),

@@ -107,6 +107,7 @@
     fail_when: "{{ readiness_fail_when }}"
     metrics: "{{ readiness_metrics | default(omit, true) }}"
     output: "{{ readiness_output | default(omit, true) }}"
+    brief: "{{ __readiness_is_brief | default(false) }}"
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
@@ -131,7 +132,8 @@
 - name: Save the answer
   ansible.builtin.set_fact:
     readiness_found: >-
-      {{ __readiness_answer if __readiness_answer.report is defined
+      {{ __readiness_first if __readiness_first.report is defined
+         else __readiness_second if __readiness_second.report is defined
          else __readiness_unknown | combine({'lines': [__readiness_unknown.line]}) }}
 
 - name: Show details of a failover if production were lost now

@@ -25,7 +25,6 @@ __readiness_surroundings: >-
 __readiness_second_holds:
   group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
   holds: "{{ __readiness_second_table.holds | default({}) }}"
-__readiness_answer: "{{ __readiness_second if __readiness_second.report is defined else __readiness_first }}"
 # The result if no store returns a report.
 __readiness_unknown:
   fails: true

@@ -331,6 +331,8 @@ def list_needed_backups(site: Site, seen: SeenReleases = NOT_SEEN) -> t.Iterator
     for backup in known[:1] + _select_dependable(known):
         yield backup, None
     targets = NO_TARGETS.union(*{backup.may_open_on for backup in known}, *{backup.sealed_for for backup in known})
+    # Each upgrade adds a target, so few backups should be asked about each.
+    golden_or_opened = [backup for backup in known if backup.sealed_for or backup.opened_on]
     for target in sorted(targets):
         node = Node(target.machine, target.machine, target.release)
         # A damaged one counts here, because it may be all that there is.
@@ -340,7 +342,7 @@ def list_needed_backups(site: Site, seen: SeenReleases = NOT_SEEN) -> t.Iterator
             for backup in with_copy
             if set(_judge_decryption(backup, node).against) <= {DecryptionObstacle.DAMAGED}
         ]
-        sure = (backup for backup in known if surely_decrypts(backup, node))
+        sure = (backup for backup in golden_or_opened if surely_decrypts(backup, node))
         needed = _select_per_master_key(may_open) + _select_dependable(sure)
         if target.release:
             # A backup of an unknown release never takes the place of this one.
