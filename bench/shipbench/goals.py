@@ -45,7 +45,8 @@ GOALS = (
     Goal("1g-80ms-loss", "1 Gbit/s, 80 ms, 0.05 % loss, against the best peer", 1.3, "1g-80ms-loss", (BEST,)),
     Goal("200m-80ms", "200 Mbit/s, 80 ms, against the best peer", 0.97, "200m-80ms", (BEST,)),
     Goal("verify-at-rest", "Verify at rest, against min(disk, hashlib)", 0.9, local="verify"),
-    Goal("catalogue", "Listing or pruning 10 000 backups, against 1 000", 6.0, local="catalogue", at_most=True),
+    # Every manifest is read, so this only says that the cost is linear.
+    Goal("catalogue", "Listing or pruning 10 000 backups, against 1 000", 10.0, local="catalogue", at_most=True),
     Goal("memory", "Peak memory of all workers of one transfer", 200e6, local="memory", at_most=True, unit="bytes"),
 )
 

@@ -39,7 +39,7 @@ def test_the_goals_are_not_changed_by_accident() -> None:
         "1g-80ms-loss": (1.3, False),
         "200m-80ms": (0.97, False),
         "verify-at-rest": (0.9, False),
-        "catalogue": (6.0, True),
+        "catalogue": (10.0, True),
         "memory": (200e6, True),
     }
 
@@ -160,8 +160,8 @@ def test_memory_is_judged_by_its_worst() -> None:
 
 
 def test_the_catalogue_is_judged_by_its_median() -> None:
-    assert local("catalogue", [1.0, 1.0, 6.0, 9.0, 9.0])["met"] is True
-    assert local("catalogue", [1.0, 1.0, 6.1, 9.0, 9.0])["met"] is False
+    assert local("catalogue", [1.0, 1.0, 10.0, 19.0, 19.0])["met"] is True
+    assert local("catalogue", [1.0, 1.0, 10.1, 19.0, 19.0])["met"] is False
 
 
 def row(number: int, tool: str, seconds: float, ok: bool = True, link_off: tuple[str, ...] = ()) -> dict[str, Any]:
