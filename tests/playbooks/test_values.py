@@ -101,10 +101,11 @@ def test_durations_have_units_or_are_refused_before_the_first_change(prepared: S
     refused = prepared.play("fail_over", dsm_confirm="dr1", **unclear)
     assert refused.code != 0 and not refused.ran("isolate"), refused.output
     assert all(f"{name} is {text}" in refused.summary for name, text in unclear.items()), refused.output
-    refused = prepared.play("fail_over", dsm_confirm="dr1", dsm_keep_wiped_days="30d")
-    assert "dsm_keep_wiped_days must be a number" in refused.summary and not refused.ran("isolate"), refused.output
-    # A failover does not need retention.
+    refused = prepared.play("fail_over", dsm_confirm="dr1", dsm_prefix="/24")
+    assert "dsm_prefix must be a number" in refused.summary and not refused.ran("isolate"), refused.output
+    # A failover does not need retention, and this one wipes nothing.
     given = {**dict.fromkeys(variables.DURATIONS, "90m"), "dsm_backup_quiet": "0s", "dsm_max_age": "1M"}
+    given["dsm_keep_wiped_days"] = "30d"
     played = prepared.play("fail_over", dsm_confirm="dr1", dr_restore_prove_timeout="7m", **given)
     assert played.code == 0 and played.ran("restore") and "(at most 7 min)" in played.output, played.output
 

@@ -55,6 +55,7 @@ DR = {"dr1": "203.0.113.11"}
 #: Names of the paths at which the collection notes the state of a node
 NODE_FILES = (
     *("CREATION_MARKER", "OPENED_MARKER", "ISOLATED_MARKER", "RESTORE_JOURNAL", "RESTORE_NOTE", "REQUEST_NOTE"),
+    "LIMITS_NOTE",
     "STAGED_NOTE",
     *("RUNS", "LENT_SECRETS"),
 )

@@ -172,8 +172,7 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
 
 def _list_unreadable_limits(site: Site) -> list[str]:
     """Return the form of an option for each setting of the gate that cannot be read."""
-    forms = dict(zip(SETTINGS, ("DURATION", TIME_FORM)))
-    return [f"-e {name}={forms[name]}" for name, _reason in site.unreadable if name in forms]
+    return [f"-e {name}=VALUE" for name, _reason in site.unreadable if name in SETTINGS]
 
 
 def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
