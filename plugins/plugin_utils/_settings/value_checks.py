@@ -136,7 +136,11 @@ def check_backup_id_typos(similar: Known) -> list[Reason]:
 
 def list_disaster_time_typos(given: t.Iterable[t.Any]) -> list[str]:
     """Return the names of variables that no playbook reads, and that are similar to ``dsm_disaster_at``."""
-    unknown = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
+    unknown = [
+        str(name)
+        for name in given
+        if str(name).lower().startswith(("dsm", "disaster")) and name not in variables.BY_NAME
+    ]
     return [name for name in unknown if difflib.get_close_matches(name.lower(), ["dsm_disaster_at"], 1, 0.8)]
 
 

@@ -142,7 +142,7 @@ def test_a_time_under_a_guessed_name_is_refused(name: str) -> None:
     assert reason.remedy == "write dsm_backup_id"
 
 
-@pytest.mark.parametrize("name", ["dsm_disaster_time", "dsm_disater_at"])
+@pytest.mark.parametrize("name", ["dsm_disaster_time", "dsm_disater_at", "disaster_at"])
 def test_the_time_of_a_disaster_is_not_lost_to_a_typo(name: str) -> None:
     assert value_checks.list_disaster_time_typos([name, "dsm_installed_at", "dsm_disaster_at"]) == [name]
     (reason,) = value_checks.check_disaster_time_typos({name: "2026-12-31T17:41:16Z", "dsm_disaster_site": "oor"})

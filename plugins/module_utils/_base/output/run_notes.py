@@ -61,7 +61,7 @@ class PlanDigest(t.NamedTuple):
     goes_on: bool = False
     #: For those who approve a failover in AWX: which backup clients get, and how old it is
     data_loss: str = ""
-    #: How old the restored data is, unless a person has named a time or was asked
+    #: How old the restored data is, unless a person has named its ID or the time of the disaster, or was asked
     data_age: str = ""
     #: What this run has accepted, and the next command does not need
     unneeded: t.Sequence[str] = ()

@@ -128,9 +128,9 @@ def _describe_data_loss(goal: Goal, site: Site) -> str:
 
 
 def _describe_unasked_age(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the age of the data if the command names no time. The gate then allows a day more than the target."""
+    """Return the age of the data where it can be far beyond the target: without a time, or with ``before:``."""
     has_work = bool(goal.done or planned.steps) and not planned.refusals
-    if not goal.traits.is_failover or not has_work or goal.choice.is_given or site.disaster_at is not None:
+    if not goal.traits.is_failover or not has_work or goal.choice.content or site.disaster_at is not None:
         return ""
     site = predict_site(planned.steps, site) if goal.only_checks else site
     recovery = site.cluster_on(goal.host)
