@@ -174,7 +174,8 @@ Other refusals and errors:
   STORE_NOT_WRITABLE: Check the disk of the store and its mount options.
   TRUNCATED: Check the disk of the delivery host, and take a new backup.
   VARIABLE_UNREADABLE: >-
-    Define the variable that it names, or give the setting with `-e`. For a vault, add `--ask-vault-pass`. If the password is lost, give each secret with `-e`, or leave it empty:
+    Define the variable that it names, or give the setting with `-e`.
+    For a vault, add `--ask-vault-pass`. If the password is lost, give each secret with `-e`, or leave it empty:
     `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. The run then says what you accept without it.
     Without SGX, also [put the secrets on the DR node](../options/without-sgx.md#in-a-disaster), and add `-e dsm_secrets_content=`.
   WORKFLOW_RUNS: Run `awx_setup` again when the workflow has ended.
