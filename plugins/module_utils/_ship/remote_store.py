@@ -60,7 +60,7 @@ class RemoteDirectory:
 
     def _stream_file(self, path: str) -> t.Iterator[bytes]:
         # A store is never a bucket.
-        session = t.cast("SftpSession | LocalSession", self.link.session)
+        session = t.cast(t.Union[SftpSession, LocalSession], self.link.session)
         return session.stream_whole(path, self._throttle)
 
     def _read_file(self, path: str, limit: int) -> bytes:

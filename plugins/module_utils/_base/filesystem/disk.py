@@ -169,8 +169,8 @@ def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
 def replace_in_store(path: str) -> t.Iterator[t.BinaryIO]:
     """Like :func:`write_to_store`, for a file of any size, which a block writes."""
     try:
-        with open_replacement(path) as file:
-            yield file
+        with contextlib.ExitStack() as opened:
+            yield opened.enter_context(open_replacement(path))
     except OSError as error:
         raise explain_write_error(path, error) from None
 
