@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 from standin import api, sealing
+from standin.backend import Backend
 
 VERSION = "5.4.2031-standin"
 PLATFORM = b"p" * 32
@@ -54,19 +55,19 @@ def faults() -> dict[str, dict[str, Any]]:
 
 
 @pytest.fixture
-def backend(faults: dict[str, dict[str, Any]]) -> api.Backend:
-    return api.Backend(VERSION, faults.get)
+def backend(faults: dict[str, dict[str, Any]]) -> Backend:
+    return Backend(VERSION, faults.get)
 
 
 @pytest.fixture
-def open_backend(store: Any, backend: api.Backend) -> api.Backend:
+def open_backend(store: Any, backend: Backend) -> Backend:
     cmk = sealing.new_cmk()
     store.put_sealed_copy("n1", 1, sealing.seal(cmk, 1, PLATFORM, VERSION))
     backend.open_forever(lambda: store, PLATFORM)
     return backend
 
 
-def serve(backend: api.Backend, routes: list[Any]) -> Iterator[Client]:
+def serve(backend: Backend, routes: list[Any]) -> Iterator[Client]:
     server = api.Server(("127.0.0.1", 0), backend, routes, api.wrong_certificate_context())
     thread = threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True)
     thread.start()
@@ -79,12 +80,12 @@ def serve(backend: api.Backend, routes: list[Any]) -> Iterator[Client]:
 
 
 @pytest.fixture
-def client(backend: api.Backend) -> Iterator[Client]:
+def client(backend: Backend) -> Iterator[Client]:
     yield from serve(backend, api.ROUTES)
 
 
 @pytest.fixture
-def admin(open_backend: api.Backend, client: Client) -> Client:
+def admin(open_backend: Backend, client: Client) -> Client:
     """A logged-in administrator with an account selected."""
     client.ok("POST", "/sys/v1/users", {"user_email": "Ops@example.com", "user_password": "correct horse"})
     session = client.ok("POST", "/sys/v1/session/auth", {"method": "password", "email": "ops@example.com",
@@ -112,7 +113,7 @@ def test_starting_answers_health_500_and_refuses_log_ins(client: Client) -> None
     assert "stand-in" in text
 
 
-def test_sealed_is_a_state_of_its_own(store: Any, backend: api.Backend, client: Client) -> None:
+def test_sealed_is_a_state_of_its_own(store: Any, backend: Backend, client: Client) -> None:
     store.put_sealed_copy("n1", 1, sealing.seal(sealing.new_cmk(), 1, b"another platform", VERSION))
     threading.Thread(target=backend.open_forever, args=(lambda: store, PLATFORM), daemon=True).start()
     for _ in range(6000):
@@ -125,7 +126,7 @@ def test_sealed_is_a_state_of_its_own(store: Any, backend: api.Backend, client: 
     assert client.call("GET", "/sys/v1/version")[1]["version"] == VERSION
 
 
-def test_health_is_the_database_s(store: Any, open_backend: api.Backend, client: Client) -> None:
+def test_health_is_the_database_s(store: Any, open_backend: Backend, client: Client) -> None:
     def answers() -> list[int]:
         return [client.call("GET", f"/sys/v1/health{query}")[0] for query in
                 ("", "?consistency=quorum", "?consistency=all")]  # fmt: skip
@@ -140,14 +141,14 @@ def test_health_is_the_database_s(store: Any, open_backend: api.Backend, client:
 
 @pytest.mark.parametrize(("answer", "expected"), [("500", 500), ("302", 302), ("200", 200)])
 def test_health_faults_bite(
-    open_backend: api.Backend, client: Client, faults: dict[str, dict[str, Any]], answer: str, expected: int
+    open_backend: Backend, client: Client, faults: dict[str, dict[str, Any]], answer: str, expected: int
 ) -> None:
     faults["api-health"] = {"answer": answer}
     assert client.call("GET", "/sys/v1/health?consistency=all")[0] == expected
 
 
 def test_a_cached_health_answer_hides_a_loss(
-    store: Any, open_backend: api.Backend, client: Client, faults: dict[str, dict[str, Any]]
+    store: Any, open_backend: Backend, client: Client, faults: dict[str, dict[str, Any]]
 ) -> None:
     assert client.call("GET", "/sys/v1/health?consistency=quorum")[0] == 204
     faults["api-health"] = {"answer": "cached"}
@@ -161,7 +162,7 @@ def test_version_says_stand_in(client: Client) -> None:
     assert client.ok("GET", "/sys/v1/info")["version"] == VERSION
 
 
-def test_the_internal_port_knows_one_address_and_no_generation(open_backend: api.Backend) -> None:
+def test_the_internal_port_knows_one_address_and_no_generation(open_backend: Backend) -> None:
     for client in serve(open_backend, api.CLUSTER_ROUTES):
         assert client.ok("GET", "/cluster/v1/key") == {"fetched_proposal_hash": None}
         assert client.call("POST", "/cluster/v1/key")[0] == 405
@@ -185,7 +186,7 @@ def test_a_terminated_session_is_over(admin: Client) -> None:
     assert admin.call("GET", "/sys/v1/users")[0] == 401
 
 
-def test_nobody_without_credentials(open_backend: api.Backend, client: Client) -> None:
+def test_nobody_without_credentials(open_backend: Backend, client: Client) -> None:
     for authorization in ("", "Bearer abc", "Bearer " + b64(bytes(80)), "Basic ???", "Basic " + b64(b"no colon")):
         assert client.call("GET", "/crypto/v1/keys", None, authorization)[0] == 401
 
@@ -322,7 +323,7 @@ def test_wrong_requests(app: Client, method: str, path: str, body: Any, status: 
     assert app.call(method, path, body)[0] == status
 
 
-def test_a_wrong_certificate_on_demand(open_backend: api.Backend, faults: dict[str, dict[str, Any]]) -> None:
+def test_a_wrong_certificate_on_demand(open_backend: Backend, faults: dict[str, dict[str, Any]]) -> None:
     good = api.wrong_certificate_context()
     server = api.Server(("127.0.0.1", 0), open_backend, api.ROUTES, good)
     assert server.tls_context() is good

@@ -19,6 +19,7 @@ import pytest
 import yaml
 from labctl.tls import Authority
 from standin import api, sealing
+from standin.backend import Backend
 
 VERSION = "5.4.2031-standin"
 PLATFORM = b"p" * 32
@@ -43,7 +44,7 @@ def state(tmp_path: Path) -> Path:
 @pytest.fixture
 def load(state: Path, store: Any) -> Iterator[Any]:
     store.put_sealed_copy("n1", 1, sealing.seal(sealing.new_cmk(), 1, PLATFORM, VERSION))
-    backend = api.Backend(VERSION, lambda name: None)
+    backend = Backend(VERSION, lambda name: None)
     backend.open_forever(lambda: store, PLATFORM)
     server = api.Server(("127.0.0.1", 0), backend, api.ROUTES, api.tls_context(state / "tls"))
     thread = threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True)

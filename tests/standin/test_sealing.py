@@ -7,7 +7,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from standin import api, sealing
+from standin import sealing
+from standin.backend import open_master_key
 
 VERSION = "5.4.2031-standin"
 HERE, THERE = b"h" * 32, b"t" * 32
@@ -77,15 +78,15 @@ def test_the_backend_opens_with_its_own_copy_among_many(store: Any) -> None:
     cmk = sealing.new_cmk()
     for node, secret in (("n1", THERE), ("n2", HERE)):
         store.put_sealed_copy(node, 1, sealing.seal(cmk, 1, secret, VERSION))
-    assert api.open_master_key(store, HERE, VERSION) is not None
-    assert api.open_master_key(store, THERE, VERSION) is not None
-    assert api.open_master_key(store, b"x" * 32, VERSION) is None
-    assert api.open_master_key(store, HERE, "5.6.2919-standin") is None
+    assert open_master_key(store, HERE, VERSION) is not None
+    assert open_master_key(store, THERE, VERSION) is not None
+    assert open_master_key(store, b"x" * 32, VERSION) is None
+    assert open_master_key(store, HERE, "5.6.2919-standin") is None
 
 
 def test_a_copy_of_an_older_generation_opens_but_serves_nothing(store: Any) -> None:
     old, new = sealing.new_cmk(), sealing.new_cmk()
     store.put_sealed_copy("n1", 2, sealing.seal(new, 2, THERE, VERSION))
-    assert api.open_master_key(store, THERE, VERSION) is not None
+    assert open_master_key(store, THERE, VERSION) is not None
     store.put_sealed_copy("dr", 1, sealing.seal(old, 1, HERE, VERSION))
-    assert api.open_master_key(store, HERE, VERSION) is None
+    assert open_master_key(store, HERE, VERSION) is None

@@ -21,6 +21,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from memory_store import MemoryStore
 from standin import api, sealing
+from standin.backend import Backend
 
 HOST = "dsm.example.test"
 VERSION = "5.4.2031-standin"
@@ -34,7 +35,7 @@ class Site:
     def __init__(self, directory: Path, store: MemoryStore | None = None) -> None:
         self.store = store or MemoryStore()
         self.faults: dict[str, dict[str, Any]] = {}
-        self.backend = api.Backend(VERSION, self.faults.get)
+        self.backend = Backend(VERSION, self.faults.get)
         self.ca_path = str(directory / "ca.crt")
         if not (directory / "ca.crt").exists():
             make_certificates(directory)

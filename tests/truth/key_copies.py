@@ -23,7 +23,8 @@ from typing import Any
 
 from many_backups import FINGERPRINT, Filler
 from memory_store import MemoryStore
-from standin import api, sealing
+from standin import sealing
+from standin.backend import begin_generation, open_master_key
 from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
@@ -80,7 +81,7 @@ class History:
     def _seal(self, machine: Machine) -> None:
         copied = sealing.seal(*self.key, machine.secret, machine.release)
         self.database.put_sealed_copy(machine.name, self.key[1], copied)
-        if api.open_master_key(self.database, machine.secret, machine.release) is None:
+        if open_master_key(self.database, machine.secret, machine.release) is None:
             raise RuntimeError(f"{machine.name} cannot open the key that was just sealed for it")
 
     def _members(self) -> list[Machine]:
@@ -132,7 +133,7 @@ class History:
     def rotate(self) -> None:
         """Encrypt the data with a new master key, which only the members get."""
         self.key = sealing.new_cmk(), self.key[1] + 1
-        api.begin_generation(self.database, sealing.RowCipher(*self.key))
+        begin_generation(self.database, sealing.RowCipher(*self.key))
         for machine in self._members():
             self._seal(machine)
         self.now += 60
@@ -170,7 +171,7 @@ class History:
     # -- truth and report -------------------------------------------------------------------------------------------
     def opens(self, name: str, machine: Machine) -> bool:
         database, made_by = self.backups[name]
-        known = api.open_master_key(copy.deepcopy(database), machine.secret, machine.release)
+        known = open_master_key(copy.deepcopy(database), machine.secret, machine.release)
         return known is not None and made_by == machine.release
 
     def said(self, root: Path) -> Iterator[tuple[str, str, str]]:

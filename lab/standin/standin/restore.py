@@ -208,11 +208,11 @@ def drop_rows(store: db.Store) -> None:
 
 def opens(cfg: node.NodeConfig) -> bool:
     """Whether a sealed copy in the database opens on this node."""
-    from standin import api
+    from standin import backend
 
     store = db.connect(cfg.address, 20.0)
     try:
-        return api.open_master_key(store, node.platform_secret(cfg), cfg.version) is not None
+        return backend.open_master_key(store, node.platform_secret(cfg), cfg.version) is not None
     finally:
         store.close()
 

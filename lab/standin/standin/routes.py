@@ -14,19 +14,13 @@ import re
 import time
 import urllib.parse
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from standin import sealing
+from standin.backend import Backend, NotServing
 from standin.crypto import BadRequest
 from standin.db import StoreUnavailable
 from standin.vault import Caller, Conflict, NotAllowed, NotAuthenticated, NotFound
-
-if TYPE_CHECKING:
-    from standin.api import Backend
-
-
-class NotServing(Exception):
-    """The master key is not open on this node."""
 
 
 class Request:
