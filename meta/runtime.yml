@@ -51,7 +51,7 @@ action_groups:
     - kmsops.fortanix_dsm.health_info
     - kmsops.fortanix_dsm.read_only_probe
 
-# All modules but plan, refuse and show share one action, plugins/plugin_utils/_action/module_action.py. It must have the name of a module.
+# The modules in plugins/plugin_utils/_action/module_table.py share one action, module_action.py. It must have the name of a module.
 plugin_routing:
   modules:
     backup_config: &plain

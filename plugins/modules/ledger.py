@@ -85,7 +85,7 @@ options:
   next_phase:
     description:
       - Private. The options C(id), C(step) and C(run) of M(kmsops.fortanix_dsm.drill), for a step that begins
-        afterwards. This saves a call.
+        afterwards. No role uses it.
     type: dict
     version_added: 0.5.0
 extends_documentation_fragment:

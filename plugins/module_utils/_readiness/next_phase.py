@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Begins the next step of a drill or recovery in a call of module ``ledger``, which saves one of module ``drill``."""
+"""Serves the released option ``next_phase`` of module ``ledger``, which no role uses."""
 
 from __future__ import annotations
 

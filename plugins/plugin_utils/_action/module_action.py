@@ -16,8 +16,10 @@ import time
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.module_utils.compat.version import LooseVersion
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
+from ansible.release import __version__ as ansible_version
 
 from ...module_utils._base import host_access
 from ...module_utils._base.errors import Refused
@@ -30,15 +32,9 @@ from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
 from . import controller_probe, observation_reuse, ssh_arguments, status_probes
-from .joined_calls import (
-    begins_same_phase,
-    build_read_back_options,
-    forget_node_state,
-    keep_node_state,
-    take_node_state,
-)
 from .module_table import MODULES, ModuleHandling, ModuleKind
 from .observation_cache import MAX_AGE, ObservationCache
+from .read_back import build_read_back_options, forget_node_state, keep_node_state, take_node_state
 from .stopwatch import Stopwatch
 
 Data = t.Dict[str, t.Any]
@@ -49,7 +45,7 @@ REUSE = "__dsm_reuse_seconds"
 ONE_OF = "__dsm_one_of"
 #: Skip the host if this other one, which the same task has just asked, is still a healthy member of their cluster.
 SPOKEN_FOR_BY = "__dsm_spoken_for_by"
-#: Report a host that cannot be asked as skipped. That is expected in a disaster, and should not look like an error.
+#: Return ``no_response`` for a host that cannot be asked. That is expected in a disaster, and is no error.
 SKIP_SILENT = "__dsm_skip_if_silent"
 #: The task asks the nodes, as the first part of an observation of the site.
 BEGINS_OBSERVATION = "__dsm_begins_observation"
@@ -70,12 +66,15 @@ NODE_OPTIONS = "__dsm_node_options"
 READS_BACK = "__dsm_reads_back"
 #: The task needs no call for a node that was just read back.
 TAKES_READ_BACK = "__dsm_takes_read_back"
+#: Lets Ansible print "skipping" for a host that has not answered, in place of "ok". Nothing may depend on this key,
+#: because ansible-core 2.23 deprecates it in the result of an action.
+SHOWN_AS_SKIPPED = {"skipped": True} if LooseVersion(ansible_version) < LooseVersion("2.23") else {}
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
 
 class ModuleAction(ActionBase):
-    """The action of all modules but ``plan`` and ``show``."""
+    """The action of each module that has a row in ``module_table.py``."""
 
     TRANSFERS_FILES = False
     _supports_check_mode = True
@@ -85,7 +84,7 @@ class ModuleAction(ActionBase):
         result: Data = super().run(tmp, task_vars)
         self._vars = task_vars or {}
         self._cache = ObservationCache()
-        self._module = str(self._task.action).rpartition(".")[2]
+        self._module = self._resolve_module()
         self._handling = MODULES[self._module]
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
         self._task.args, unclear = duration_settings.convert_duration_options(self._task.args, self._vars)
@@ -103,7 +102,6 @@ class ModuleAction(ActionBase):
             ModuleKind.PROBES: self._probe,
             ModuleKind.CHANGES_CLUSTER: self._change_cluster,
             ModuleKind.CHANGES_STORE: self._change_store,
-            ModuleKind.RECORDS_DRILL: self._record_drill,
             ModuleKind.USES_FIREWALL: self._use_firewall,
             ModuleKind.SHIPS: self._ship,
             ModuleKind.LISTS_BACKUPS: self._list_backups,
@@ -127,6 +125,15 @@ class ModuleAction(ActionBase):
             question = observation_reuse.build_report_cache_key("cluster_info", self._read_back)
             keep_node_state(self._cache, self._host, state, question)
         return result
+
+    def _resolve_module(self) -> str:
+        """Return the name of the module, also if the task has one that ``meta/runtime.yml`` redirects."""
+        name = str(self._task.action).rpartition(".")[2]
+        if name in MODULES:
+            return name
+        loader = self._shared_loader_obj.module_loader
+        found = loader.find_plugin_with_context(self._task.action, collection_list=self._task.collections)
+        return str(found.resolved_fqcn).rpartition(".")[2]
 
     def _fill_in_node_options(self, of_role: Data) -> None:
         """Take the value of the role, else that of the node. ``module_defaults`` only replace our own defaults."""
@@ -157,15 +164,13 @@ class ModuleAction(ActionBase):
         try:
             result = read_back or self._call()
         except AnsibleError as error:
-            skipped = self._note_unasked(_diagnose_error(error))
+            unasked = self._note_unasked(_diagnose_error(error))
             if not self._variable(SKIP_SILENT):
                 raise
-            return skipped
+            return unasked
         if problem := host_access.diagnose_result(result):
-            skipped = self._note_unasked(problem)
-            return skipped if self._variable(SKIP_SILENT) else result
-        if begun := result.pop("begun_phase", None):
-            self._cache.put("begun_phase", begun["id"], begun)
+            unasked = self._note_unasked(problem)
+            return unasked if self._variable(SKIP_SILENT) else result
         if "catalogue" in result:
             self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
@@ -249,11 +254,11 @@ class ModuleAction(ActionBase):
         return {}
 
     def _not_queried(self, other: str) -> Data:
-        return {"skipped": True, "msg": f"{self._host} was not queried, because {other} has responded"}
+        return {**SHOWN_AS_SKIPPED, "msg": f"{self._host} was not queried, because {other} has responded"}
 
     def _silence(self, problem: AccessProblem) -> Data:
         message = f"no response ({problem.why})" if problem.is_silence else problem.why
-        return {"skipped": True, "no_response": self._host, "msg": message, "access": problem._asdict()}
+        return {**SHOWN_AS_SKIPPED, "no_response": self._host, "msg": message, "access": problem._asdict()}
 
     def _change_cluster(self) -> Data:
         gets_observations = self._handling.gets_observations
@@ -281,19 +286,8 @@ class ModuleAction(ActionBase):
             return {"changed": False, "source": source, "is_translated": False}
         return self._call()
 
-    def _record_drill(self) -> Data:
-        """Update a record. A phase that was begun with an event needs no call, or is withdrawn if it has not come."""
-        begun = self._cache.take("begun_phase", str(self._task.args.get("id")))
-        if not begun:
-            return self._change_store()
-        if not begins_same_phase(self._task.args, begun):
-            return self._change_store(withdrawn=begun["step"])
-        # As after a call, the store is read anew once the phase is over.
-        self._cache.note_change(self._host)
-        return {"changed": False}
-
-    def _change_store(self, **more: t.Any) -> Data:
-        result = self._call(**more)
+    def _change_store(self) -> Data:
+        result = self._call()
         if not self._task.check_mode:
             self._cache.note_change(self._host)
         return result

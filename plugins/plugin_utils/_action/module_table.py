@@ -32,8 +32,6 @@ class ModuleKind(enum.Enum):
     CHANGES_STORE = enum.auto()
     #: Like CHANGES_STORE, but what it finds in check mode is kept.
     SHIPS = enum.auto()
-    #: Like CHANGES_STORE, but a phase that module ``ledger`` has begun needs no call.
-    RECORDS_DRILL = enum.auto()
     #: Like UNRELATED, but the controller finds its own address without a call.
     USES_FIREWALL = enum.auto()
     #: Lists the backups of a store. The list is kept.
@@ -90,7 +88,7 @@ MODULES = {
     "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, vendor_seconds="elapsed"),
     "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
     "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "drill": ModuleHandling(ModuleKind.RECORDS_DRILL, recorded_failure="problem"),
+    "drill": ModuleHandling(ModuleKind.CHANGES_STORE, recorded_failure="problem"),
     "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
     "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),

@@ -164,10 +164,9 @@ class Summarizer:
         self._run.touched = self._run.touched or bool(found.get("changed"))
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
-        """Modules of this collection skip hosts that do not respond."""
-        found = read_returned_values(result)
-        if found.get("no_response") and (problem := host_access.diagnose_result(found)):
-            self._run.note_unasked(found["no_response"], problem)
+        """Ansible may show a host that has not answered as skipped."""
+        if read_returned_values(result).get("no_response"):
+            self._note_response(result)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
@@ -252,8 +251,11 @@ class Summarizer:
     def _note_response(self, result: t.Any) -> None:
         host, action = read_task_host(result), str(read_result_attribute(result, "task").action).rsplit(".", 1)[-1]
         found = read_returned_values(result)
+        problem = host_access.diagnose_result(found)
+        if problem and found.get("no_response"):
+            self._run.note_unasked(found["no_response"], problem)
         # A command without a module also fails if the login does not get as far as a shell.
-        has_run = not host_access.diagnose_result(found) and not (action == "raw" and found.get("rc"))
+        has_run = not problem and not (action == "raw" and found.get("rc"))
         if host != "localhost" and "{{" not in host and action not in ON_CONTROLLER and has_run:
             self._run.note_response(host)
 

@@ -167,7 +167,7 @@ def derive_cluster_status(declared: t.Sequence[DeclaredNode], results: t.Mapping
     problems = tuple(
         f"{_format_host(place)} could not query the nodes: {result.get('msg') or 'no response'}"
         for place, result in results.items()
-        if "endpoints" not in result and not result.get("unreachable") and not result.get("skipped")
+        if "endpoints" not in result and not any(map(result.get, ("unreachable", "no_response", "skipped")))
     )
     return ClusterStatus(
         _derive_cluster_state(nodes),

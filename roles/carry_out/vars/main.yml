@@ -84,12 +84,6 @@ __carry_out_not_recorded: >-
 __carry_out_begins_with_copy: "{{ ['record/begin_or_end_report', 'copy_backup'] is subset(carry_out_plan.round.files) }}"
 # What record/record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
-# The phase that a call of the event log begins, because it usually follows. The next record withdraws it otherwise.
-__carry_out_next_phase: ''
-__carry_out_phase_options:
-  id: "{{ __carry_out_report }}"
-  step: "{{ __carry_out_next_phase }}"
-  run: "{{ {} if __carry_out_rehearses else __carry_out_run_time }}"
 # The cluster that a plan takes waiting deliveries for, if two share their directory. A damaged event log may name none.
 __carry_out_delivering: >-
   {{ carry_out_ledger.folded | default({}) | kmsops.fortanix_dsm._find_rival_cluster(

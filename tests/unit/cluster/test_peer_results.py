@@ -19,9 +19,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.action import cluster_info 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peer_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import (
-    joined_calls,
     module_action,
     observation_cache,
+    read_back,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 
@@ -360,17 +360,5 @@ def test_a_node_is_asked_again_unless_what_was_read_back_fits(action, monkeypatc
     restore_and_read_back(action, release="5.********")
     assert observe_node(action) == "asked"
     restore_and_read_back(action)
-    monkeypatch.setattr(joined_calls, "READ_BACK_SECONDS", 0.0)
+    monkeypatch.setattr(read_back, "READ_BACK_SECONDS", 0.0)
     assert observe_node(action) == "asked"
-
-
-@pytest.mark.parametrize(
-    ("other", "withdrawn"),
-    [({}, []), ({"step": "copy"}, ["restore"]), ({"backup": "b2"}, ["restore"]), ({"state": "ended"}, ["restore"])],
-)
-def test_a_phase_that_has_begun_with_an_event_needs_no_call_or_is_withdrawn(action, other, withdrawn):
-    phase = {"id": "d1", "step": "restore", "backup": "b1"}
-    action("ledger", Task({"state": "appended"}), {"begun_phase": phase})
-    for expected in (withdrawn, [None]):
-        _result, calls = action("drill", Task({**phase, "state": "step", **other}), {})
-        assert [call["module_args"].get("withdrawn") for call in calls] == expected

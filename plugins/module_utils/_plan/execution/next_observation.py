@@ -13,7 +13,7 @@ from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import ObservationScope, Plan, Step, StepKind
 from ..rules.setup_rules import check_command_hosts
 from ..site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
-from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
+from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from ..steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
@@ -35,8 +35,6 @@ class NextObservation(t.TypedDict):
     store: bool
     #: The store also looks for backups on the delivery hosts, and waits for those that are lost.
     deliveries: bool
-    #: The phase of the report that begins when the store is read, or an empty text
-    next_phase: str
 
 
 def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObservation:
@@ -68,7 +66,6 @@ def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObse
         or any(step.kind.observe_before is ObservationScope.NODES_AND_CLIENTS for step in about),
         store=steps[0].kind.changes_backups or creates_next,
         deliveries=deliveries_matter,
-        next_phase="create" if creates_next and steps[0].kind is ISOLATE else "",
     )
 
 

@@ -11,13 +11,11 @@
       kmsops.fortanix_dsm.ledger:
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
-        next_phase: "{{ __carry_out_phase_options if __carry_out_next_phase and __carry_out_report else omit }}"
         events: false
         brief: true
         catalogue: true
       failed_when: false
       vars:
-        __carry_out_next_phase: "{{ __carry_out_ask.next_phase | default('') }}"
         ansible_ssh_timeout: 5
         __dsm_skip_if_silent: true
         # Nothing from before a restore is reused, so this is the answer to the record at its end.

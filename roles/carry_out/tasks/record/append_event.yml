@@ -15,7 +15,6 @@
     subject: "{{ __carry_out_event.subject | default(__carry_out_step.node) }}"
     data: "{{ __carry_out_event.data | default({}) }}"
     run_id: "{{ carry_out_run_id }}"
-    next_phase: "{{ __carry_out_phase_options if __carry_out_next_phase and __carry_out_report else omit }}"
   delegate_to: "{{ __carry_out_store_host }}"
   when: __carry_out_event | length > 0 and carry_out_plan.log | length > 0
   register: carry_out_log

@@ -28,7 +28,6 @@
 - name: Record the new cluster
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
-    __carry_out_next_phase: "{{ 'restore' if __carry_out_step.release | length > 0 else '' }}"
     __carry_out_event:
       kind: trial_created
       data:

@@ -40,7 +40,6 @@
 - name: Record the restored backup
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
-    __carry_out_next_phase: start
     __carry_out_event:
       kind: restored
       data: "{{ __carry_out_step.restored }}"

@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Keeps what one call has done for a later task, so that this task needs no call of its own.
+"""Keeps the state that a step has read back from its node, so that the next observation needs no call of its own.
 
-The later task always runs. It calls its module as usual unless exactly its work was done.
+The task of that observation always runs. It calls its module as usual unless exactly its question was answered.
 """
 
 from __future__ import annotations
@@ -61,10 +61,3 @@ def take_node_state(cache: ObservationCache, host: str, question: str) -> Data:
 def forget_node_state(cache: ObservationCache, host: str) -> None:
     if cache.last("read_back", host):
         cache.put("read_back", host, {})
-
-
-def begins_same_phase(arguments: t.Mapping[str, t.Any], begun: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a task of module ``drill`` only asks for what module ``ledger`` has done to its record."""
-    is_same_step = arguments.get("state") == "step" and arguments.get("step") == begun["step"]
-    is_same_backup = arguments.get("backup") in (None, begun["backup"])
-    return is_same_step and is_same_backup and not arguments.get("problem")
