@@ -48,6 +48,9 @@
         - name: Sign the events and the report of this run, also if it failed
           ansible.builtin.import_tasks: private/tasks/sign_recovery.yml
 
-    - name: Once clients are redirected, show what is left to do
-      ansible.builtin.import_tasks: private/tasks/show_work_after_failover.yml
-      when: __dsm_awaits_approval is not defined
+    - name: Once clients are redirected, show how the inventory has to change
+      ansible.builtin.import_tasks: private/tasks/show_groups_after_failover.yml
+      when:
+        - __dsm_opens
+        - not ansible_check_mode
+        - __dsm_awaits_approval is not defined

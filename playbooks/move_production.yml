@@ -46,5 +46,5 @@
             opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
             leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
 
-    - name: Show the result and what is left to do, and sign the events
+    - name: Show the result, and sign the events
       ansible.builtin.import_tasks: private/tasks/report_move.yml

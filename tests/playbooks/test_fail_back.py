@@ -46,8 +46,8 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     watched = json.loads(watcher.read_text())
     assert ([one["name"] for one in watched["endpoints"]], watched["replaced"]) == (list(NODES), [])
     assert watched["notify_argv"][1] == "canary-token" and "canary-token" not in played.output
-    assert "configure_backup" in played.output.partition("Left until production is protected again")[2]
     assert played.summary_lines[-1].endswith(".discover")
+    assert "configure_backup" in replaced.play("report_readiness", "-v").summary
 
 
 @pytest.mark.slow(reason="the whole way home, and the preparation after it")

@@ -41,7 +41,7 @@ def test_clients_are_served_after_at_most_45_module_calls(prepared: Site) -> Non
     assert played.code == 0, played.output
     served = [call.args.get("state") for call in played.calls].index("served")
     called = [call.module for call in played.calls[: served + 1]]
-    assert len(called) <= 48 and not {"copy", "backup_info", "report_page"} & set(called), called
+    assert len(called) <= 47 and not {"copy", "backup_info", "report_page"} & set(called), called
     assert len(list((prepared.top / "reports").glob("*.html"))) == 1
     (evidence,) = (call.args["data"] for call in played.calls if call.args.get("kind") == "fenced")
     assert evidence["probed_from"] == ["localhost", "store1"]

@@ -258,13 +258,14 @@ def _drop_announced_notes(run: RunNotes, notes: t.Iterable[t.Sequence[str]]) -> 
 
 def _choose_site_state(run: RunNotes) -> t.Sequence[str]:
     """Return the state of the site. A job tells it only if the site needs something, which then comes first."""
-    if run.outlook.next_step and not run.plans:
+    of_the_status = next(iter(run.messages(MessagePart.STANDING)), [])
+    if run.outlook.next_step and not run.plans and (run.outlook.standing or not of_the_status):
         return [*run.outlook.standing, *run.outlook.next_step]
     if run.outlook.standing and run.plans:
         return run.outlook.standing
     if run.is_in_a_step and run.last_plan.standing_meanwhile:
         return run.last_plan.standing_meanwhile
-    return run.last_plan.standing or next(iter(run.messages(MessagePart.STANDING)), [])
+    return run.last_plan.standing or of_the_status
 
 
 def _list_warnings(run: RunNotes) -> list[t.Sequence[str]]:

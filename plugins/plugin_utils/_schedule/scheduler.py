@@ -155,14 +155,9 @@ class Scheduler:
         listed = f"these jobs for {self._site.name}, in the controller's time:" if jobs else "no job of this playbook."
         lines = [f"{crontab} {listed}", *(f"  {job:<17} {times}" for job, times in jobs.items())]
         lines += [f"Not scheduled: {job} needs {what} in the inventory." for job, what in self._site.forbidden.items()]
-        if has_trial_failed:
-            lines.append("The test in cron's environment has failed, and you have accepted that.")
-        else:
-            lines.append("In cron's environment, the logins have worked and the secrets could be read.")
-        if not is_check:
-            recipients = ", ".join(self._site.recipients)
-            lines.append(f"A test mail for {recipients} was handed over to sendmail. Check that it arrives.")
-        return lines
+        trial = "failed, and you have accepted that" if has_trial_failed else "passed"
+        mail = "" if is_check else f" Check that its mail to {', '.join(self._site.recipients)} arrives."
+        return [*lines, f"The test in cron's environment has {trial}.{mail}"]
 
     def _describe_manual_jobs(self, manual: t.Sequence[ManualJob]) -> t.Iterator[str]:
         if own := [job for job in manual if self._is_for_this_site(job)]:

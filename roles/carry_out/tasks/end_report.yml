@@ -7,11 +7,11 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    outcome: "{{ omit if __carry_out_serves_next else carry_out_reported.drill.sentence }}"
-    details: "{{ carry_out_reported.drill.sentence if __carry_out_serves_next else omit }}"
+    outcome: "{{ omit if __carry_out_plan_tells_result else carry_out_reported.drill.sentence }}"
+    details: "{{ carry_out_reported.drill.sentence if __carry_out_plan_tells_result else omit }}"
   no_log: false
   vars:
-    __carry_out_serves_next: "{{ carry_out_goal.goal == 'open' and carry_out_reported.drill.result == 'passed' }}"
+    __carry_out_plan_tells_result: "{{ __carry_out_traits.is_failover and carry_out_reported.drill.result == 'passed' }}"
     __dsm_details_are_extra: true
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 

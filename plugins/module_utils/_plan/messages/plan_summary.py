@@ -176,7 +176,8 @@ def _format_goal_result(goal: Goal, site: Site) -> list[str]:
         return [f"The cluster has {size}: {format_host_names(cluster.up, site)}."]
     if goal.kind == "open":
         return [_describe_data_and_backups(cluster, site), *_warn_of_replaced_hosts(cluster, site)]
-    return [f"The restore on {goal.host} is complete."] if cluster.stage is Stage.RESTORED else ["Nothing to restore."]
+    proof = " Its canary keys work." if cluster.keys_proved else ""
+    return [f"Restored on {goal.host}.{proof}" if cluster.stage is Stage.RESTORED else "Nothing to restore."]
 
 
 def _find_goal_recovery(goal: Goal, site: Site) -> Cluster | None:
