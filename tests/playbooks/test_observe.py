@@ -95,3 +95,27 @@ def test_every_state_is_observed_and_leads_to_its_plans(name: str, request: pyte
     assert tuple(told(*planned.plans[goal]) for goal in GOALS) == state.plans
     asked = [(call.module, call.host) for call in planned.played.calls]
     assert len(asked) == len(set(asked)) <= 14
+
+
+AS_UNDER_2_23 = """
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import module_action
+
+module_action.SHOWN_AS_SKIPPED.clear()
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+"""
+
+
+def test_silent_hosts_are_reported_without_the_key_skipped(site: Site) -> None:
+    site.lose_production()
+    site.world.hosts["store1"].alive = False
+    (site.top / "status.yml").write_text("- import_playbook: kmsops.fortanix_dsm.cluster_status")
+    usual = site.play("status.yml")
+    (site.top / "callback_plugins").mkdir()
+    (site.top / "callback_plugins/as_under_2_23.py").write_text(AS_UNDER_2_23)
+    played = site.play("status.yml")
+    assert played.output.count("ok: [") > usual.output.count("ok: [")
+    assert played.summary == usual.summary and "No response from dc1-n1, dc2-n1, dc3-n1, store1" in played.summary
