@@ -168,8 +168,8 @@ redirection: venv $(COLLECTIONS) $(REDIRECTION) ## Part of integration: the read
 	@requirements/system $(FOR_REDIRECTION)
 	build/redirection/venv/bin/python -m pytest -q -n 2 --dist worksteal -m '$(CHOSEN)' tests/integration/redirection
 
-compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed
-	@requirements/system $(FOR_UNITS)
+compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed; sanity under the oldest and the newest
+	@requirements/system $(FOR_UNITS) $(FOR_SANITY)
 	@tests/compat/run $(RELEASE)
 
 compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python supports
@@ -266,7 +266,7 @@ lock: venv ## Regenerate the locks requirements/*.txt from requirements/*.in
 
 ##@ Maintenance
 
-release: ruff lint $(IMPORTER) ## Write the tarball of the last commit, its notes, dependencies and signatures to build/release (KEY=a gpg key)
+release: ruff lint sanity $(IMPORTER) ## Write the tarball of the last commit, its notes, dependencies and signatures to build/release (KEY=a gpg key)
 	@$(BIN)/python .ci/release --importer build/galaxy-importer/bin/python --key "$(KEY)"
 
 venv: $(STAMP) $(LINK) ## Create the locked virtual environment (.venv)
