@@ -234,3 +234,84 @@ releases:
         - Under ansible-core 2.22, a secret in the failure of your task file could reach the report of a recovery and the
           system log of the store. Replace such a secret.
     release_date: '2027-01-01'
+  0.6.0:
+    changes:
+      breaking_changes:
+        - If one cluster of an inventory renames its groups, and another has the usual ones, a job could work on the wrong
+          one, and end with 0. It is now refused unless it chooses its cluster.
+        - '**After the upgrade**, run ``ship_backups``, which updates the timers, and ``report_readiness``. It names each
+          setting of a failover that cannot be read.'
+        - Then run ``verify_backups`` once, and build a new recovery kit. Never repair an event log of over 512 MiB with an
+          earlier release.
+        - In AWX, build a new image and run ``awx_setup``, which replaces both workflows.
+      bugfixes:
+        - A host that answers is not called down, and a failure of kubectl is no loss of quorum. SSH gives up on a dead link
+          after three minutes.
+        - '``expand_cluster`` says if production makes no backups. The status asks for the decision on a chosen backup before
+          production is switched off.'
+        - Remedies work for an Ansible of pipx, and a recovery kit can be built if that has no pip. A refusal names the key
+          that ``dsm_backup.scp`` lacks.
+        - A rehearsal under Debian's cron records who began it.
+        - A running rehearsal no longer fails ``report_readiness``. The guide ends an upgrade of DSM with the rehearsal that
+          readiness needs.
+        - 'An intact event log has no limit of size. A repair keeps all intact events, and honours ``events: false``.'
+        - A failed step ``haproxy`` disables the new servers again where the old ones stay. DNS steps remove the record of
+          the other IP version first.
+        - Role ``open_service`` keeps the backup and the time that role ``dr_restore`` got in the same command. Without ``dsm_backup_id``,
+          it reads ``dr_restore_backup``, also in ``fail_over``.
+        - The variables of a node count before ``module_defaults``, and ``false`` is 0 for a number such as ``dsm_max_copies``.
+        - A wrong ``dsm_recovery_kit_days`` stops neither the status nor a failover, and a wrong ``dsm_keep_wiped_days`` stops
+          only a wipe.
+        - '``report_readiness`` and ``prune_backups`` record an upgrade, so that a store that ships by timer keeps the backups
+          around it. There, ``prune_backups`` asks production for its release.'
+        - With ``by_hand``, a failover that sees its clients goes on, and enables backups.
+        - '``awx_setup`` keeps your own notifications, and AWX no longer cuts summaries off. Jobs read ``tower_*`` variables,
+          and ``awx/launch`` takes a host whose name begins with ``api``.'
+      major_changes:
+        - In an existing inventory, a hostname that differs is refused before a join, and ``dsm_confirm`` also takes the name
+          of the inventory. Printed commands keep a ``--limit`` that chooses the cluster, and tags can leave an imported playbook
+          out.
+        - 'For a new inventory, ``discover`` keeps FQDNs, gives the login only to the group ``dsm_site``, and sets ``dsm_fail_when:
+          at_risk`` and ``dsm_report_directory``. It only adds hosts to one of an earlier release.'
+        - '``check_setup`` names nodes whose ``scp`` that account refuses. It reports ``UNLABELLED`` only if a member has
+          a data centre, as a label or in the inventory.'
+        - Behind a jump host, ``discover`` keeps ``--ssh-common-args``, and sets ``dsm_api_host``.
+        - Summaries are shorter, and ``-v`` has the rest. All end with the same next step, which includes what people have
+          to change in DNS. ``report_readiness`` lists the later work.
+        - The store builds a new Python environment beside one that is broken or incomplete. Readiness reports a broken one.
+        - In check mode, a plan with steps counts as ``changed``.
+        - With ``before:``, ``fail_over`` asks if the data was older than the target at that time. Only the ID of a backup
+          waives its age.
+        - A failover remembers its times, and a target from ``-e``, where they are stricter. Without a time, its summary gives
+          the age of the data.
+        - A ``dsm_disaster_at`` from over an hour before the backup does not count, a mistyped name for it is refused, and
+          a ``before:`` in the future gets a warning.
+        - Starting over asks before it restores a backup of a recovery that lacks newer data.
+        - Printed tokens name the cluster, the backup or the time that they are about. Bare codes and earlier tokens keep
+          their meaning.
+        - A wipe, pruning and cleaning stop if a setting that guards them cannot be read. For the target for data loss, a
+          failover asks.
+        - '``expand_cluster`` fails if it adds no node and stays below its target, unless you accept ``TOO_FEW_NODES``.'
+        - Runs read the event log from a checkpoint. Verdicts that have not changed share one event, and ``verified_at`` still
+          tells when each backup was read.
+        - Jobs that meet wait for each other for up to an hour, and so does the first backup of a failover.
+        - The step ``haproxy`` waits two minutes for a health check, or as long as its setting ``wait`` says.
+        - Reports say that only the canary keys were tried, and whether the node was wiped. They have the backup's SHA-256
+          and the version of the collection.
+        - In AWX, a failover waits at an approval while people redirect clients. Mails of approvals have the question, and
+          reports the next step of the status.
+      minor_changes:
+        - Playbook ``schedule_jobs`` writes the crontab, after it has tried the logins, the vault and a mail to ``dsm_mail_to``.
+          Jobs that you wrote by hand stay, and it names them.
+        - Playbook ``create_recovery_account`` creates and confines the account on the store, and accepts one that was made
+          by hand. A new inventory expects its password in the vault.
+        - '``examples/vendor_plan.yml`` is the vendor''s plan as one playbook of modules. The examples of these modules run
+          as printed.'
+      release_summary: The collection fits into an existing inventory, the first day needs no command on a host, and each
+        run ends with one next step. A setting that cannot be read is named, and an old store is nearly as quick as a new
+        one.
+      security_fixes:
+        - With ``no_log``, what your commands print stays out of summaries, logs, the store and the artefacts of AWX.
+        - A killed run could leave secrets of ``dsm_appliance`` and ``dsm_version_argv`` on the controller. Delete old directories
+          ``ansible-local-*`` in ``~/.ansible/tmp``.
+    release_date: '2027-01-03'

@@ -134,7 +134,7 @@ options:
     description: Private. Whether to leave the drills out of the results, because Ansible is slow at passing them on.
     type: bool
     default: false
-    version_added: 0.5.0
+    version_added: 0.6.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 #: As in galaxy.yml, which a module cannot read. A test compares the two.
-COLLECTION_VERSION = "0.5.0"
+COLLECTION_VERSION = "0.6.0"
 
 
 def describe_ansible_upgrade(oldest: str) -> str:

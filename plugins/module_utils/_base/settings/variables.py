@@ -703,7 +703,7 @@ SUBJECTS = {
             OPEN,
             "Recovery point objective (RPO). Set it to at least the time between two backups. "
             "A failover that gives up more [asks first](recovery.md#the-check-for-data-loss), with `0` for any known "
-            "loss. For all else, `0` is the default. If hosts have different values, the shortest one counts.",
+            "loss. Elsewhere, `0` means three days. If hosts have different values, the shortest one counts.",
             scope=VariableScope.STRICTEST,
         ),
         Variable("dsm_target_recovery_time", DURATION, None, OPEN, "Recovery time objective (RTO)."),
