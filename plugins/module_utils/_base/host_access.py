@@ -72,7 +72,8 @@ _REMEDIES = (
         "free space there, first in /tmp and the home directory",
     ),
     ("not in the sudoers|is not allowed to (run sudo|execute)", "let Ansible's user run sudo there"),
-    ("failed to create temporary directory|waiting for privilege escalation", _LOG_IN),
+    ("waiting for privilege escalation", f"try again, because the host may only be slow. Otherwise {_LOG_IN}"),
+    ("failed to create temporary directory", _LOG_IN),
 )
 _PREFIX = re.compile(r"^(Task failed: |Failed to connect to the host via ssh: |Data could not be sent .*? over ssh: )+")
 #: Lines that name no cause. Those with JSON are the beginning of a result, which may have secrets.
