@@ -67,7 +67,7 @@ def format_seconds(value: t.Any) -> str:
     if seconds is None:
         return UNKNOWN
     if seconds < 0:
-        return f"-{format_seconds(-seconds)}"
+        return f"-{format_seconds(abs(seconds))}"
     return format_duration(seconds)
 
 
