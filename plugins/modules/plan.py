@@ -281,7 +281,7 @@ alarm:
   returned: success
   type: str
 around:
-  description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
+  description: Private data for the quorum watcher, the readiness report and the tasks around a plan.
   returned: success
   type: dict
 restore_notes:

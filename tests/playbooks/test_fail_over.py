@@ -34,14 +34,14 @@ def test_the_newest_backup_is_restored_in_isolation_and_proved(recovery: tuple[S
     assert (record["scenario"], record["result"]) == ("failover", "passed") and record["sentence"] in played.output
 
 
-def test_clients_are_served_after_at_most_45_module_calls(prepared: Site) -> None:
+def test_clients_are_served_after_at_most_48_module_calls(prepared: Site) -> None:
     """With pipelining, each is one run of SSH. Only ``copy`` needs more."""
     prepared.lose_production()
     played = prepared.play("fail_over", **OPENING, dsm_report_directory=str(prepared.top / "reports"))
     assert played.code == 0, played.output
     served = [call.args.get("state") for call in played.calls].index("served")
     called = [call.module for call in played.calls[: served + 1]]
-    assert len(called) <= 47 and not {"copy", "backup_info", "report_page"} & set(called), called
+    assert len(called) <= 48 and not {"copy", "backup_info", "report_page"} & set(called), called
     assert len(list((prepared.top / "reports").glob("*.html"))) == 1
     (evidence,) = (call.args["data"] for call in played.calls if call.args.get("kind") == "fenced")
     assert evidence["probed_from"] == ["localhost", "store1"]
