@@ -234,7 +234,7 @@ truth: machine venv lab-build ## What report_readiness and simulate_quorum predi
 bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)
 	@bench/bench --only "$(ONLY)" $(ARGS)
 
-bench-failover: machine venv lab-build ## The time and the SSH runs until clients are served in the lab, against an earlier commit (root)
+bench-failover: machine venv lab-build ## The time and the SSH runs until clients are served in the lab (root)
 	@$(BIN)/python bench/failover $(ARGS)
 
 bench-playbooks: venv ## What the playbooks of a disaster cost on the simulated site, against an earlier commit
