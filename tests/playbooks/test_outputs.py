@@ -56,6 +56,15 @@ PLAYBOOKS: dict[str, dict[str, Any]] = {
     "test_dr_node": CONFIRMED,
     "verify_backups": {},
 }
+ONLY_READING = (
+    "check_appliance",
+    "check_setup",
+    "check_templates",
+    "list_backups",
+    "report_failover",
+    "simulate_quorum",
+)
+SLOW = pytest.mark.slow(reason="a wrong value does no harm to a playbook that only reads")
 #: Patterns of text that differs in each run, with a fixed replacement.
 VARYING = (
     (r"recovery-kit-[\d-]{11}[0-9a-f]{8}", "recovery-kit-2030-01-01-01234567"),
@@ -144,6 +153,8 @@ def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
     compare(printing, "healthy", playbook)
 
 
-@pytest.mark.parametrize("playbook", PLAYBOOKS)
+@pytest.mark.parametrize(
+    "playbook", [pytest.param(name, marks=SLOW if name in ONLY_READING else ()) for name in PLAYBOOKS]
+)
 def test_with_a_wrong_value(printing: Site, playbook: str) -> None:
     compare(printing, "wrong_value", playbook, dsm_confirm="dr-1", dsm_datacenter=True)
