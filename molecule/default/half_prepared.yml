@@ -23,5 +23,5 @@
   ansible.builtin.import_playbook: ../ask.yml
   vars:
     asked:
-      - {playbook: prepare_dr_node, rc: 0, says: [1. start a backup of production, remove dr1 from the cluster, wipe dr1]}
+      - {playbook: prepare_dr_node, rc: 0, would_change: true, says: [1. start a backup of production, remove dr1 from the cluster, wipe dr1]}
       - {playbook: expand_cluster, rc: 2, says: NO_HEALTHY_MEMBER}
