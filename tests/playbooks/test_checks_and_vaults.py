@@ -106,7 +106,7 @@ def test_clients_are_served_without_backups_if_a_person_says_so_and_backups_foll
     assert RECOVERY_PASSWORD not in enabled.output
 
     assert guide.play("discover").code == 0
-    assert "dsm_recovery_backup has the destination of production" in guide.play("report_readiness").summary
+    assert "a restored cluster has no place of its own for backups" in guide.play("report_readiness").summary
 
 
 def test_a_recovery_without_audit_backups_goes_through_once_that_is_accepted(guide: GuideSite) -> None:

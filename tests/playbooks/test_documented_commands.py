@@ -120,11 +120,12 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     assert told.startswith("Clients reach dr1")
     assert len(told.splitlines()) <= 12, told
     (expand,) = printed(told)
-    (what_is_left,) = printed(succeeded(prepared, [expand]))
+    (discover,) = printed(succeeded(prepared, [expand]))
+    told = succeeded(prepared, [discover])
+    assert "now has the new production" in " ".join(told.split())
+    (what_is_left,) = printed(told)
     left = prepared.paste(shlex.join(what_is_left))
     assert left.code != 0 and "NOT READY" in left.summary and "with no DR node" in left.summary, left.output
-    discover = [words for words in printed(left.output.partition("\nSUMMARY ")[2]) if words[-1].endswith(".discover")]
-    assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
