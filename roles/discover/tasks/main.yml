@@ -211,10 +211,12 @@
   ansible.builtin.include_tasks: host_keys.yml
   when: discover_output | length == 0 and __discover_written.directory | length > 0
 
+# Only with a new inventory: later, people have made their choice.
 - name: Let playbooks show their steps in place of their tasks
   ansible.builtin.include_tasks: short_output.yml
   when:
     - discover_output | length == 0
+    - __discover_present.results | default([]) | selectattr('stat.exists', 'defined') | selectattr('stat.exists') | list | length == 0
     - lookup('ansible.builtin.config', 'DEFAULT_STDOUT_CALLBACK') in ['default', 'ansible.builtin.default']
 
 - name: Show the result

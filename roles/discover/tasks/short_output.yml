@@ -2,12 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Ansible reads only one ansible.cfg, so a new one would hide the one in use.
-# It only comes with a new inventory, so that it stays deleted if people delete it.
 - name: Write ansible.cfg into the working directory
   when:
     - not ansible_config_file | default('', true)
     - discover_files_host == 'localhost'
-    - __discover_present.results | default([]) | selectattr('stat.exists', 'defined') | selectattr('stat.exists') | list | length == 0
     - (__discover_written.directory ~ '/').startswith(__discover_working_directory ~ '/')
   delegate_to: localhost
   become: false
