@@ -42,7 +42,7 @@ def test_after_an_upgrade_the_last_backup_of_the_old_release_is_promised_and_ser
     assert "dr1 cannot decrypt any backup since" in readiness.summary, readiness.output
     prepared.lose_production()
     played = prepared.play("fail_over", **OPENING)
-    assert played.code == 0 and f"began with backup {before}" in played.summary, played.output
+    assert played.code == 0 and f"lacks writes since backup {before}" in played.summary, played.output
 
 
 def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepared: GuideSite) -> None:
