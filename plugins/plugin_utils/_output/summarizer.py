@@ -145,6 +145,7 @@ class Summarizer:
         if ends_the_run and read_task_host(result) != host:
             problem = host_access.diagnose_connection(read_failure_message(found))
             self._run.failures[host] = f"{problem.describe(read_task_host(result))}. What to do: {problem.remedy}."
+        self._note_module_without_result(result)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
@@ -154,6 +155,7 @@ class Summarizer:
             if offers := read_offers(one):
                 self._run.offers[summary.strip_ansible_prefixes(terminal.format_terminal_text(one["msg"]))] = offers
         self._note_response(result)
+        self._note_module_without_result(result)
         if ignore_errors:
             self._note_ignored_failure(result)
         if PREFLIGHT in str(read_result_attribute(result, "task").get_path()):
@@ -229,6 +231,16 @@ class Summarizer:
         self._run.shown.setdefault(MessageKey(MessagePart.WARNING, place), {})[read_task_host(result)] = warning.split(
             "\n"
         )
+
+    def _note_module_without_result(self, result: t.Any) -> None:
+        """Let the summary name a host on which a task could not run. The message of its failure only says "there"."""
+        host = read_task_host(result)
+        if host == "localhost" or "{{" in host or read_result_attribute(result, "task").ignore_errors:
+            return
+        found = read_returned_values(result)
+        for one in found.get("results") or [found]:
+            if not one.get("unreachable") and (problem := host_access.diagnose_result(one)):
+                self._run.note_unasked(host, problem)
 
     def _note_change(self, result: t.Any) -> None:
         task = read_result_attribute(result, "task")
