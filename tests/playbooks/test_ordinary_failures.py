@@ -24,6 +24,7 @@ IN_CI = (
     "disaster: store damaged",
     "day: newest-backup damaged",
     "day: api-key changed",
+    "day: certificate changed",
     "disaster: master-key changed",
     "disaster: redirection off",
 )
