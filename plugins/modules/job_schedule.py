@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: job_schedule
-short_description: (Private) Write the scheduled jobs of a site into the crontab of the controller
+short_description: (Private) Write the scheduled jobs
 version_added: 0.6.0
 description:
   - The action of playbook C(schedule_jobs). It reads the variables of its host, which is the store, and the command

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: recovery_account
-short_description: (Private) Create the account to which a restored cluster delivers
+short_description: (Private) Create the recovery account
 version_added: 0.6.0
 description:
   - Runs on the store. Confines an account to SFTP in one directory, with a rule at the end of C(sshd_config).

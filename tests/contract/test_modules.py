@@ -131,8 +131,7 @@ def test_a_module_says_whose_it_is(name: str) -> None:
 def test_the_list_of_ansible_doc_shows_the_whole_description(name: str) -> None:
     # On 80 columns, it leaves so many to the longest name and a description.
     room = 74 - max(len(f"{COLLECTION}.{other}") for other in documents())
-    description = documents()[name]["doc"]["short_description"]
-    assert len(description) <= room or description.startswith("(Private)")
+    assert len(documents()[name]["doc"]["short_description"]) <= room
 
 
 def test_examples_could_be_run(name: str) -> None:
