@@ -83,7 +83,8 @@ def check_inventory(
         found.add(
             "HOST_NOT_IN_LIMIT",
             f"--limit {limit} excludes {', '.join(sorted(wanted)[:5])}, so nothing would be done",
-            "omit --limit; name the DR node with -e dsm_dr_host=NAME",
+            "if the limit is for other plays of yours, leave this playbook out with --skip-tags. Otherwise omit "
+            "--limit; name the DR node with -e dsm_dr_host=NAME",
         )
     patterns_match_nothing = matched is not None and set(matched).isdisjoint(in_play)
     is_unexplained = not found
