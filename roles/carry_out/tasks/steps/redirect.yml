@@ -21,27 +21,27 @@
   vars:
     __carry_out_site_step: "{{ __carry_out_steps_of_service[__carry_out_number] }}"
 
-- name: Wait until the service name points to no node that leaves
-  kmsops.fortanix_dsm.health_info:
-    endpoints: []
-    service_name: "{{ __carry_out_service_name }}"
-    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
-    timeout: 3
-  delegate_to: "{{ __carry_out_api_host }}"
-  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
-  vars: {__dsm_node_options: true, ansible_become: null}
-  when:
-    - __carry_out_step.leaving | length > 0
-    - __carry_out_service_name | length > 0
-  register: __carry_out_led
-  until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
-  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
-  delay: 5
-  # The next plan says what to do.
-  ignore_errors: true
-
 - name: Check that the service name points to the cluster
   block:
+    - name: Wait until the service name points to no node that leaves
+      kmsops.fortanix_dsm.health_info:
+        endpoints: []
+        service_name: "{{ __carry_out_service_name }}"
+        service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
+        timeout: 3
+      delegate_to: "{{ __carry_out_api_host }}"
+      become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+      vars: {__dsm_node_options: true, ansible_become: null}
+      when:
+        - __carry_out_step.leaving | length > 0
+        - __carry_out_service_name | length > 0
+      register: __carry_out_led
+      until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
+      retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
+      delay: 5
+      # People get their request again. After other steps, the next plan says what to do.
+      ignore_errors: "{{ __carry_out_awaited is not defined }}"
+
     - name: Read the canary as clients do
       ansible.builtin.import_tasks: ../redirect/read_canary_as_client.yml
   rescue:
