@@ -321,23 +321,24 @@ class _Adviser:
         ]
 
     def _both_ways(self, other: ClusterOverview) -> list[str]:
-        """Return how the records and the service name come to agree, while clients use a replaced production."""
+        """Return both ways, each with what it gives up, while clients use a replaced production."""
         production = self._production
-        back = f"To stay with {other.names}, put these hosts into dsm_nodes, and correct the record: {_DECLARE}"
-        if production.kind != RECOVERED and not production.works:
-            return [back]
-        if production.kind != RECOVERED:
-            return [back, f"Or point the service name to {production.names}, which lacks what clients wrote meanwhile."]
-        if self._outdated:
-            back = (
+        if production.kind == RECOVERED and self._outdated:
+            call_off = (
                 f"To stay with {other.names}, call the recovery off. That wipes {production.names}, with all that "
                 f"clients may have written there: {self._abort(production)}"
             )
-        finish = (
-            f"Or finish the redirection to {production.names}, which lacks what clients wrote to {other.names} since "
-            f"its backup: {self._open(production)}"
+            finish = (
+                f"Or finish the redirection to {production.names}, which lacks what clients wrote to {other.names} "
+                f"since its backup: {self._open(production)}"
+            )
+            return [call_off, finish]
+        keep = f"Point the service name to {production.names}, which lacks what clients wrote to {other.names} since."
+        give_up = (
+            f"Only to give up all that clients wrote to {production.names}, stay with {other.names}: put these hosts "
+            f"into dsm_nodes, and correct the record: {_DECLARE}"
         )
-        return [back, finish]
+        return [keep if production.works else "Repair production.", give_up]
 
     def _begun(self, other: ClusterOverview) -> SiteAdvice:
         """A recovery that has no data yet."""
@@ -425,8 +426,9 @@ class _Adviser:
             return SiteAdvice(urgent=f"{self._owed}{self._overview.move}")
         if failover := self.failover():
             return failover
-        if correction := self._overview.correction:
-            return SiteAdvice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
+        has_failover_begun = bool(self._overview.isolated) and not self._production.works
+        if self._overview.correction and not has_failover_begun:
+            return SiteAdvice(urgent=f"Clients do not use this cluster. What to do: {self._overview.correction}.")
         removed_guests = [host for host in self._overview.removed if host in self._standby.dr_nodes]
         if guests := [*self._overview.guests, *removed_guests]:
             guest = guests[0]

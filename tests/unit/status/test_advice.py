@@ -215,6 +215,17 @@ def test_a_production_that_the_inventory_has_is_not_wiped_to_go_back() -> None:
     assert "declare_production" in text and ABORT not in text
 
 
+def test_clients_that_come_home_before_the_failback_are_sent_back_first() -> None:
+    before_the_command = advised(site(OLD, NEW), ("dr1",))["text"].partition("ansible-playbook")[0]
+    way_back, _only, loss = before_the_command.partition("Only to give up")
+    assert "Point the service name to dr1" in way_back and "all that clients wrote to dr1" in loss
+
+
+def test_a_failover_that_has_begun_is_not_hidden_by_an_early_change_of_dns() -> None:
+    found = advised(changed(site(service="dr1"), "dr1", isolated=True))
+    assert found["urgent"].startswith("A failover to dr1 has begun") and OPEN in found["urgent"]
+
+
 @pytest.mark.parametrize("new", [NEW, WAITING], ids=["accepted", "not accepted"])
 def test_behind_a_load_balancer_it_does_not_guess(new: Cluster) -> None:
     text = advised(site(OLD, new, service=""), compared=["Change the inventory."])["text"]

@@ -60,13 +60,14 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal(code, cluster.name, why, remedy)
     elif not _clients_may_have_left(cluster, site):
         why = f"the service name points to the cluster on {host}"
-        yield Refusal(code, cluster.name, why, _advise_on_used_cluster(goal, host, cluster))
+        yield Refusal(code, cluster.name, why, _advise_on_used_cluster(goal, host, cluster, site))
 
 
-def _advise_on_used_cluster(goal: Goal, host: str, cluster: Cluster) -> Remedy:
+def _advise_on_used_cluster(goal: Goal, host: str, cluster: Cluster, site: Site) -> Remedy:
     if _may_be_restored_by_hand(goal, cluster):
         return advise_keeping_manual_restore(host, cluster)
-    if cluster.stage is Stage.REHEARSAL and cluster.restored:
+    is_still_isolated = cluster.members <= site.seen_isolated
+    if cluster.stage is Stage.REHEARSAL and cluster.restored and not is_still_isolated:
         return Remedy(RemedyAction.DECLARE, host)
     return Remedy(RemedyAction.GO_ON_OR_LEAD_AWAY if goal.start_over else RemedyAction.LEAD_AWAY, host)
 
@@ -145,7 +146,9 @@ def _check_recovery_wipe(goal: Goal, host: str, recovery: Cluster, site: Site) -
     """
     if not goal.traits.is_failover and goal.kind != "abort":
         cancel = RemedyAction.ABORT_ON_SPARE if goal.kind == "expand" else RemedyAction.ABORT
-        first = "" if site.production_with_quorum() else "let the failover finish. Only if it is not needed: "
+        # People who have chosen a backup may know that the data of production is damaged.
+        may_be_needed = recovery.backup_was_chosen or not site.production_with_quorum()
+        first = "let the failover finish. Only if it is not needed: " if may_be_needed else ""
         yield Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", Remedy(cancel, host, first=first))
         return
     if recovery.restored:

@@ -102,6 +102,11 @@ def led_here(action=RemedyAction.LEAD_AWAY, hosts="d1", about="rec", code="SERVI
             site(rehearsal(), service="d1", isolated="d1"),
             led_here(RemedyAction.DECLARE, about="trial"),
         ),
+        "nobody is to keep one whose isolation is seen to hold": (
+            PREPARE,
+            site(rehearsal(), service="d1", isolated="d1")._replace(seen_isolated=frozenset({"d1"})),
+            led_here(about="trial"),
+        ),
         "also one without data": (PREPARE, site(rehearsal(restored=""), service="d1"), led_here(about="trial")),
         "even without a quorum": (ABORT, site(recovery(quorum=False), service="d1"), led_here()),
         "an empty one that is given up": (ABORT, site(empty_recovery(), service="d1", isolated="d1"), led_here()),
@@ -304,6 +309,11 @@ def test_only_a_failover_or_a_cancellation_wipes_a_recovery(goal, cluster, actio
 def test_a_recovery_that_may_be_needed_is_finished_rather_than_cancelled(clusters, first):
     (refusal,) = against(a_person_allows_it, PREPARE, site(recovery(), *clusters))
     assert refusal.remedy.first == first
+
+
+def test_a_chosen_backup_may_be_needed_while_production_works():
+    (refusal,) = against(a_person_allows_it, PREPARE, site(recovery(chosen="b1"), production()))
+    assert refusal.remedy.first.startswith("let the failover finish")
 
 
 NOT_ATTESTED = Refused("NOT_ATTESTED", "d1", DATA_LOSS, RemedyAction.ATTEST, "d1")
