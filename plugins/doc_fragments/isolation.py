@@ -23,6 +23,7 @@ options:
       service_name:
         description:
           - Host name that clients use to reach DSM. It must not point to this host.
+          - For a recovery, but not for a rehearsal, that is the overridable reason V(SERVICE_LEADS_HERE).
         type: str
       service_address:
         description:

@@ -384,7 +384,8 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     host = _read_restore_target(context, me, fingerprint, api)
     reasons += restore_rules.check_restore_journal(entry, ids, [step["name"] for step in params["steps"]])
     reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["testimony"]))
-    reasons += isolation_check.probe_isolation(params["isolation"], me.every_address)
+    is_recovery = (host.marker or {}).get("purpose") == "recovery"
+    reasons += isolation_check.probe_isolation(params["isolation"], me.every_address, is_recovery)
     reasons += restore.check_restore_commands(params, candidates)
     reasons += restore_secrets.check_restore_secrets(params, entry, me.name)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")

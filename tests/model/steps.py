@@ -259,7 +259,8 @@ class Tasks:
         host = self._host()
         if not host.isolated:
             raise Stopped("NOT_ISOLATED", Remedy(RemedyAction.OTHER, host.name, ISOLATE_BY_HAND))
-        if host.name in self.world.service and BALANCER not in self.world.traits:
+        is_accepted = self._goal.traits.is_failover and "SERVICE_LEADS_HERE" in self._goal.accept
+        if host.name in self.world.service and BALANCER not in self.world.traits and not is_accepted:
             raise Stopped("SERVICE_LEADS_HERE", Remedy(RemedyAction.LEAD_TO_ANOTHER, host.name))
 
     # -- clients ------------------------------------------------------------------------------------------------------

@@ -50,6 +50,16 @@ def test_the_runbook_ends_with_the_addresses_of_the_new_nodes(recovered: GuideSi
     assert "DNS" in told and all(recovered.world.hosts[name].address in told for name in SPARE_NODES)
 
 
+def test_a_failover_goes_on_if_dns_was_changed_first(prepared: GuideSite) -> None:
+    site = prepared
+    site.variables["dsm_open_service_steps"] = [{"tasks": "by_hand"}]
+    site.lose_production()
+    site.world.balancer_target = DR_NODE
+    asked = site.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by="Bob")
+    assert "SERVICE_LEADS_HERE" in asked.codes and not site.cluster_on(DR_NODE), asked.output
+    assert "Backups run" in ends_briefly(go_on(site, asked)).summary
+
+
 @pytest.mark.slow(reason="six runs")
 def test_a_forgotten_last_step_is_made_up_with_the_new_inventory(recovered: GuideSite) -> None:
     site = recovered
@@ -78,7 +88,9 @@ def test_each_stage_of_the_way_home(prepared: GuideSite) -> None:
     site.bring_production_back()
     assert "To fail back now, leave them on" in site.play("cluster_status").summary
     ends_briefly(site.play("fail_back", dsm_confirm=",".join([DR_NODE, *SPARE_NODES]), dsm_attested_by="Bob"))
-    waiting = go_on(site, site.play("cluster_status"))
+    too_early = go_on(site, site.play("cluster_status"))
+    waiting = go_on(site, too_early)
+    assert "still waits for its clients" in waiting.summary
     ends_briefly(go_on(site, hand_over(site, waiting, HOME)))
     at_home = ends_briefly(go_on(site, site.play("cluster_status")))
     assert {host.name for host in site.world.members(site.served_by())} == set(NODES)

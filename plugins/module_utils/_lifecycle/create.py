@@ -136,7 +136,7 @@ class ClusterCreation:
         reasons += check_self_address(params["self_address"], self._host.addresses)
         reasons += check_dsm_versions(params["own_version"], None)
         reasons += self._config_reasons()
-        reasons += probe_isolation(params["isolation"], self._host.every_address)
+        reasons += probe_isolation(params["isolation"], self._host.every_address, params["purpose"] == "recovery")
         reasons += vendor_command.check_conflicting_operations(self._context, OPERATION)
         if standing == NONE:
             reasons += self._argument_reasons()

@@ -33,13 +33,16 @@ def build_isolation_spec() -> dict[str, t.Any]:
     }
 
 
-def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str]) -> list[Reason]:
+def probe_isolation(
+    isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str], is_recovery: bool = False
+) -> list[Reason]:
     """Return why this host is not isolated: it reaches production, or the service name leads to it.
 
     The endpoints are tried in parallel, so that no result is older than one timeout.
 
     :param own_addresses: every address of this host, including those on loopback, where a service address is often
         kept (``HostIdentity.every_address``)
+    :param is_recovery: the cluster is meant for clients, so people may have pointed the service name there early
     """
     seconds = float(isolation.get("timeout") or 3)
     endpoints = isolation.get("production_endpoints") or []
@@ -78,7 +81,7 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
             "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
             hard=False,
         )
-    reasons += _check_service_address(isolation, mine)
+    reasons += _check_service_address(isolation, mine, is_recovery)
     if unresolved:
         reasons.add(
             "ISOLATION_UNPROVED",
@@ -94,7 +97,7 @@ def _list_endpoints_by_outcome(outcome: str, probes: t.Iterable[ConnectionAttemp
     return [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == outcome]
 
 
-def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> list[Reason]:
+def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str], is_recovery: bool) -> list[Reason]:
     """Return reasons if clients would reach this host, whose addresses are ``mine``, or if that cannot be checked."""
     reasons = Reasons()
     name = isolation.get("service_name") or ""
@@ -102,11 +105,14 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
     declared = _resolve_addresses(address)
     here = sorted(names.normalise_names([*_resolve_addresses(name), *declared]) & mine)
     if here:
+        accept = "If the name was changed early, and you know that the isolation holds, accept this. Otherwise point"
         reasons.add(
             "SERVICE_LEADS_HERE",
-            f"the service {name or 'address'} points to this host ({', '.join(here)}).",
-            "Clients would reach a test cluster. Point the name to another address first. If the new cluster has taken "
+            f"the service {name or 'address'} points to this host ({', '.join(here)}), so only the isolation keeps "
+            "clients from data that is not checked.",
+            f"{accept if is_recovery else 'Point'} the name to another address first. If the new cluster has taken "
             f"the address from its config.yaml, give it another one with {format_appliance_keys('recovery_address')}.",
+            hard=not is_recovery,
         )
     if address and not declared:
         reasons.add(

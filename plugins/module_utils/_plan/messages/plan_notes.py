@@ -71,12 +71,20 @@ def list_step_notes(goal: Goal, step: Step, site: Site) -> list[str]:
     if step.kind is RESTORE:
         return list(data_loss.format_restore_notes(site, site.nodes[step.host], step.backup, goal.choice))
     if step.kind is CREATE:
-        return recovery_config.list_config_notes(step.host, site)
+        return [*recovery_config.list_config_notes(step.host, site), *_announce_early_redirection(goal, step, site)]
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
         return _describe_missing_last_backup(step, site)
     if step.kind in (JOIN, JOIN_AS_GUEST):
         return list_join_notes([step])
     return []
+
+
+def _announce_early_redirection(goal: Goal, step: Step, site: Site) -> list[str]:
+    """Return the note for people who have changed DNS before the restore. The host checks that itself."""
+    is_led_there = site.nodes[step.host].name in site.service and not site.service_is_assumed
+    if not is_led_there or not goal.traits.is_failover or goal.accepts("SERVICE_LEADS_HERE"):
+        return []
+    return [f"The service name points to {step.host} already. The run asks about that before it creates a cluster."]
 
 
 def list_join_notes(steps: t.Iterable[Step]) -> list[str]:

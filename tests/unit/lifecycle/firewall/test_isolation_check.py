@@ -67,6 +67,13 @@ def test_a_service_that_leads_here_is_found_however_it_is_written(silence, servi
     assert isolation_check.probe_isolation({**ISOLATION, **service}, ["192.0.2.6", "2001:db8::6"]) == []
 
 
+@pytest.mark.parametrize("is_recovery", [False, True])
+def test_only_a_recovery_may_be_where_the_service_leads(silence, is_recovery):
+    isolation = {**ISOLATION, "service_name": "dsm.example.com"}
+    (reason,) = isolation_check.probe_isolation(isolation, ["192.0.2.60"], is_recovery)
+    assert reason.is_accepted(["SERVICE_LEADS_HERE"]) is is_recovery
+
+
 def test_a_service_address_that_cannot_be_looked_for_is_refused(silence):
     reasons = isolation_check.probe_isolation({**ISOLATION, "service_address": "192.0.2.600"}, ["192.0.2.60"])
     assert [(reason.code, reason.hard) for reason in reasons] == [("SERVICE_ADDRESS_INVALID", True)]
