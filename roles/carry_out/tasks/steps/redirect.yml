@@ -21,38 +21,46 @@
   vars:
     __carry_out_site_step: "{{ __carry_out_steps_of_service[__carry_out_number] }}"
 
+- name: Wait until the service name points to no node that leaves
+  kmsops.fortanix_dsm.health_info:
+    endpoints: []
+    service_name: "{{ __carry_out_service_name }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
+    timeout: 3
+  delegate_to: "{{ __carry_out_api_host }}"
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {__dsm_node_options: true, ansible_become: null}
+  when:
+    - __carry_out_step.leaving | length > 0
+    - __carry_out_service_name | length > 0
+  register: __carry_out_led
+  until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
+  retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
+  delay: 5
+  # The next task or the next plan says what to do.
+  ignore_errors: true
+
+# In a move, the nodes that leave have the canary, too.
+- name: Fail because people have not taken clients off the nodes that leave
+  kmsops.fortanix_dsm.refuse: &still_waiting
+    reasons:
+      - code: REDIRECT_BY_HAND
+        message: the cluster on {{ __carry_out_step.node }} still waits for its clients
+        remedy: "{{ __carry_out_awaited }} When that is done and cached answers have expired, run this again"
+        offers:
+          - text: When that is done and cached answers have expired, run this again
+  no_log: false
+  when:
+    - __carry_out_awaited is defined
+    - __carry_out_led is failed
+
 - name: Check that the service name points to the cluster
   block:
-    - name: Wait until the service name points to no node that leaves
-      kmsops.fortanix_dsm.health_info:
-        endpoints: []
-        service_name: "{{ __carry_out_service_name }}"
-        service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
-        timeout: 3
-      delegate_to: "{{ __carry_out_api_host }}"
-      become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
-      vars: {__dsm_node_options: true, ansible_become: null}
-      when:
-        - __carry_out_step.leaving | length > 0
-        - __carry_out_service_name | length > 0
-      register: __carry_out_led
-      until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
-      retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
-      delay: 5
-      # People get their request again. After other steps, the next plan says what to do.
-      ignore_errors: "{{ __carry_out_awaited is not defined }}"
-
     - name: Read the canary as clients do
       ansible.builtin.import_tasks: ../redirect/read_canary_as_client.yml
   rescue:
     - name: Fail because people have not redirected clients yet
-      kmsops.fortanix_dsm.refuse:
-        reasons:
-          - code: REDIRECT_BY_HAND
-            message: the cluster on {{ __carry_out_step.node }} still waits for its clients
-            remedy: "{{ __carry_out_awaited }} When that is done and cached answers have expired, run this again"
-            offers:
-              - text: When that is done and cached answers have expired, run this again
+      kmsops.fortanix_dsm.refuse: *still_waiting
       no_log: false
       when: __carry_out_awaited is defined
 
