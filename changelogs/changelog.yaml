@@ -266,8 +266,8 @@ releases:
           around it. There, ``prune_backups`` asks production for its release.'
         - With ``by_hand``, a failover that sees its clients goes on, and enables backups. A move that is repeated too early
           asks for the redirection again.
-        - If DNS was changed before the restore, a failover can accept ``SERVICE_LEADS_HERE``. If it was changed before a
-          failback, the status first sends clients back to production.
+        - If DNS was changed before the restore, a failover can accept ``SERVICE_LEADS_HERE``. If it points to an empty host
+          or the former production, the status first sends clients back.
         - '``awx_setup`` keeps your own notifications, and AWX no longer cuts summaries off. Jobs read ``tower_*`` variables,
           and ``awx/launch`` takes a host whose name begins with ``api``.'
       major_changes:

@@ -295,6 +295,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client, health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import split_by_acceptance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
     cluster_reader,
     local_node,
@@ -388,7 +389,9 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     reasons += isolation_check.probe_isolation(params["isolation"], me.every_address, is_recovery)
     reasons += restore.check_restore_commands(params, candidates)
     reasons += restore_secrets.check_restore_secrets(params, entry, me.name)
-    accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")
+    # The command of a refusal repeats these. It must not have the doubts about backups that the roles waive.
+    waived = [reason.token for reason in split_by_acceptance(reasons, params["accept"])[1]]
+    accepted = errors.refuse_unless_accepted(reasons, waived, f"Nothing was restored onto {me.name}.")
     if entry is None:
         chosen, doubts, passed_over = restore.choose_staged_backup(candidates, host, params)
     else:

@@ -60,6 +60,20 @@ def test_a_failover_goes_on_if_dns_was_changed_first(prepared: GuideSite) -> Non
     assert "Backups run" in ends_briefly(go_on(site, asked)).summary
 
 
+@pytest.mark.slow(reason="four runs; CI changes DNS before the first one")
+def test_an_interrupted_failover_goes_on_if_dns_was_changed_meanwhile(prepared: GuideSite) -> None:
+    site = prepared
+    site.variables["dsm_open_service_steps"] = [{"tasks": "by_hand"}]
+    site.lose_production()
+    site.kill_before("restore", DR_NODE)
+    site.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by="Bob")
+    site.world.lead_to(site.world.hosts[DR_NODE])
+    may_be_used = go_on(site, site.play("cluster_status"))
+    asked = go_on(site, may_be_used)
+    assert "SERVICE_LEADS_HERE" in asked.codes and "UNVERIFIED" not in asked.summary, asked.output
+    assert "Backups run" in go_on(site, asked).summary
+
+
 @pytest.mark.slow(reason="six runs")
 def test_a_forgotten_last_step_is_made_up_with_the_new_inventory(recovered: GuideSite) -> None:
     site = recovered

@@ -362,12 +362,12 @@ class _Adviser:
             f"The service name points to the recovery on {other.names}, which makes no backups. "
             f"Accept it, and let clients in: {go_on}"
         )
+        # Without production, the command would pass with the choice, so it leaves that out, and the run asks.
+        choice = f"{_describe_choice(other)} To keep that, repeat it in dsm_backup_id. " if other.choice else ""
         if other.led and not production.works:
-            return SiteAdvice(urgent=f"Do not start these nodes. {accept}", alone=True)
+            return SiteAdvice(urgent=f"Do not start these nodes. {choice}{accept}", alone=True)
         if not production.works:
             careful = f"If clients use {other.names}, start no other node. " if self._is_unclear else ""
-            # Here the command would pass with the choice, so it leaves that out, and the run asks.
-            choice = f"{_describe_choice(other)} To keep that, repeat it in dsm_backup_id. " if other.choice else ""
             serve = (
                 f"If production stays down, make sure that it is off, then redirect clients to {other.names}: {go_on}"
             )
@@ -415,6 +415,9 @@ class _Adviser:
 
     # -- production, and hosts without a cluster ----------------------------------------------------------------------
     def _unfinished(self) -> SiteAdvice:
+        correction = SiteAdvice(urgent=f"Clients do not use this cluster. What to do: {self._overview.correction}.")
+        if self._overview.is_misdirected:
+            return correction
         if replacement := self._overview.replacement:
             finish = _format_replacement(replacement["broken"], replacement["new"], replacement.get("dead") or ())
             return SiteAdvice(
@@ -428,7 +431,7 @@ class _Adviser:
             return failover
         has_failover_begun = bool(self._overview.isolated) and not self._production.works
         if self._overview.correction and not has_failover_begun:
-            return SiteAdvice(urgent=f"Clients do not use this cluster. What to do: {self._overview.correction}.")
+            return correction
         removed_guests = [host for host in self._overview.removed if host in self._standby.dr_nodes]
         if guests := [*self._overview.guests, *removed_guests]:
             guest = guests[0]

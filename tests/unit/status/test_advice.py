@@ -221,6 +221,13 @@ def test_clients_that_come_home_before_the_failback_are_sent_back_first() -> Non
     assert "Point the service name to dr1" in way_back and "all that clients wrote to dr1" in loss
 
 
+@pytest.mark.parametrize("production", [OLD, NEW], ids=["the first production", "after a failover"])
+def test_a_service_name_that_points_to_an_empty_host_is_corrected_first(production: Cluster) -> None:
+    urgent = advised(site(production, service="spare"))["urgent"]
+    assert f"point the service name to {min(production.members)}" in urgent and "It points to spare" in urgent
+    assert "fail_over" not in urgent
+
+
 def test_a_failover_that_has_begun_is_not_hidden_by_an_early_change_of_dns() -> None:
     found = advised(changed(site(service="dr1"), "dr1", isolated=True))
     assert found["urgent"].startswith("A failover to dr1 has begun") and OPEN in found["urgent"]

@@ -12,6 +12,7 @@ from ..._base.output.playbook_commands import format_person
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import ReplacementRecord
 from ..messages import kept_copies_report, move_wording
+from ..messages.remedies import RemedyAction
 from ..observe.host_reports import (
     ModuleReports,
     ReportedEndpoint,
@@ -106,6 +107,7 @@ class SiteOverview(t.NamedTuple):
     redirect_request: str = ""  # what people were asked to change for clients, until a run sees that it is done
     without_clients: t.Mapping[str, str] = {}  # new members of a recovery that people have to add, with their addresses
     lists_production: bool = False  # the inventory has hosts as production, unlike that of a timer
+    is_misdirected: bool = False  # production works, and the service name points to empty hosts
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -173,6 +175,7 @@ def build_site_overview(
         is_silent=is_production_silent(site) and bool(site.silent),
         last_delivery=_find_last_delivery(site),
         correction=elsewhere[0].remedy.text if elsewhere else "",
+        is_misdirected=any(refusal.remedy.action is RemedyAction.LEAD_TO_MEMBERS for refusal in elsewhere),
         store=site.store is not None,
         restarted=[] if site.production_cluster() else restarted,
         kept=kept_copies_report.format_kept_copies(reports["cluster_info"]),

@@ -188,6 +188,7 @@ class RemedyAction(enum.Enum):
         "there. For that, " + _LEAD_AWAY
     )
     LEAD_AWAY = _LEAD_AWAY
+    LEAD_TO_MEMBERS = "point the service name to {hosts}. It points to {detail}, where no cluster runs"
     LEAD_TO_ANOTHER = "point the service name to another member than {hosts}"
     SWITCH_OFF = ("{power_off}. Then ", _AGAIN)
     SWITCH_OFF_BEHIND = "find the nodes behind the service name, and switch them off"

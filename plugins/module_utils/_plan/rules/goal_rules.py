@@ -233,6 +233,10 @@ def _advise_on_clients_elsewhere(site: Site) -> Remedy | None:
     unlisted = set() if site.production_with_quorum() else {site.nodes[host].name for host in hosts}
     if site.service <= production.members | unlisted or not production.members:
         return None
+    working = site.production_with_quorum()
+    empty = {node.name for node in site.nodes.values() if not node.cluster}
+    if working and site.service <= empty:
+        return Remedy(RemedyAction.LEAD_TO_MEMBERS, join_names(working.up), join_names(site.service))
     # A recovery that clients found and that does not work is no reason to leave them there.
     if hosts and site.service <= _list_known_nodes(site):
         return Remedy(RemedyAction.OPEN, hosts[0])

@@ -367,6 +367,14 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
     assert refused(accepting(over, *NAMED), answering) == {"NODE_SERVES": False}
 
 
+@pytest.mark.parametrize("is_seen_isolated", [False, True])
+def test_a_restore_by_hand_is_only_suggested_if_clients_can_have_come(is_seen_isolated: bool) -> None:
+    site = plan_sites.site(plan_sites.empty_recovery(), service="d1", isolated="d1")
+    site = site._replace(seen_isolated=frozenset({"d1"} if is_seen_isolated else ()))
+    (refusal,) = (one for one in build_plan(Goal("fail_over", "d1"), site).refusals if one.code == "WAS_OPENED")
+    assert ("HALF_DONE" in refusal.remedy.text) is not is_seen_isolated
+
+
 def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:
     chosen = plan_sites.recovery(chosen="backup-1", keys_proved=True)
     backups = [plan_sites.backup(number, taken=BackupTime.at(number * 3600)) for number in (1, 2)]
