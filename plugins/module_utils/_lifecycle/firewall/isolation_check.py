@@ -105,14 +105,16 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
     declared = _resolve_addresses(address)
     here = sorted(names.normalise_names([*_resolve_addresses(name), *declared]) & mine)
     if here:
+        has_service_address = not mine.isdisjoint(names.normalise_names(declared))
+        can_be_accepted = is_recovery and not has_service_address
         accept = "If the name was changed early, and you know that the isolation holds, accept this. Otherwise point"
         reasons.add(
             "SERVICE_LEADS_HERE",
             f"the service {name or 'address'} points to this host ({', '.join(here)}), so only the isolation keeps "
             "clients from data that is not checked.",
-            f"{accept if is_recovery else 'Point'} the name to another address first. If the new cluster has taken "
+            f"{accept if can_be_accepted else 'Point'} the name to another address first. If the new cluster has taken "
             f"the address from its config.yaml, give it another one with {format_appliance_keys('recovery_address')}.",
-            hard=not is_recovery,
+            hard=not can_be_accepted,
         )
     if address and not declared:
         reasons.add(
