@@ -90,8 +90,8 @@ Reasons that you can accept:
   SECRETS_NOT_RESTORED: Add a step with `{secrets}` to `dsm_restore_steps`.
   SERVICE_ANSWERS: Find out which cluster that is before you accept this.
   SERVICE_LEADS_HERE: >-
-    Point the service name to another address. If it was changed before the restore of a failover, and the isolation keeps clients out, you can accept this instead.
-    No wipe can be accepted.
+    Point the service name to another address. If it was changed before the restore of a failover, and the isolation keeps clients out,
+    you can accept this instead. No wipe can be accepted.
   SHARED_DIRECTORY: Give the recovery [a directory of its own](backups.md#confine-the-account-of-a-recovery), or take a new backup.
   SOURCE_EMPTY: Check the `path` of `dsm_backup_source`, and that DSM makes backups.
   SOURCE_SKIPPED: If production delivers there now, accept `SHARED_DIRECTORY` once. Otherwise run `save_former_production`.
