@@ -32,13 +32,16 @@ from model.world import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.copy_rules import needs_a_copy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import (
+    choose_canary_address,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import ObservedRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.task_arguments import (
     build_task_arguments,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import RunIdentity
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import list_missing_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, REHEARSAL
@@ -84,14 +87,14 @@ class Tasks:
         self.world, self.tried, self._store = world, Tried(this_run=RunIdentity(process, found)), store
         self._written = ""  # the canary value that clients have to read
 
-    def attempt(self, what: str, run: ObservedRun) -> None:
+    def attempt(self, what: str, run: ObservedRun, planned: Plan) -> None:
         """Try what later steps need."""
         if what == "copies":
             self.tried = self.tried._replace(copies=True)
         elif what == "canary":
             self._canary(run.production()["address"], checked=True)
         elif what == "service":
-            self._written = self._canary(run.host()["address"], wrote=True)
+            self._written = self._canary(choose_canary_address(run, planned), wrote=True)
             if self._written:
                 self._canary(SERVICE)
         else:

@@ -257,7 +257,7 @@ class _Run:
             if not due:
                 break
             for what in due:
-                self._tasks.attempt(what, facts)
+                self._tasks.attempt(what, facts, planned)
         else:
             self._findings.append(Finding("circle", f"the run tries {', '.join(due)} for ever"))
         if planned.steps and not planned.refusals:

@@ -907,6 +907,33 @@ GROWN_AT_HOME = (
             f"{BALANCER}; prepare d1; fail_over d1; start_over d1 after verify: clients led to d1",
             "refused SERVICE_LEADS_HERE",
         ),
+        # A cancellation wipes clusters that it does not name: a recovery whose restore has failed, and a rehearsal.
+        (
+            (
+                f"{BALANCER}; prepare d1; the restore command fails at its end; fail_over d1; clients write to d1; "
+                "abort accepting WAS_OPENED:c2"
+            ),
+            "refused SERVICE_LEADS_HERE",
+        ),
+        (
+            f"{BALANCER}; prepare d1; rehearse d1 cut after restore; clients write to d1; abort",
+            "refused SERVICE_LEADS_HERE",
+        ),
+        (
+            (
+                f"{BALANCER}; prepare d1; prepare d2; rehearse d1 cut after restore; fail_over d2; "
+                "clients write to d1; abort d2"
+            ),
+            "refused SERVICE_LEADS_HERE",
+        ),
+        # Clients use the recovery that it names, and the rehearsal is wiped first.
+        (
+            (
+                f"{BALANCER}; prepare d1; prepare d2; rehearse d1 cut after restore; fail_over d2; "
+                "clients led to d2; abort d2 accepting WAS_OPENED:c3"
+            ),
+            "refused SERVICE_LEADS_HERE",
+        ),
         # A second store has missed the failover.
         (
             (

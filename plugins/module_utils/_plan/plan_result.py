@@ -115,6 +115,7 @@ def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
         "running": list_running_clusters(run.site),
         "nodes": {node.name: _describe_machine(node) for node in run.site.nodes.values()},
         "clients_were_seen": not run.site.service_is_assumed,
+        "canary_address": next_observation.choose_canary_address(run, planned),
         "service_was_silent": next_observation.service_was_silent(run, planned),
         "limits": run.build_limits_note(),
         "firewalls": node_lists.list_firewalls_to_renew(run, planned),

@@ -157,14 +157,34 @@ def _secrets_are_needed(run: ObservedRun, planned: Plan) -> bool:
     )
 
 
+def choose_canary_address(run: ObservedRun, planned: Plan) -> str:
+    """Return where the try ``service`` writes its value. It only shows whether clients use that cluster."""
+    host = _choose_canary_host(run, planned)
+    return run.host()["address"] if host == run.subject() else run.address(host)
+
+
+def _choose_canary_host(run: ObservedRun, planned: Plan) -> str:
+    """Return the host of the goal, unless a cancellation is about to wipe another cluster than the one there."""
+    named = run.subject()
+    if run.goal.kind != "abort" or not planned.steps or planned.steps[0].kind is not RESET:
+        return named
+    wiped = planned.steps[0].host
+    return named if run.site.cluster_on(wiped) == run.site.cluster_on(named) else wiped
+
+
+def _has_tried_to_write(run: ObservedRun, planned: Plan) -> bool:
+    """Return whether the run has tried to write a canary value. A cancellation needs one for each cluster."""
+    tried = {address for address, result in run.reports.get("canary", {}).items() if result.get("wrote")}
+    return choose_canary_address(run, planned) in tried if run.goal.kind == "abort" else bool(tried)
+
+
 def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
-    was_written = any(result.get("wrote") for result in run.reports.get("canary", {}).values())
     # If the service has the address of the node, the result of the read has replaced that of the write.
-    is_known = was_written and not _wipes_after_a_long_step(run, planned)
+    is_known = _has_tried_to_write(run, planned) and not _wipes_after_a_long_step(run, planned)
     if is_known or "service" in run.given.tried or not run.given.has_api_key:
         return False
-    cluster = run.site.cluster_on(run.subject())
+    cluster = run.site.cluster_on(_choose_canary_host(run, planned))
     gives_up_a_production = (
         cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
     )

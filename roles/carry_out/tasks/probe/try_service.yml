@@ -5,7 +5,7 @@
 - name: Write a new canary value on the host
   kmsops.fortanix_dsm.canary:
     endpoint:
-      address: "{{ carry_out_plan.host.address }}"
+      address: "{{ carry_out_plan.around.canary_address }}"
       host: "{{ __carry_out_service_name }}"
       port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
     ca_path: "{{ __carry_out_api_ca }}"
