@@ -29,7 +29,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 
 Story = tuple[str, ...]
-TRIES = 4
+#: How often people repeat a command. Each backup that does not decrypt can take two runs.
+TRIES = 6
 #: How many random orders of the backups one search tries
 CHOICES = 4
 #: How far a long story goes on after its documented beginning
