@@ -268,6 +268,8 @@ releases:
           asks for the redirection again.
         - If DNS was changed before the restore, a failover can accept ``SERVICE_LEADS_HERE``. If it points to an empty host
           or the former production, the status first sends clients back.
+        - Behind a load balancer, ``abort_recovery`` checks where clients are before it wipes a rehearsal or a failed restore
+          that the command does not name.
         - '``awx_setup`` keeps your own notifications, and AWX no longer cuts summaries off. Jobs read ``tower_*`` variables,
           and ``awx/launch`` takes a host whose name begins with ``api``.'
       major_changes:
