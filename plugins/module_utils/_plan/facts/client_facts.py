@@ -87,4 +87,4 @@ def _find_sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
     if cluster.was_opened:
         return "a run has begun to redirect them there"
     connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].is_cut_off]
-    return f"{connected[0]} is not isolated" if connected else ""
+    return f"nothing shows that {connected[0]} is isolated" if connected else ""

@@ -59,7 +59,10 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
             isolated(recovery(was_opened=True), service="p1"),
             "a run has begun to redirect them there",
         ),
-        "one of its hosts has no note": (isolated(recovery("d1 d3"), service="p1"), "d3 is not isolated"),
+        "one of its hosts has no note": (
+            isolated(recovery("d1 d3"), service="p1"),
+            "nothing shows that d3 is isolated",
+        ),
         "the note is outdated": (
             isolated(service="p1", reached_by_store=names("d1")),
             "the store reaches the API of d1",
@@ -85,7 +88,7 @@ def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
             isolated(recovery(), production(), recovery("d2", "down", quorum=False), service_answers=True),
             "",
         ),
-        "its isolation is gone": (site(recovery()), "d1 is not isolated"),
+        "its isolation is gone": (site(recovery()), "nothing shows that d1 is isolated"),
     },
 )
 def test_only_a_sign_of_clients_stops_what_a_run_does_by_itself(seen, says):

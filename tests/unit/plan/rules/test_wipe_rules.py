@@ -450,7 +450,7 @@ def test_a_recovery_that_clients_can_have_reached_needs_its_token(goal, seen, ex
 @cases(
     "seen says",
     {
-        "it works": (site(recovery()), "d1 is not isolated. A last backup is tried first"),
+        "it works": (site(recovery()), "nothing shows that d1 is isolated. A last backup is tried first"),
         "the store is silent": (site(recovery(), store=None), "No last backup can be taken"),
     },
 )
