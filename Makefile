@@ -74,8 +74,10 @@ export LC_ALL := C.UTF-8
 demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
 	@build/demo-venv/bin/python simulator/practice --directory build/demo --exercise demo site solve
 
+# Dollar signs in COMMAND are for the shell.
+practice: export TYPED_COMMAND := $(value COMMAND)
 practice: $(DEMO) ## A shell on that site, to practise (EXERCISE=lost-region; COMMAND='...' runs in place of the shell)
-	@build/demo-venv/bin/python simulator/practice $(if $(EXERCISE),--exercise "$$EXERCISE") $(if $(COMMAND),sh -c "$$COMMAND")
+	@build/demo-venv/bin/python simulator/practice $(if $(EXERCISE),--exercise "$$EXERCISE") $(if $(value COMMAND),sh -c "$$TYPED_COMMAND")
 
 rehearsal: machine venv lab-build $(COLLECTIONS) ## The disaster in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
 	@$(BIN)/python lab/rehearse
