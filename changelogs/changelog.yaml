@@ -239,6 +239,9 @@ releases:
       breaking_changes:
         - If one cluster of an inventory renames its groups, and another has the usual ones, a job could work on the wrong
           one, and end with 0. It is now refused unless it chooses its cluster.
+        - Two more runs no longer end with 0 without their result. ``expand_cluster`` fails if it adds no node and stays below
+          its target, unless you accept ``TOO_FEW_NODES``. With ``before:``, ``fail_over`` asks if the data was older than
+          the target at that time. Only the ID of a backup waives its age.
         - '**After the upgrade**, run ``ship_backups``, which updates the timers, and ``report_readiness``. It names each
           setting of a failover that cannot be read.'
         - Then run ``verify_backups`` once, and build a new recovery kit. Never repair an event log of over 512 MiB with an
@@ -285,8 +288,6 @@ releases:
           to change in DNS. ``report_readiness`` lists the later work.
         - The store builds a new Python environment beside one that is broken or incomplete. Readiness reports a broken one.
         - In check mode, a plan with steps counts as ``changed``.
-        - With ``before:``, ``fail_over`` asks if the data was older than the target at that time. Only the ID of a backup
-          waives its age.
         - A failover remembers its times, and a target from ``-e``, where they are stricter. Without a time, its summary gives
           the age of the data.
         - A ``dsm_disaster_at`` from over an hour before the backup does not count, a mistyped name for it is refused, and
@@ -296,7 +297,6 @@ releases:
           their meaning.
         - A wipe, pruning and cleaning stop if a setting that guards them cannot be read. For the target for data loss, a
           failover asks.
-        - '``expand_cluster`` fails if it adds no node and stays below its target, unless you accept ``TOO_FEW_NODES``.'
         - Runs read the event log from a checkpoint. Verdicts that have not changed share one event, and ``verified_at`` still
           tells when each backup was read.
         - Jobs that meet wait for each other for up to an hour, and so does the first backup of a failover.

@@ -10,8 +10,8 @@ module: join_token
 short_description: (Building block) Manage join tokens
 version_added: 0.1.0
 description:
-  - Runs on a member. Returns an existing token that is valid for long enough, or creates a new one and marks it as
-    created by this collection.
+  - Runs C(kubeadm token) on a member. Returns an existing token that is valid for long enough, or creates a new one and
+    marks it as created by this collection.
   - Only deletes tokens with this mark. Other tokens are never deleted.
   - The token is a secret that allows nodes to join the cluster. Use C(no_log) for the task, and delete the token after
     the join, but never while a join is pending.
