@@ -66,7 +66,7 @@ def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     if cluster.stage is Stage.EMPTY and site.took_canary & cluster.members:
         sign = "it has production's data, which no run has put there"
     elif cluster.members <= site.seen_isolated and not cluster.was_opened:
-        remedy = build_remedy("it is isolated now. If it has always been, and nobody restored it by hand, accept this")
+        remedy = build_remedy("accept this only if nobody has lifted its isolation or restored it by hand")
     if sign:
         why = f"the restore would overwrite the cluster on {step.host}, and clients may use it: {sign}"
         yield Refusal("WAS_OPENED", cluster.name, why, remedy, DATA_LOSS)
