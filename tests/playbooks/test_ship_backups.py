@@ -4,9 +4,14 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from guide_site import LANDING, LANDING_ADDRESS
 from playbook_site import Site
+
+#: For so long, the role ``witnesses`` reuses an event log that the run has read.
+REUSE_SECONDS = 30
 
 
 @pytest.mark.core
@@ -18,10 +23,14 @@ def test_a_backup_is_taken_shipped_and_verified_and_not_shipped_again(site: Site
         ("backup_ship", "store1"),
         ("backup_verify", "store1"),
     ]
+    began = time.monotonic()
     again = site.play("ship_backups")
+    expiries = (time.monotonic() - began) // REUSE_SECONDS
     assert (again.code, again.ran("backup_run", "backup_verify")) == (0, []), again.output
     assert len(site.events("shipped")) == 1
-    assert again.ran("ledger") == [("ledger", "store1")], "the event log is read once"
+    reads = again.ran("ledger")
+    assert set(reads) == {("ledger", "store1")}
+    assert len(reads) <= 1 + expiries, "the event log is read once, and again only when that read has expired"
 
 
 def test_check_mode_shows_the_steps_of_the_planner(prepared: Site) -> None:
