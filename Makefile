@@ -153,7 +153,7 @@ lint: venv ## yamllint, ansible-lint (production), the licence of each file, and
 	$(BIN)/reuse --suppress-deprecation lint --quiet || $(BIN)/reuse lint
 	$(BIN)/check-jsonschema --builtin-schema vendor.github-workflows .github/workflows/*.yml
 
-sanity: venv ## ansible-test sanity, without ignores
+sanity: venv ## ansible-test sanity
 	@requirements/system $(FOR_SANITY)
 	@tests/sanity/run
 

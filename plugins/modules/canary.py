@@ -147,6 +147,7 @@ keys:
   description:
     - Key IDs by purpose (V(cipher), V(mac), V(signature)). V(null) for a key that is missing.
     - With O(state=proved), the keys that the canary was written with.
+    - Read it as C(result['keys']). In Jinja, C(result.keys) is a method of the dictionary.
   returned: success
   type: dict
   sample: {cipher: 8f0c1d0a-6f3c-4d57-9b3e-3b2b1c8a6f10}
