@@ -46,6 +46,7 @@ class PinnedHostKeys:
         """Numbers of the lines for a host. ``ssh`` writes IP addresses in their canonical form."""
         for name in sorted({host.lower(), normalise_name(host)}):
             argv = ["ssh-keygen", "-F", format_known_hosts_name(name, port), "-f", "/dev/stdin"]
+            # pylint: disable-next=ansible-bad-function  # the SFTP client is independent of AnsibleModule
             done = subprocess.run(
                 argv, input="\n".join(self._lines), capture_output=True, text=True, errors="replace", check=False
             )

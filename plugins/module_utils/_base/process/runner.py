@@ -160,6 +160,7 @@ class Runner:
         program = find_tool(words[0], env)
         begun = time.monotonic()
         try:
+            # pylint: disable-next=ansible-bad-function  # run_command has no time limit
             child = subprocess.Popen(
                 [program, *words[1:]],
                 stdin=subprocess.DEVNULL if stdin is None else subprocess.PIPE,
@@ -435,6 +436,7 @@ class DetachedOperations:
             "tail": TAIL,
             "lock": lock,
         }
+        # pylint: disable-next=ansible-bad-function  # run_command cannot detach a command
         supervisor = subprocess.Popen(
             [sys.executable, "-I", "-c", inspect.getsource(_supervisor)],
             stdin=subprocess.PIPE,

@@ -69,6 +69,7 @@ def start_command(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Po
     try:
         with open(directory / "output.raw", "wb") as raw:
             os.umask(spec["umask"])
+            # pylint: disable-next=ansible-bad-function  # this program outlives the module
             return subprocess.Popen(
                 spec["argv"],
                 stdin=subprocess.DEVNULL,

@@ -252,6 +252,7 @@ def _print_line(line: str) -> None:
 
 def _run_command(argv: t.Sequence[str], text: str) -> str:
     try:
+        # pylint: disable-next=ansible-bad-function  # a service runs this file, without Ansible
         done = subprocess.run(
             argv, input=text, capture_output=True, text=True, errors="replace", timeout=30, check=False
         )

@@ -114,6 +114,7 @@ def _read_frames(kind: str, stream: Stream, budget: UnpackBudget) -> t.Iterator[
 def _unpack_with_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
     """Yield what a program unpacks. It is ended when the caller stops reading."""
     try:
+        # pylint: disable-next=ansible-bad-function  # run_command cannot stream an archive
         process = subprocess.Popen(
             [program, "-dc"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
         )
@@ -150,6 +151,7 @@ def _feed_program(pipe: t.IO[bytes], pieces: t.Iterator[bytes]) -> None:
 
 def _program_works(program: str) -> bool:
     """Return whether a program unpacks a good file. One that does not must not make good backups look damaged."""
+    # pylint: disable-next=ansible-bad-function  # archives are read without an AnsibleModule
     return subprocess.run([program, "-dc"], input=_EMPTY[program], capture_output=True, check=False).returncode == 0
 
 
