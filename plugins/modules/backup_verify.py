@@ -283,8 +283,6 @@ def run_verification(context: ModuleContext) -> ModuleOutcome:
     store = open_chosen_store(params)
     run = Verification(store, request, not context.check_mode)
     run.run()
-    for warning in run.warnings:
-        context.warn(warning)
     if params["metrics"] and not context.check_mode:
         write_store_metrics(store, params["metrics"], list_reasons_to_keep)
     return ModuleOutcome(

@@ -163,7 +163,6 @@ class Verification:
         self.verdicts: list[BackupVerdict] = []
         self.reasons = Reasons()  # about the store as a whole
         self.notes: list[str] = []
-        self.warnings: list[str] = []
         #: backups that were read and are as intact as before, which is not recorded yet
         self._unchanged: set[str] = set()
         self._unchanged_since = time.monotonic()
@@ -181,13 +180,17 @@ class Verification:
         self._check_unread(entries)
 
     def _audit_checkpoint(self) -> None:
+        """Renew the event log's checkpoint. If the old one was wrong, fail this run so that a person is told."""
         log = self.store.ledger
-        if not log.audit_checkpoint(self.write):
-            self.warnings.append(
-                f"The cache {log.checkpoint_path} contradicted the event log, so earlier runs may have reported wrong "
-                "facts. This run has not used it. If this is reported again, delete that file, and find out who "
-                "writes to the store."
-            )
+        if log.audit_checkpoint(self.write):
+            return
+        self._doubt(
+            "INCONSISTENT",
+            f"the checkpoint {log.checkpoint_path} contradicted the event log, so earlier runs may have reported "
+            "wrong facts. This run has used only the log",
+            "Find out who or what changed that file. Verification replaces it, except in check mode, so the next run "
+            f"should pass: {format_command('verify_backups')}",
+        )
 
     def _check_newest(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add the reasons why the newest backup is missing, too old, incomplete or suspect."""

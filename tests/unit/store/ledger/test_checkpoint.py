@@ -19,7 +19,6 @@ from module_run import run
 from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import hash_json
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import (
     checkpoint,
@@ -164,10 +163,11 @@ def test_a_wrong_checkpoint_counts_only_with_this_version_and_until_the_night(fi
         checkpoint.write_checkpoint(log.checkpoint_path, log.chain(), log.path)
     is_believed = version == checkpoint.VERSION
     assert store_of(filler).entry(filler.ids[0]).usable != is_believed
-    with mock.patch.object(ModuleContext, "warn") as warn:
-        call("backup_verify", filler)
-    assert ("contradicted the event log" in str(warn.call_args)) == is_believed
-    assert store_of(filler).ledger.audit_checkpoint(write=False)
+    expected = ["INCONSISTENT"] if is_believed else []
+    for check in (True, False):
+        reasons = call("backup_verify", filler, check=check, report_only=True)["reasons"]
+        assert [reason["code"] for reason in reasons] == expected
+    assert call("backup_verify", filler)["reasons"] == []
 
 
 def test_damaged_pages_are_read_from_the_log(filler: Filler) -> None:
