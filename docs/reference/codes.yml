@@ -318,7 +318,7 @@ The store and its documents:
   CLEANUP_FAILED: A temporary file or directory could not be removed.
   EMPTY: A file is empty, or a document lists nothing.
   FOREIGN: A document or a backup belongs to another cluster, or is of another kind.
-  INCONSISTENT: The fields of a document contradict each other.
+  INCONSISTENT: The fields of a document contradict each other, or the checkpoint contradicted the event log.
   LEASE_LOST: A run of an older release of the collection has taken over the store.
   LEDGER_BROKEN: The event log is damaged, so later events do not count.
   LEDGER_ROLLED_BACK: The event log has lost events that a backup refers to.
@@ -504,6 +504,7 @@ Inventory and variables:
   BACKUP_TIME_MISSING: The scenario is corrupted data, and no backup from before the corruption is named.
   BACKUP_UNKNOWN: The store does not have the backup that was requested.
   BAD_METRICS: The file for metrics has a path that the node exporter does not read, or cannot be written.
+  CHOICE_IN_INVENTORY: The inventory sets a backup, a disaster time or `dsm_start_over`, which would apply to every failover.
   BAD_NOTIFY_ON: The variable `dsm_watch_notify_on` has an unknown kind of report.
   BAD_REFERENCE: An entry of `dsm_watch_references` is not an address with a port.
   BINARY_MISSING: The program of a command does not exist where the command runs.

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.errors import Refused
 from .._base.settings.variables import find_variable_default
 from . import plan_options
 from .execution import next_observation, node_lists
 from .execution.next_round import AfterOptions, PendingChores, StepPosition, plan_next_round, recovery_serves_clients
 from .execution.run_facts import ObservedRun
 from .execution.task_arguments import build_task_arguments
-from .facts import last_copies
+from .facts import inventory_choices, last_copies
 from .facts.backup_requests import describe_requested_time
 from .facts.command_hosts import list_silent_command_hosts
 from .facts.host_states import build_host_state
@@ -52,7 +53,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         unreadable=seen.unreadable,
         recovery_backup_problems=seen.recovery_backup_problems,
     )
-    goal = plan_options.build_goal(params, seen, site)
+    goal = _build_goal(params, seen, site)
     planned = build_plan(goal, site)
 
     absences = [site.describe_absence(host) for host in sorted(site.silent.intersection(site.inaccessible))]
@@ -60,6 +61,10 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
     planned = planned._replace(notes=(*planned.notes, *failures, *describe_requested_time(params["backup"])))
     if goal.traits.is_failover and planned.steps:
         planned = planned._replace(notes=(*planned.notes, *seen.recovery_backup_notes))
+    choice_warnings = []
+    if goal.traits.is_failover:
+        choice_warnings = inventory_choices.warn_of_inventory_choices(seen.inventory_choices, params["backup"])
+        planned = planned._replace(notes=(*choice_warnings, *planned.notes))
     if goal.traits.restores:
         planned = planned._replace(notes=(*planned.notes, *seen.setting_notes))
     run = ObservedRun(goal, site, seen.hosts, seen.reports, seen.given)
@@ -99,9 +104,23 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         "progress": after.step,
         "news": news,
         "round": plan_next_round(run, planned, chores, after, position),
-        **_build_messages(run, planned),
+        **_build_messages(run, planned, choice_warnings),
         **_build_task_values(run, planned),
     }
+
+
+def _build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
+    """Return the goal of a plan. A backup ID that was left in the inventory may have been pruned since."""
+    try:
+        return plan_options.build_goal(params, seen, site)
+    except Refused as error:
+        choice = inventory_choices.find_backup_request(seen.inventory_choices, params["backup"])
+        if error.code != "BACKUP_UNKNOWN" or choice is None:
+            raise
+        if params["goal"] == "status":
+            # The status must still work in a disaster. Its readiness verdict reports the choice.
+            return plan_options.build_goal({**params, "backup": "latest"}, seen, site)
+        raise inventory_choices.explain_unknown_backup(error, choice) from None
 
 
 def _name_other_store_group(seen: PlannerInput) -> str:
@@ -146,9 +165,9 @@ def _list_files_to_remove(run: ObservedRun, planned: Plan, today: str) -> Data:
     }
 
 
-def _build_messages(run: ObservedRun, planned: Plan) -> Data:
+def _build_messages(run: ObservedRun, planned: Plan, choice_warnings: t.Sequence[str]) -> Data:
     answer = move_wording.format_run_result(run.goal, run.site, planned)
-    summary = build_plan_summary(run, planned, answer)
+    summary = build_plan_summary(run, planned, answer)._replace(choice_warnings=choice_warnings)
     # A plan that waits for tries is not the one that the run follows.
     is_followed = run.goal.traits.is_carried_out and not next_observation.list_due_probes(run, planned)
     warnings = [planned.warning]
@@ -217,7 +236,17 @@ def _build_status(run: ObservedRun, seen: PlannerInput) -> Data:
     return {
         **build_host_state(run.goal, run.site, run.reports),
         **({"plain_secrets": plain_secrets} if are_of_production else {}),
+        **_build_choice_findings(run, seen),
     }
+
+
+def _build_choice_findings(run: ObservedRun, seen: PlannerInput) -> Data:
+    """Return the private key of a host's state from which readiness reports choices in the inventory."""
+    if not seen.inventory_choices:
+        return {}
+    catalogue = seen.reports["backup_info"].get(seen.given.store, {}).get("backups") or ()
+    findings = inventory_choices.list_choice_findings(seen.inventory_choices, run.goal.host, catalogue, run.site)
+    return {"inventory_choices": [finding._asdict() for finding in findings]}
 
 
 def _predict_members(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:

@@ -10,6 +10,7 @@ import typing as t
 
 from .._base.reasons import Reason
 from .execution.run_facts import RunSettings
+from .facts.inventory_choices import InventoryChoice
 from .facts.readiness_facts import InventoryFacts
 from .observe.host_reports import ModuleReports
 from .observe.observed_backups import TimeSettings
@@ -33,6 +34,7 @@ class PlannerInput(t.NamedTuple):
     runners: t.Mapping[str, str]  # the variables that name hosts for commands and requests, as far as they are set
     recovery_backup_notes: t.Sequence[str]
     setting_notes: t.Sequence[str]  # about those that cannot be read, and that a restore does without
+    inventory_choices: t.Sequence[InventoryChoice]  # for the host of the goal
     # See :class:`site.Site` for the rest.
     second_store: str
     unread: tuple[str, ...]

@@ -21,6 +21,7 @@ from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._lifecycle.firewall import firewall_policy
 from ...module_utils._plan.execution.run_facts import RunSettings
 from ...module_utils._plan.facts.command_hosts import CONTROL_HOST, RUNS
+from ...module_utils._plan.facts.inventory_choices import InventoryChoice
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, check_redirection_home, is_at_home
 from ...module_utils._plan.facts.readiness_facts import InventoryFacts
 from ...module_utils._plan.observe import observed_appliance
@@ -37,7 +38,7 @@ from ...module_utils._store.packed_catalogue import unpack_backups
 from .._inventory import backup_destinations
 from .._inventory.checks.target_checks import check_hosts_in_commands
 from .._redirect import task_files
-from .._settings import derived_variables, duration_settings, failover_settings, host_variables
+from .._settings import choice_origins, derived_variables, duration_settings, failover_settings, host_variables
 from .._settings.host_variables import GatheredVariables
 from .._settings.setting_lookup import Settings
 from .observation_cache import WHOLE_RUN, ObservationCache, ObservationWindow
@@ -127,6 +128,7 @@ def collect_planner_input(
     redirections = [given.get(AWAY_STEPS) for given in command_sources]
     of_play = settings.read_for_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested", "dsm_appliance"))
     unreadable = failover_settings.check_plan_settings(params, settings, task_vars["inventory_hostname"], hosts, store)
+    choices = _list_inventory_choices(params["host"] or "", known, task_vars)
     return PlannerInput(
         hosts=[
             _read_inventory_host(host, settings, known[host], reports, command_problems[host], unreadable=unreadable)
@@ -148,11 +150,12 @@ def collect_planner_input(
             tried=frozenset(params["after"].get("tried") or ()),
         ),
         inventory=_read_inventory_facts(settings, recovery, redirections, unreadable.of_readiness),
-        times=_read_time_settings(known, params, task_vars, settings, typed),
+        times=_read_time_settings(known, params, task_vars, settings, typed, choices),
         this_run=_record_initial_clusters(reports["cluster_info"]),
         today=str(read_utc_date()),
         recovery_backup_notes=recovery.notes,
         setting_notes=unreadable.notes,
+        inventory_choices=choices,
         second_store=_find_second_store_group(task_vars, settings),
         unread=tuple(list_unread_places(places, reports, store)),
         runners=_choose_command_hosts(settings, command_sources),
@@ -222,6 +225,7 @@ def _read_time_settings(
     task_vars: Variables,
     settings: Settings,
     typed: t.Container[str],
+    choices: t.Iterable[InventoryChoice],
 ) -> TimeSettings:
     is_move = bool(params["move"])
     max_age = _LOSS if is_move else _MAX_AGE
@@ -230,16 +234,33 @@ def _read_time_settings(
         # Readiness names an unclear one, and needs the state of the site all the same.
         given = {name: parse_duration(value) for name, value in given.items()}
     seconds = duration_settings.parse_durations(given, task_vars)
-    disaster_at = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
-    return TimeSettings(
+    given_time = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
+    disaster_at = _format_disaster_time(str(given_time or ""))
+    times = TimeSettings(
         rotated_at=str(_find_first_value(_ROTATED, known) or ""),
         now=datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
         max_age=seconds[max_age] or variables.THREE_DAYS,
         target_data_loss=seconds[_LOSS] or variables.THREE_DAYS,
         allows_no_loss=0 in map(parse_duration, settings.list_site_values(_LOSS)),
-        disaster_at=_format_disaster_time(str(disaster_at or "")),
         target_is_typed=_LOSS in typed,
     )
+    inventory_times = [_format_disaster_time(choice.value) for choice in choices if choice.variable == _DISASTER]
+    if disaster_at in inventory_times:
+        return times._replace(inventory_disaster_at=disaster_at)
+    return times._replace(disaster_at=disaster_at)
+
+
+def _list_inventory_choices(host: str, known: t.Mapping[str, Variables], task_vars: Variables) -> list[InventoryChoice]:
+    """Return the inventory's choices for a failover to a host. A disaster time counts on any node."""
+    if not host:
+        return []
+    hostvars = task_vars["hostvars"]
+    choices = choice_origins.list_inventory_choices(hostvars, host)
+    first_with_time = next((other for other, given in known.items() if given.get(_DISASTER)), None)
+    if first_with_time:
+        of_other_node = choice_origins.list_inventory_choices(hostvars, first_with_time)
+        choices += [choice for choice in of_other_node if choice.name == _DISASTER]
+    return list(dict.fromkeys(choices))
 
 
 def _format_disaster_time(text: str) -> str:

@@ -4,9 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Hands what a command has chosen in role ``dr_restore`` on to role ``open_service``, for the check for data loss.
+"""Passes the choices that a command made in role ``dr_restore`` to role ``open_service``, for the data loss check.
 
-Parameters of a role end with it, so a fact keeps them. It ends with the command, and counts for one recovery.
+Role parameters end with their role, so a fact keeps them. The fact ends with the command and applies to one restored
+cluster. A role option that is set in the inventory is not a choice of the command, and is never passed on.
 """
 
 from __future__ import annotations
@@ -16,17 +17,15 @@ import typing as t
 
 import jinja2
 
+from ...module_utils._plan.facts.inventory_choices import BACKUP, DISASTER_TIME, RESTORE_OPTIONS
+from .._settings.choice_origins import is_choice, is_from_inventory
 from .._settings.host_variables import FAILURES
 from .._settings.setting_lookup import look_up_setting, reads_undefined
 from .observation_cache import read_reported_fingerprint
 
-#: variable -> its option in role ``dr_restore``. Role ``open_service`` has none for these.
-_OPTIONS = {"dsm_backup_id": "dr_restore_backup", "dsm_disaster_at": "dr_restore_reference_time"}
-_NO_CHOICE = ("", "latest")
-
 
 class RestoreChoices(t.TypedDict):
-    """What role ``dr_restore`` has seen, by the names of the variables."""
+    """The choices that a role sees, keyed by variable name."""
 
     fingerprint: str
     options: dict[str, str]
@@ -38,30 +37,38 @@ class RestoreChoices(t.TypedDict):
 def read_restore_choices(context: t.Any, host: str) -> RestoreChoices:
     """Return the choices that a task sees, and the cluster on its host."""
     found = RestoreChoices(fingerprint=read_reported_fingerprint(host), options={}, variables={})
-    for variable, option in _OPTIONS.items():
-        # Whoever uses a setting that cannot be read says so.
+    for variable in (BACKUP, DISASTER_TIME):
+        option = RESTORE_OPTIONS[variable]
+        # The code that uses a setting reports it if it cannot be read.
         with contextlib.suppress(*FAILURES):
             found["variables"][variable] = str(look_up_setting(context, variable) or "")
-            found["options"][variable] = str(context.get(option) or "")
+            if is_from_inventory(context, option):
+                found["options"][variable] = ""
+            else:
+                found["options"][variable] = str(context.get(option) or "")
     return found
 
 
 def select_standing_choices(now: RestoreChoices, restored: RestoreChoices | None, starts_over: bool) -> dict[str, str]:
-    """Return the choices for role ``open_service``: those of the restore, unless it is given others."""
+    """Return the choices for role ``open_service``: those of the restore, unless the role is given new ones."""
     if restored and (starts_over or restored["fingerprint"] != now["fingerprint"]):
         restored = None
     standing = {}
-    for name, of_option in now["options"].items():
-        of_variable = now["variables"][name]
-        value = of_variable if _is_choice(of_variable) else of_option
-        if restored and name in restored["options"]:
-            is_new = _is_choice(value) and value != restored["variables"][name]
-            if not is_new:
-                value = restored["options"][name] or restored["variables"][name]
-        if value:
+    for name in now["options"]:
+        if value := _select_choice(name, now, restored):
             standing[name] = value
     return standing
 
 
-def _is_choice(value: str) -> bool:
-    return value.strip().lower() not in _NO_CHOICE
+def _select_choice(name: str, now: RestoreChoices, restored: RestoreChoices | None) -> str:
+    current = now["variables"][name]
+    if not is_choice(name, current):
+        current = now["options"][name]
+
+    if restored is None or name not in restored["options"]:
+        return current
+
+    has_changed_since_restore = is_choice(name, current) and current != restored["variables"][name]
+    if has_changed_since_restore:
+        return current
+    return restored["options"][name] or restored["variables"][name]

@@ -270,7 +270,8 @@ def _choose_site_state(run: RunNotes) -> t.Sequence[str]:
 
 def _list_warnings(run: RunNotes) -> list[t.Sequence[str]]:
     losses = [[planned.loss] for _host, planned in run.plans]
-    return [[run.last_plan.accepted_loss, run.last_plan.warning], *losses, *run.messages(MessagePart.WARNING)]
+    of_last_plan = [run.last_plan.accepted_loss, run.last_plan.warning, *run.last_plan.choice_warnings]
+    return [of_last_plan, *losses, *run.messages(MessagePart.WARNING)]
 
 
 def _list_planned_steps(run: RunNotes) -> list[t.Sequence[str]]:

@@ -30,7 +30,7 @@ from ...module_utils._ship import recovery_places
 from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters, safe_settings
 from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
 from .._redirect import task_files
-from .._settings import backup_size, derived_variables, host_text, host_variables
+from .._settings import backup_size, choice_origins, derived_variables, host_text, host_variables
 from . import config_selection, recovery_account
 
 Known = t.Mapping[str, t.Any]
@@ -169,6 +169,7 @@ def build_setup_report(
     reasons = [
         *_check_inventory(hostvars, groups, setup.names),
         *_check_groups(setup),
+        *_check_inventory_choices(setup),
         *_check_sources(setup),
         *_check_commands(setup),
         *_check_task_files(setup, inventories),
@@ -235,6 +236,14 @@ def _check_groups(setup: _Setup) -> list[Reason]:
         ),
         *setup_check.check_spare_count(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
     ]
+
+
+def _check_inventory_choices(setup: _Setup) -> list[Reason]:
+    """Return a warning for each choice for a single failover that was left in the inventory."""
+    reasons = []
+    for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes"):
+        reasons += [choice.as_reason() for choice in choice_origins.list_inventory_choices(setup.hostvars, host)]
+    return reasons
 
 
 def _check_sources(setup: _Setup) -> list[Reason]:

@@ -22,7 +22,8 @@
            query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._key_values_by_variable(__carry_out_given)) }}
   vars:
     __carry_out_given: >-
-      {{ query('ansible.builtin.varnames', '^(dr_restore|' ~ carry_out_entry ~ ')_') | kmsops.fortanix_dsm._map_options_to_variables(carry_out_entry) }}
+      {{ query('ansible.builtin.varnames', '^(dr_restore|' ~ carry_out_entry ~ ')_') | kmsops.fortanix_dsm._drop_overridden_options
+         | kmsops.fortanix_dsm._map_options_to_variables(carry_out_entry) }}
   no_log: true
 
 - name: Read the settings

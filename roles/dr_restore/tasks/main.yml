@@ -21,7 +21,7 @@
     carry_out_goal:
       goal: "{{ 'dr_restore_drill' | kmsops.fortanix_dsm._option | ternary('rehearse', 'fail_over') }}"
       keep: "{{ dr_restore_drill }}"
-      backup: "{{ dr_restore_backup }}"
+      backup: "{{ dr_restore_backup | kmsops.fortanix_dsm._read_requested_backup }}"
       again: "{{ dr_restore_start_over }}"
       replaced: "{{ dr_restore_inventory_outdated }}"
     carry_out_hosts: "{{ (dr_restore_members + dr_restore_hosts + dr_restore_trial_hosts + [inventory_hostname]) | unique }}"

@@ -21,7 +21,8 @@
         name: kmsops.fortanix_dsm.carry_out
         rolespec_validate: false
       vars: &options
-        __rehearsal_backup: "{{ dr_restore_backup | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | string }}"
+        __rehearsal_backup: >-
+          {{ dr_restore_backup | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | kmsops.fortanix_dsm._read_requested_backup }}
         __rehearsal_corrupted: "{{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_scenario == 'corrupted' }}"
         carry_out_entry: rehearsal
         carry_out_goal:

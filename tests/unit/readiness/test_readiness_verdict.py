@@ -481,6 +481,16 @@ def begun(step: str, minutes_ago: float, name: str = "drill-2") -> dict[str, Any
     return drill_record.begin_step(record, step, then) if step else record
 
 
+def test_a_backup_chosen_in_the_inventory_is_reported_in_place_of_the_newest() -> None:
+    choice = {"name": "dsm_backup_id", "message": "it would restore b1", "remedy": "Remove it.", "backup": GOLDEN["id"]}
+    report = judge_after(inventory_choices=[choice])
+    assert report["verdict"] == "at_risk"
+    assert report["recovery"]["backup"] == GOLDEN["id"]
+    assert report["data_loss"]["met"] is False
+    assert list_remedies(report) == {"CHOICE_IN_INVENTORY": "Remove it."}
+    assert "DATA_LOSS" not in [fact["code"] for fact in report["facts"]]
+
+
 def judge_after(*drills: dict[str, Any], **state: Any) -> dict[str, Any]:
     return readiness_verdict.judge_readiness(replace(READY, drills=(DRILL, *drills), standby=(host(**state), *SPARES)))
 

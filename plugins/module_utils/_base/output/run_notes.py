@@ -46,6 +46,8 @@ class PlanDigest(t.NamedTuple):
     alarm: str = ""
     #: About the site as it is now
     warning: str = ""
+    #: About choices for this failover that come from the inventory
+    choice_warnings: t.Sequence[str] = ()
     #: About what the steps give up. It still holds when they are done.
     loss: str = ""
     steps: t.Sequence[str] = ()

@@ -46,7 +46,8 @@ def _explain_disaster_time(restored: Backup, age: DataAge, site: Site) -> list[s
     """Return where the time of the disaster comes from, or why it does not count, if the command does not show that."""
     if site.disaster_at is None:
         earlier = recall_limits(("disaster_at",), restored, site)
-        return [f"An earlier command had dsm_disaster_at={format_utc_time(time)}" for time in earlier]
+        times = dict.fromkeys(map(format_utc_time, earlier))
+        return [f"An earlier command or the inventory had dsm_disaster_at={time}" for time in times]
     if age.until is None and not math.isinf(age.seconds):
         return ["dsm_disaster_at does not count, because it is in the future, or production made that backup later"]
     return []

@@ -40,6 +40,7 @@ class TimeSettings(t.NamedTuple):
     allows_no_loss: bool = False
     disaster_at: str = ""
     target_is_typed: bool = False
+    inventory_disaster_at: str = ""  # replaces ``disaster_at`` if the time comes from the inventory
 
 
 NO_TIMES = TimeSettings()

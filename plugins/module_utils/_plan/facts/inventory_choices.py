@@ -1,0 +1,134 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Describes choices for a single failover that were left in the inventory, where they affect every later one. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.errors import Refused
+from ..._base.reasons import Reason
+from ..observe.host_reports import Result
+from ..site import Backup, Site
+from .backup_choice import choose_best_backup
+from .backup_requests import parse_backup_choice
+
+CODE = "CHOICE_IN_INVENTORY"
+BACKUP = "dsm_backup_id"
+DISASTER_TIME = "dsm_disaster_at"
+START_OVER = "dsm_start_over"
+#: The option of role ``dr_restore`` for each variable
+RESTORE_OPTIONS = {
+    BACKUP: "dr_restore_backup",
+    DISASTER_TIME: "dr_restore_reference_time",
+    START_OVER: "dr_restore_start_over",
+}
+_USE_NEWEST = f"To restore the newest backup, add -e {BACKUP}=latest"
+
+
+class InventoryChoice(t.NamedTuple):
+    """An inventory variable that chooses a backup, gives a disaster time, or starts a recovery over."""
+
+    name: str  # as the inventory has it: the variable itself, or its role option
+    variable: str
+    value: str
+
+    @property
+    def setting(self) -> str:
+        """The clause with which messages begin."""
+        return f"the inventory sets {self.name} to {self.value}"
+
+    @property
+    def remedy(self) -> str:
+        return f"Remove {self.name} from the inventory, and pass it with -e when you need it"
+
+    @property
+    def effect(self) -> str:
+        """The effect on later runs, as a clause."""
+        if self.name == BACKUP:
+            return "a failover restores that backup and skips newer backups without asking"
+        if self.variable == BACKUP:
+            return "a rehearsal, or a failover without dsm_open_service, restores that backup instead of the newest"
+        if self.variable == DISASTER_TIME:
+            return "reports measure the data loss up to that time"
+        return "every failover run tries to wipe the restored cluster first"
+
+    def as_reason(self) -> Reason:
+        return Reason(CODE, f"{self.setting}, so {self.effect}", self.remedy, hard=False)
+
+
+class ChoiceFinding(t.NamedTuple):
+    """An inventory choice as the readiness report states it for one DR node."""
+
+    name: str
+    message: str
+    remedy: str
+    #: The ID of the backup that a failover would restore because of this choice, or ""
+    backup: str = ""
+
+
+def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice], requested_backup: str) -> list[str]:
+    """Return the warnings of a failover whose request for a backup is ``requested_backup``."""
+    return [f"Warning: {_describe_for_failover(choice, requested_backup)}. {choice.remedy}." for choice in choices]
+
+
+def _describe_for_failover(choice: InventoryChoice, requested_backup: str) -> str:
+    if choice.variable == START_OVER:
+        return f"{choice.setting}, so {choice.effect}"
+    if choice.variable == DISASTER_TIME:
+        return f"{choice.setting}, so {choice.effect}. The data loss check does not allow older data because of it"
+    if find_backup_request([choice], requested_backup):
+        return f"the backup was chosen by the inventory, not by this command: {choice.name} is {choice.value}"
+    return f"{choice.setting}, which this run ignores"
+
+
+def find_backup_request(choices: t.Iterable[InventoryChoice], requested_backup: str) -> InventoryChoice | None:
+    """Return the inventory choice from which a request for a backup comes, if there is one."""
+    for choice in choices:
+        if choice.variable == BACKUP and choice.value == requested_backup.strip():
+            return choice
+    return None
+
+
+def explain_unknown_backup(error: Refused, choice: InventoryChoice) -> Refused:
+    """Return the refusal of a backup that the inventory requests and the store lacks, with its origin."""
+    message = f"{error.message} The request comes from {choice.name} in the inventory."
+    return Refused(message, error.code, f"{_USE_NEWEST}. {choice.remedy}.")
+
+
+def list_choice_findings(
+    choices: t.Iterable[InventoryChoice], host: str, catalogue: t.Sequence[Result], site: Site
+) -> list[ChoiceFinding]:
+    """Return the readiness findings for the inventory choices that apply to a failover to ``host``."""
+    findings = []
+    for choice in choices:
+        can_name_backup = choice.name == BACKUP and host in site.nodes and site.store is not None
+        if can_name_backup:
+            findings.append(_build_backup_finding(choice, host, catalogue, site))
+        else:
+            findings.append(ChoiceFinding(choice.name, choice.as_reason().message, f"{choice.remedy}."))
+    return findings
+
+
+def _build_backup_finding(
+    choice: InventoryChoice, host: str, catalogue: t.Sequence[Result], site: Site
+) -> ChoiceFinding:
+    remedy = f"{choice.remedy}."
+    backup = _find_chosen_backup(choice, host, catalogue, site)
+    if backup is None:
+        message = f"a failover to {host} would find no backup to restore, because {choice.setting}"
+        return ChoiceFinding(choice.name, message, remedy)
+    message = f"a failover to {host} would restore backup {backup.name}, because the inventory sets {choice.name}"
+    if backup.taken_text:
+        message += f": that backup was taken at {backup.taken_text}"
+    return ChoiceFinding(choice.name, message, remedy, backup.name)
+
+
+def _find_chosen_backup(choice: InventoryChoice, host: str, catalogue: t.Sequence[Result], site: Site) -> Backup | None:
+    try:
+        wanted = parse_backup_choice(choice.value, catalogue, site)
+    except Refused:
+        return None
+    return choose_best_backup(site, site.nodes[host], wanted)
