@@ -1,6 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Loads Ansible once for a simulated site. Each play is a fork of that process, which saves a second."""
+"""Keeps Ansible loaded in a server process. Each play runs in a fork of the server, which saves most of a second.
+
+The server never runs a play itself, so a play cannot leave anything in its memory. Sites that occupy the same path one
+after another share a server if their Ansible configuration is the same.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +12,7 @@ import atexit
 import contextlib
 import gc
 import json
+import logging
 import os
 import signal
 import subprocess
@@ -15,20 +20,14 @@ import sys
 import tempfile
 import threading
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 OUTPUT = "output"
+#: The number of servers that a thread keeps. A test with an unusual configuration must not displace the usual server.
+MOST_SERVERS = 4
 
-
-class Server(NamedTuple):
-    """A process with Ansible, and the site and configuration that it was started for."""
-
-    process: subprocess.Popen[str]
-    purpose: str
-
-
-#: Each thread has a server for the site that it has played last.
-_servers: dict[int, Server] = {}
+#: Each thread's idle servers by their configuration, with the least recently used server first
+_servers: dict[int, dict[str, subprocess.Popen[str]]] = {}
 
 
 def main() -> None:
@@ -46,9 +45,15 @@ def main() -> None:
     loader._configure_collection_loader = lambda *_unused: None
     import site_modules  # noqa: F401
 
+    # Every play needs the filters, which import most of the controller code.
+    import ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm  # noqa: F401
+
+    top = os.getcwd()
     gc.collect()
     gc.freeze()
     for line in sys.stdin:
+        # Another directory may have taken the site's path since the last play.
+        os.chdir(top)
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
             play = os.fork()
             if play == 0:
@@ -61,25 +66,18 @@ def main() -> None:
 
 
 def play(top: Path, environment: dict[str, str], arguments: list[str]) -> tuple[int, str]:
-    """Run ``ansible-playbook`` on the site in ``top``, and return its exit code and output.
-
-    Ansible reads its configuration when it is loaded, so another site or configuration gets a new server.
-    """
-    configuration = top / "ansible.cfg"
-    purpose = repr((top, top.stat().st_ino, environment, configuration.exists() and configuration.read_bytes()))
-    thread = threading.get_ident()
-    if thread in _servers and _servers[thread].purpose != purpose:
-        _servers.pop(thread).process.communicate()
-    if thread not in _servers:
-        pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-        process = subprocess.Popen([sys.executable, __file__], cwd=top, env=environment, **pipes)
-        _servers[thread] = Server(process, purpose)
-    # A play that is interrupted leaves no server whose answer is outstanding.
-    server = _servers.pop(thread)
-    assert server.process.stdin and server.process.stdout
-    print(json.dumps(arguments), file=server.process.stdin, flush=True)
-    code = int(server.process.stdout.readline())
-    _servers[thread] = server
+    """Run ``ansible-playbook`` on the site in ``top``, and return its exit code and output."""
+    idle = _servers.setdefault(threading.get_ident(), {})
+    configuration = _describe_configuration(top, environment)
+    # The server is taken out while it plays. If the play is interrupted, no later play can receive its exit code.
+    server = idle.pop(configuration, None) or _start_server(top, environment)
+    assert server.stdin and server.stdout
+    print(json.dumps(arguments), file=server.stdin, flush=True)
+    code = int(server.stdout.readline())
+    idle[configuration] = server
+    if len(idle) > MOST_SERVERS:
+        least_recently_used = next(iter(idle))
+        idle.pop(least_recently_used).communicate()
     output = (top / OUTPUT).read_text("utf-8", "replace")
     (top / OUTPUT).unlink()
     return code, output
@@ -89,8 +87,32 @@ def play(top: Path, environment: dict[str, str], arguments: list[str]) -> tuple[
 def close() -> None:
     """End all servers."""
     while _servers:
-        _thread, server = _servers.popitem()
-        server.process.communicate()
+        _thread, idle = _servers.popitem()
+        for server in idle.values():
+            server.communicate()
+
+
+def _describe_configuration(top: Path, environment: dict[str, str]) -> str:
+    """Return everything that Ansible reads only once, when it is loaded."""
+    candidates = [top / "ansible.cfg", Path(environment["HOME"], ".ansible.cfg")]
+    if chosen := environment.get("ANSIBLE_CONFIG"):
+        # The variable can specify a file or a directory.
+        candidates += [top / chosen, top / chosen / "ansible.cfg"]
+    files = {path: path.read_bytes() for path in candidates if path.is_file()}
+    # Ansible ignores the ansible.cfg of a world-writable directory.
+    return repr((top, top.stat().st_mode, sorted(environment.items()), files))
+
+
+def _start_server(top: Path, environment: dict[str, str]) -> subprocess.Popen[str]:
+    pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+    return subprocess.Popen([sys.executable, __file__], cwd=top, env=environment, **pipes)
+
+
+def _reopen_log() -> None:
+    """Open Ansible's log again. The file that the server opened may belong to an earlier site."""
+    for handler in logging.getLogger().handlers:
+        if isinstance(handler, logging.FileHandler):
+            handler.setStream(Path(handler.baseFilename).open("a", encoding=handler.encoding))  # noqa: SIM115
 
 
 def _play(arguments: list[str], temporary: str) -> None:
@@ -103,6 +125,7 @@ def _play(arguments: list[str], temporary: str) -> None:
             os.dup2(file, number)
             os.close(file)
         os.dup2(1, 2)
+        _reopen_log()
         import site_playbook
         from ansible import constants
 

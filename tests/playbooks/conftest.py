@@ -44,6 +44,22 @@ def _plain_if_marked(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyP
 
 
 @pytest.fixture
+def tmp_path(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Path]:
+    """Move the test's own directory to a fixed path while the test runs, so that tests share an Ansible server.
+
+    The directory is moved back whatever the outcome, and pytest keeps it as usual.
+    """
+    if request.node.get_closest_marker("plain") or not site_shortcuts.are_allowed():
+        # A plain run needs no server, and its workers can outlive a killed controller.
+        yield tmp_path
+        return
+    shared = tmp_path.rename(tmp_path.with_name("workdir"))
+    request.node.add_report_section("setup", "files", f"After the test, {shared} is moved to {tmp_path}")
+    yield shared
+    shared.rename(tmp_path)
+
+
+@pytest.fixture
 def undiscovered(tmp_path: Path) -> UndiscoveredSite:
     """The hosts of a site that has no inventory yet."""
     return UndiscoveredSite(tmp_path)
