@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The main job from beginning to end. ``make compat-ends`` plays it under other releases of ansible-core."""
+"""The main job from beginning to end.
+
+``make test`` plays it with shortcuts. ``make compat-ends`` plays it without them, under other releases of ansible-core.
+"""
 
 from __future__ import annotations
 
@@ -8,9 +11,12 @@ import pytest
 from guide_site import DELIVERED, RECOVERED, SIMULATION
 from playbook_site import API_KEY, SERVICE, Site
 
-pytestmark = [pytest.mark.core, pytest.mark.plain]
+NIGHTLY = pytest.mark.slow(reason="CI plays it with shortcuts, and without them in make compat-ends")
 
 
+@pytest.mark.parametrize(
+    (), [pytest.param(id="usual", marks=pytest.mark.core), pytest.param(id="plain", marks=[pytest.mark.plain, NIGHTLY])]
+)
 def test_a_site_with_its_own_names_is_prepared_restored_expanded_and_opened(site: Site) -> None:
     """The service name was pasted with a blank."""
     site.rename_groups()
@@ -35,6 +41,8 @@ def test_a_site_with_its_own_names_is_prepared_restored_expanded_and_opened(site
     assert len(list(site.file("store1", RECOVERED).iterdir())) == 1 and len(site.events("shipped")) == 2
 
 
+@pytest.mark.core
+@pytest.mark.plain
 def test_a_template_in_a_file_of_a_node_is_not_evaluated_on_the_controller(undiscovered: Site) -> None:
     """It stands here because this file also runs under the oldest ansible-core, which would evaluate it."""
     config = undiscovered.file("dc1-n1", "/etc/dsm/config.yaml")
