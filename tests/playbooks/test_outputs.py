@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -100,17 +101,29 @@ def shown(site: Site, output: str) -> str:
     return text
 
 
+@pytest.fixture(scope="session")
+def short_directory() -> Iterator[Path]:
+    """A directory whose path has the same length in each run, since lines are wrapped.
+
+    All tests use this path, so that they share an Ansible server.
+    """
+    with tempfile.TemporaryDirectory(prefix="site-", dir="/tmp") as top:
+        yield Path(top)
+
+
 @pytest.fixture
-def printing(just_prepared: Site) -> Iterator[Site]:
-    """A prepared site in a directory whose name has the same length in each run, since lines are wrapped.
+def printing(just_prepared: Site, short_directory: Path, tmp_path: Path) -> Iterator[Site]:
+    """A prepared site in the short directory. After the test, its files are kept in the test's own directory.
 
     Its inventory has another name than in the guides, which shows whether commands name the inventory of the run.
     """
-    with tempfile.TemporaryDirectory(prefix="site-", dir="/tmp") as top:
-        site = just_prepared.copy(Path(top))
-        site.inventory = "our-inventory"
-        (site.top / site.inventory).symlink_to("inventory")
-        yield site
+    shutil.rmtree(short_directory)
+    short_directory.mkdir(mode=0o700)
+    site = just_prepared.copy(short_directory)
+    site.inventory = "our-inventory"
+    (site.top / site.inventory).symlink_to("inventory")
+    yield site
+    site.copy(tmp_path / "printing")
 
 
 def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
