@@ -44,9 +44,9 @@ class Run:
 
     def start(self) -> None:
         """Run the command line of this process, and exit."""
-        os.environ["ANSIBLE_VAULT_IDENTITY_LIST"] = f"practice@{self._workspace.lock_password}"
         self._confine_process()
         command_line = importlib.import_module(f"ansible.cli.{COMMAND_LINES[self._program]}")
+        self._add_vault_identity()
         self._check_inventories()
         self._confine_tasks()
         process = os.getpid()
@@ -64,6 +64,13 @@ class Run:
         from site_shortcuts import cache
 
         confinement.admit_cache(cache.DIRECTORY.resolve())
+
+    def _add_vault_identity(self) -> None:
+        """Add the password of the inventory's lock file to the vault identities that the user has configured."""
+        from ansible import constants
+
+        lock = f"practice@{self._workspace.lock_password}"
+        constants.DEFAULT_VAULT_IDENTITY_LIST = [*constants.DEFAULT_VAULT_IDENTITY_LIST, lock]
 
     def _check_inventories(self) -> None:
         """Refuse another inventory before Ansible reads it, and hosts that the site does not have afterwards."""

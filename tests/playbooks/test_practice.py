@@ -318,6 +318,19 @@ def test_one_member_is_enough_for_a_status(shell: Shell) -> None:
     shell.type(f"mkdir -p ~/dsm && cd ~/dsm\n{discover}\n{PLAYBOOK}cluster_status\n{ping}")
 
 
+def test_the_vault_identities_of_the_user_are_kept(fresh: Shell) -> None:
+    ours = "inventory/group_vars/all/ours.yml"
+    fresh.type(f"mkdir team && echo made-up > team/password && echo 'ours: decrypted' > {ours}")
+    fresh.write("team/ansible.cfg", f"[defaults]\nvault_identity_list = team@{fresh.top}/team/password")
+    lines = [
+        "export ANSIBLE_CONFIG=team/ansible.cfg",
+        f"trap 'rm -r team {ours}' EXIT",
+        f"ansible-vault encrypt --encrypt-vault-id team {ours}",
+        "ansible-inventory --host oor-store",
+    ]
+    assert '"ours": "decrypted"' in fresh.type("\n".join(lines))
+
+
 def test_a_repair_keeps_the_edits_of_the_user_and_a_reset_keeps_their_files(fresh: Shell) -> None:
     variables, vault = (fresh.top / "inventory/group_vars/all" / name for name in ("dsm.yml", "vault.yml"))
     fresh.type(f"echo 'mine: 1' | tee -a {variables} {vault} notes")
