@@ -47,12 +47,15 @@ class Network:
         """Yield patches for the functions that open connections."""
         yield mock.patch.object(socket, "create_connection", lambda to, *_rest, **_more: self._open(*to))
         yield mock.patch.object(socket, "getaddrinfo", self.resolve)
-        yield mock.patch.object(socket, "gethostname", lambda: self._here.hostname)
+        yield mock.patch.object(socket, "gethostname", self._read_hostname)
         yield mock.patch.object(client, "_build_tls_context", lambda ca_path, ca_pem: ca_path or ca_pem)
         yield mock.patch.object(ssl, "SSLContext", TLS_CONTEXT)
         yield mock.patch.object(endpoint.SftpEndpoint, "connect", lambda there: self._sftp(there.host))
         yield mock.patch.object(password_delivery, "open_password_session", self._log_in)
         yield mock.patch.object(client, "_Connection", lambda to, ca, _timeout: Connection(self, to, ca))
+
+    def _read_hostname(self) -> str:
+        return self._here.hostname.upper() if self._here.has_capitals else self._here.hostname
 
     def reach(self, address: str, port: int) -> Host:
         """Return the host that answers there, or raise the error of a socket."""
@@ -220,13 +223,11 @@ def real_buckets(network: Network, args: Mapping[str, Any]) -> Iterator[Any]:
 def connect(world: World, where: str) -> Host:
     """Return the host with this name or address, or fail as SSH does if the controller cannot reach it."""
     # Unless a site has a host of that name, landing is a directory on the store host.
-    names = (where.removesuffix(DOMAIN), STORE_HOST if where == "landing" and where not in world.hosts else "")
+    names = (where.lower().removesuffix(DOMAIN), STORE_HOST if where == "landing" and where not in world.hosts else "")
     here = next(host for host in world.hosts.values() if host.name in names or host.address == where)
     if not here.alive or (here.production and (world.behind_balancer or world.cut_off)):
         why = f"ssh: connect to host {here.address} port 22: Connection timed out"
         if world.has_jump_host:
-            why = (
-                "kex_exchange_identification: Connection closed by remote host\nConnection closed by UNKNOWN port 65535"
-            )
+            why = "Connection timed out during banner exchange\r\nConnection to UNKNOWN port 65535 timed out"
         raise AnsibleConnectionFailure(f"Failed to connect to the host via ssh: {why}")
     return here

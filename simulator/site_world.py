@@ -102,6 +102,8 @@ class Host:
     starts_in: float = 0.0
     #: the virtual address that its cluster has put here
     holds: str = ""
+    #: whether ``hostname`` prints its name in capitals; Kubernetes still lists the node in lower case
+    has_capitals: bool = False
     #: whether the software of DSM is installed
     has_dsm: bool = True
     #: the password of the account that takes DSM's backups; empty if it has no such account
@@ -270,9 +272,8 @@ class World:
 
     def host_at(self, address: str) -> Host | None:
         """The host with this name or address."""
-        return next(
-            (host for host in self.hosts.values() if address.removesuffix(DOMAIN) in (host.address, host.name)), None
-        )
+        wanted = address.lower().removesuffix(DOMAIN)
+        return next((host for host in self.hosts.values() if wanted in (host.address, host.name)), None)
 
     def send_backup(self, node: Host, name: str, top: Path) -> bool:
         """Copy a backup of a node's cluster to where its ``config.yaml`` says, and return whether it has arrived.

@@ -16,7 +16,8 @@ class ModuleDocFragment:
 options:
   confirm:
     description:
-      - Hostname of the machine to act on, exactly as C(hostname) prints it there.
+      - Hostname of the machine to act on, exactly as C(hostname) prints it there, or in lower case as Kubernetes
+        lists it.
       - The module refuses to run with a different name. There is no prompt, because a prompt would block scheduled
         jobs.
     type: str

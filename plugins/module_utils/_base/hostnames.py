@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from .names import normalise_name
 from .reasons import Reason
 
 
@@ -17,9 +18,10 @@ def check_hostname(host: str, node_name: str, hostname: str) -> list[Reason]:
     :param hostname: what it has reported, empty if it is silent
     """
     expected = node_name or host
-    if hostname in ("", expected):
+    wanted, reported = normalise_name(expected), normalise_name(hostname)
+    if reported in ("", wanted):
         return []
-    if expected == host and hostname == host.partition(".")[0]:
+    if wanted == normalise_name(host) and reported == wanted.partition(".")[0]:
         # These words fit each such host, so that a report has them once.
         message = "the name in the inventory has a domain, and the hostname has none"
         remedy = 'add the line dsm_node_name: "{{ inventory_hostname_short }}" to the variables of all nodes'

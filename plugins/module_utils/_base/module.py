@@ -81,11 +81,16 @@ class LocalHostIdentity:
     identify the host.
     """
 
-    name: str
+    hostname: str  # as the operating system spells it
     addresses: list[str]
     serial: str | None
     python: str
     on_loopback: tuple[str, ...] = ()
+
+    @property
+    def name(self) -> str:
+        """The name of this host as a node. Kubernetes lists the hostname in lower case."""
+        return names.normalise_name(self.hostname)
 
     @property
     def every_address(self) -> list[str]:
@@ -93,7 +98,13 @@ class LocalHostIdentity:
         return [*self.addresses, *self.on_loopback]
 
     def as_dict(self) -> dict[str, t.Any]:
-        return {**self.__dict__, "on_loopback": list(self.on_loopback)}
+        return {
+            "name": self.hostname,
+            "addresses": self.addresses,
+            "serial": self.serial,
+            "python": self.python,
+            "on_loopback": list(self.on_loopback),
+        }
 
 
 class ModuleOutcome:
@@ -148,7 +159,7 @@ class ModuleContext:
         """Return name, addresses and serial of this host, as they are now."""
         addresses, on_loopback = _read_addresses(self.runner)
         return LocalHostIdentity(
-            name=socket.gethostname(),
+            hostname=socket.gethostname(),
             addresses=addresses,
             serial=_read_serial(self.runner),
             python=platform.python_version(),
@@ -191,15 +202,15 @@ def check_host_identity(
 ) -> list[Reason]:
     """Return why this may be the wrong host. Pure.
 
-    :param confirm: must equal the host's own name, letter by letter
+    :param confirm: must equal the hostname or the node's name in Kubernetes, letter by letter
     :param expected_addresses: all must be on this host (an address may carry a prefix length)
     :param expected_serial: must equal the serial number from ``dmidecode``; not compared if None
     """
     reasons = Reasons()
-    if confirm != host.name:
+    if confirm not in (host.hostname, host.name):
         reasons.add(
             "CONFIRM_MISMATCH",
-            f"confirm is {confirm!r}, but the hostname here is {host.name!r}.",
+            f"confirm is {confirm!r}, but the hostname here is {host.hostname!r}.",
             "confirm must be the name of the host that this runs on. Check the inventory alias and delegate_to "
             "before you change confirm, because this may be the wrong host.",
         )
@@ -233,7 +244,7 @@ def check_reported_identity(
 ) -> list[Reason]:
     """Return why a host may be the wrong one, from the value ``host`` that ``cluster_info`` returned."""
     identity = LocalHostIdentity(
-        name=host.get("name") or "",
+        hostname=host.get("name") or "",
         addresses=list(host.get("addresses") or ()),
         serial=host.get("serial"),
         python="",

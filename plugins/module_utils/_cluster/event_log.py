@@ -119,11 +119,11 @@ class EventLog:
 
     def find_last_removal(self, name: str) -> RemovalRecord:
         """Return the record of the last time that a node left production. ``out``: it has not come back."""
-        return self.removals.get(name, {})
+        return self.removals.get(normalise_name(name), {})
 
     def find_last_join(self, name: str) -> JoinRecord:
         """Return the record of the last time that a node joined production."""
-        return self.joins.get(name, {})
+        return self.joins.get(normalise_name(name), {})
 
     def list_exchanged_after(self, time: str) -> list[str]:
         """Return the nodes that may have been another machine at a time (UTC)."""

@@ -167,7 +167,7 @@ def _use_listed_addresses(party: NodeIdentity, listed: t.Sequence[NodeIdentity])
 
 def _read_node_identity(entry: t.Mapping[str, t.Any]) -> NodeIdentity:
     return NodeIdentity(
-        str(entry["name"]),
+        normalise_name(str(entry["name"])),
         tuple(str(address).partition("/")[0] for address in entry.get("addresses") or ()),
         str(entry["host_id"]) if entry.get("host_id") else None,
     )

@@ -44,7 +44,7 @@ class NodeJoin:
         self._params = context.params
         self._host = context.read_host_identity()
         self._params["confirm"] = self._params["confirm"] or self._host.name
-        name = self._params["node_name"] or self._host.name
+        name = names.normalise_name(self._params["node_name"] or self._host.name)
         self._me = NodeIdentity(name, (self._host.name, *self._host.addresses))
         self._reader = build_cluster_reader(context, timeout=20.0)
         self._peer = names.normalise_name(self._params["peer"])

@@ -61,7 +61,8 @@ def fill_placeholders(context: ModuleContext, words: t.Sequence[str], address: s
     address = next(filter(None, (address, *context.params["expected_addresses"], *host.addresses)), "").partition("/")[
         0
     ]
-    values = {"address": address, "prefix": str(read_prefix_length(context.runner, address) or ""), "node": host.name}
+    prefix = str(read_prefix_length(context.runner, address) or "")
+    values = {"address": address, "prefix": prefix, "node": host.hostname}
     return [appliance.PLACEHOLDER.sub(lambda found: values[found.group(1)], word) for word in words]
 
 

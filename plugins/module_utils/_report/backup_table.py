@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
+from .._base.names import normalise_name
 from .._base.output import tables
 from .._base.output.playbook_commands import format_command
 from .._cluster.event_log import EventLog
@@ -121,7 +122,7 @@ def _find_seal_target(node: str, log: EventLog, oldest_first: t.Sequence[BackupE
         return known.seal_target(node)
     for entry in reversed(oldest_first):
         for sealed in entry.manifest.sealed_for if entry.manifest else ():
-            if sealed.node == node:
+            if normalise_name(sealed.node) == normalise_name(node):
                 return known.seal_target(node, sealed.platform_id, sealed.version)
     return known.seal_target(node)
 

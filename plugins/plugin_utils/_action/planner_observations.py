@@ -283,7 +283,7 @@ def _read_inventory_host(
     report = reports["cluster_info"].get(name) or {}
     return InventoryHost(
         name=name,
-        node=str(given.get("dsm_node_name") or ""),
+        node=names.normalise_name(str(given.get("dsm_node_name") or "")),
         address=derived_variables.derive_host_address(name, given),
         datacenter=str(given.get("dsm_datacenter") or ""),
         config_path=str(given.get("dsm_config_path") or variables.find_variable_default("dsm_config_path")),

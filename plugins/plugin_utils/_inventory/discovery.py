@@ -779,7 +779,8 @@ def _build_host_entry(
     host: DiscoveredHost, calls_itself: str, address: str, datacenter: str | None
 ) -> tuple[str, Result]:
     """Return name and variables of a host. A host without a group gets its hostname, with a domain if given."""
-    is_fqdn = host.name.startswith(f"{calls_itself}.")
+    calls_itself = names.normalise_name(calls_itself)
+    is_fqdn = names.normalise_name(host.name).startswith(f"{calls_itself}.")
     name = host.name if host.groups or is_fqdn else calls_itself
     given = {
         "ansible_host": host.address if host.address != name else "",

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.names import normalise_name
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
@@ -166,7 +167,7 @@ def _find_namesakes(of_hosts: t.Mapping[str, Variables], members: t.Container[st
     for host, known in of_hosts.items():
         given = host_variables.evaluate_variables(known, ("dsm_address", "dsm_node_name"))
         if given.get("dsm_address"):
-            nodes[host] = (str(given.get("dsm_node_name") or host), str(given["dsm_address"]))
+            nodes[host] = (normalise_name(str(given.get("dsm_node_name") or host)), str(given["dsm_address"]))
     own = dict(node for host, node in nodes.items() if host in members)
     return {
         host for host, (name, address) in nodes.items() if host not in members and own.get(name, address) != address

@@ -518,10 +518,13 @@ def choose_target_hosts(
     """Return what a playbook runs on: the named host, else the confirmed one, else the first one or the group."""
     # Names are often pasted with blanks.
     host = str(host or "").strip()
-    confirm = str(confirm or "").strip().lower()
+    typed = str(confirm or "").strip()
+    confirm = typed.lower()
     if host:
         return host
     hosts = list(groups.get(group) or ())
+    if typed in hosts:
+        return typed
     if confirm:
         for candidate in hosts:
             if confirm == candidate.lower():

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.names import normalise_name
 from .._settings import host_variables
 
 HostVars = t.Mapping[str, t.Mapping[str, t.Any]]
@@ -44,7 +45,7 @@ def _build_node_entry(host: str, known: t.Mapping[str, t.Any], state: t.Mapping[
     given = host_variables.read_variables(known, ("dsm_node_name", "dsm_datacenter"))
     silence = str(state.get("silence") or ("" if state else "it was not queried"))
     return {
-        "name": str(given.get("dsm_node_name") or host),
+        "name": normalise_name(str(given.get("dsm_node_name") or host)),
         "datacenter": str(given.get("dsm_datacenter") or ""),
         "state": {} if silence else state,
         "silence": silence,

@@ -86,9 +86,12 @@ class NodeIdentities:
         return normalise_name(text) in self._by_alias
 
     def name(self, *texts: str) -> str:
-        """Return the name in Kubernetes of the node with one of these names or addresses, else the first of them."""
-        given = [text for text in texts if text]
-        return next((self._by_alias[normalise_name(text)] for text in given if self.knows(text)), given[0])
+        """Return the name in Kubernetes of the node with one of these names or addresses.
+
+        For an unknown node, return the first text as Kubernetes would spell it.
+        """
+        given = [normalise_name(text) for text in texts if text]
+        return next((self._by_alias[text] for text in given if text in self._by_alias), given[0])
 
     def name_node_of_host(self, host: str) -> str:
         """Return the name in Kubernetes of the node that a host of the inventory leads to."""

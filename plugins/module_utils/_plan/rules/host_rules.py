@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.hostnames import check_hostname
-from ..._base.names import may_be_same_node
+from ..._base.names import may_be_same_node, normalise_name
 from ..._base.output.playbook_commands import format_command
 from ..facts.site_facts import production_works
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
@@ -28,7 +28,7 @@ def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 def has_the_expected_hostname(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host calls itself as the inventory or its cluster does. No module creates or wipes a cluster otherwise."""
     node = site.nodes[step.host]
-    if node.hostname != node.name:
+    if normalise_name(node.hostname) != node.name:
         yield from build_module_refusals(step.host, check_hostname(step.host, node.inventory.node, node.hostname))
 
 

@@ -25,7 +25,7 @@ from .log_summary import LogSummary
 from .past_backups import PAGES, PastBackups
 
 #: Raise it whenever the same events get another summary.
-VERSION = 1
+VERSION = 2
 _CHAIN = "chain.json"
 
 

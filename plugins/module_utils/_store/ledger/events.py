@@ -14,6 +14,7 @@ import hashlib
 import json
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
+from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import (
     DocumentProblem,
     InvalidDocumentError,
@@ -95,6 +96,8 @@ KINDS = {
     "no_room": _EventKind({"newer": [str], "bytes": COUNT, "files": COUNT}),
     "cleared": _EventKind({"by": str, "why": str, "up_to": str}, needs=("by",)),
 }
+#: Kinds whose subject is a node
+_ABOUT_NODES = ("joined", "removed", "set_aside", "trial_created", "restored", "proved", "expanded", "trial_reset")
 #: Kinds that describe a state. The others are evidence, which counts only for the run that recorded it.
 STATE_KINDS = frozenset(KINDS) - {"observed_members", "backup_started", "shipped", "verified", "proved"}
 
@@ -161,7 +164,10 @@ def sanitize_event(event: Event) -> Event | None:
     """Return an event without the malformed values that an older release accepted; None if that leaves too little.
 
     A malformed value is never good news: it voids a verdict ``ok``, and hides no node that may open a backup.
+    A node gets its name in Kubernetes, even if it was recorded with the capitals of its hostname.
     """
+    if event.kind in _ABOUT_NODES:
+        event = event._replace(subject=normalise_name(event.subject))
     kind = KINDS[event.kind]
     if not kind.needs and fits_format(event.data, kind.form, False):
         return event

@@ -18,6 +18,7 @@ from typing import Any, BinaryIO, Container, Mapping, NamedTuple, Sequence
 
 from ..._base.errors import Unreadable
 from ..._base.filesystem.disk import build_side_copy_path, copy_within_store, replace_in_store
+from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time
 from ..backups.manifest import Manifest
 from ..document_formats import convert_to_reasons
@@ -208,7 +209,7 @@ class _LogBuilder:
         """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
         joins = dict(self.state.joins)
         for sealed in sealed_for:
-            known = joins.get(sealed["node"])
+            known = joins.get(normalise_name(sealed["node"]))
             if known is None or (sealed.get("joined_at") and known.get("joined_at") != sealed["joined_at"]):
                 data = {name: sealed.get(name) for name in ("joined_at", "platform_id", "version")}
                 self._add("joined", sealed["node"], {**data, READ_FROM: self._aside})

@@ -12,7 +12,7 @@ import typing as t
 
 from ....module_utils._base import host_access
 from ....module_utils._base.filesystem.text_encoding import list_printed_lines
-from ....module_utils._base.names import parse_item_list
+from ....module_utils._base.names import normalise_name, parse_item_list
 from ....module_utils._base.output.rerun_offers import build_offer
 from ....module_utils._base.reasons import Reason
 from ....module_utils._base.releases import describe_ansible_upgrade
@@ -83,7 +83,7 @@ def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:
     if given["confirm_required"] and not confirm:
         why = f"this changes {name} irreversibly and was not confirmed"
         yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
-    elif given["confirm_required"] and confirm not in (name, host):
+    elif given["confirm_required"] and confirm not in (name, normalise_name(name), host):
         elsewhere = build_offer("also add", dsm_dr_host=confirm)
         why = f"the confirmation names {confirm}, but this host is {name}{'' if name == host else f' ({host})'}"
         remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"

@@ -80,6 +80,7 @@ def test_the_host_that_was_named_or_confirmed_is_meant():
     known = {"dr2": {"dsm_node_name": "oor-dsm2"}}
     assert choose_target_hosts(known, GROUPS, "dr") == "dr1"
     assert choose_target_hosts(known, GROUPS, "dr", confirm="OOR-dsm2") == "dr2"
+    assert choose_target_hosts({}, {"dr": ["DR1", "dr1"]}, "dr", confirm="dr1") == "dr1"
     assert choose_target_hosts(known, GROUPS, "dr", confirm="dr2", host="dr1") == "dr1"
     assert choose_target_hosts(known, GROUPS, "dr", confirm="p1", first=False) == "dr"
 

@@ -546,3 +546,21 @@ def test_the_first_join_of_another_machine_is_remembered(join: str, left_as: str
         as_read(observed(), ("removed", "dc3-n1", {"platform_id": left_as}), *visit, *visit)
     )
     assert {name: record["sequence"] for name, record in state.exchanged.items()} == exchanges
+
+
+def test_a_node_that_was_recorded_with_capitals_is_the_node_that_kubernetes_lists() -> None:
+    observed = ("observed_members", "production", {"fingerprint": PRODUCTION, "members": MEMBERS})
+    joined = ("joined", "DR1", {"platform_id": "S"})
+    as_guest = ledger_state.fold_events(as_read(observed, joined))
+    assert as_guest.guests == list(as_guest.joins) == ["dr1"]
+
+    after_removal = ledger_state.fold_events(as_read(observed, joined, ("removed", "dr1", {})))
+    assert after_removal.guests == []
+    assert after_removal.members == MEMBERS
+
+
+def test_a_copy_of_the_master_key_that_was_recorded_with_capitals_matches_its_node() -> None:
+    backup = {"sealed_for": [{**SEALED, "node": "DR1"}], "snapshot_started": "2026-11-22T00:00:00Z", "version": "5.4"}
+    facts = read_recorded_sealing_facts("b1", backup)
+    assert classify_pair(facts, "dr1", proved={("b1", "dr1")}).kind == "proved"
+    assert classify_pair(facts, "DR1", proved={("b1", "dr1")}).kind == "proved"
