@@ -13,10 +13,10 @@ import re
 import shlex
 import typing as t
 
-from .output.playbook_commands import escape_command_lookalikes
+from .output.playbook_commands import escape_command_lookalikes, format_prepare_command
 
 Result = t.Mapping[str, t.Any]
-AccessKind = t.Literal["silent", "jump host", "host key", "login", "module"]
+AccessKind = t.Literal["silent", "jump host", "host key", "login", "module", "new store", "lost store"]
 
 
 class AccessProblem(t.NamedTuple):
@@ -81,8 +81,11 @@ _NOISE = re.compile(
     r"debug\d:|\[notice]|[{]|(Shared c|C)onnection to \S+ closed[.]|Disconnected from |stdio forwarding failed"
     r"|kex_exchange_identification|Connection closed by UNKNOWN|Traceback|File \"|[.^~]+$"
 )
-#: SSH has no address for a host behind a proxy.
-_PROXY_HAS_ENDED = "closed by UNKNOWN port"
+#: SSH prints this in place of the address of a host behind a proxy.
+_BEHIND_PROXY = "UNKNOWN port 65535"
+_FORWARDING_PROHIBITED = "open failed: administratively prohibited"
+#: A working jump host reports that it cannot connect to the host behind it.
+_FORWARDING_FAILED = "open failed: connect failed"
 _LONGEST_QUOTE = 300
 
 
@@ -95,16 +98,22 @@ def diagnose_connection(said: str) -> AccessProblem:
         why = "the SSH host key has changed" if has_changed else "unknown SSH host key"
         return AccessProblem("host key", why, _CHECK_HOST_KEY)
     is_denied = re.search(_DENIED, last)
-    if _PROXY_HAS_ENDED in said and (is_denied or last.startswith("ssh: ")):
+    is_behind_proxy = _BEHIND_PROXY in said
+    if is_behind_proxy and (is_denied or last.startswith("ssh: ") or _FORWARDING_PROHIBITED in last):
         return AccessProblem(
             "jump host", f"the jump host fails: {_quote(lines[-1:])}", "repair the jump host, or the login there"
         )
     if is_denied:
         return AccessProblem("login", "SSH login denied", _CHECK_LOGIN)
-    for words, meaning in _SILENCES:
-        if re.search(words, last):
-            return AccessProblem("silent", meaning, START)
-    return recognise_complaint(said) or AccessProblem("silent", _quote(lines[-2:]) or "no answer over SSH", START)
+    why = next((meaning for words, meaning in _SILENCES if re.search(words, last)), "")
+    if not why and (complaint := recognise_complaint(said)):
+        return complaint
+    why = why or _quote(lines[-2:]) or "no answer over SSH"
+    # With ControlPersist, SSH discards the messages of the jump host. A failing jump host and a dead host behind a
+    # working one then give the same error, so the host still counts as silent.
+    if is_behind_proxy and _FORWARDING_FAILED not in last:
+        why += "; the jump host may be the cause"
+    return AccessProblem("silent", why, START)
 
 
 def recognise_complaint(said: str) -> AccessProblem | None:
@@ -138,6 +147,21 @@ def describe_module_failure(result: Result) -> AccessProblem:
     """Return the problem of a host on which the module that reads it has failed."""
     why = _quote(_list_telling_lines(str(result.get("msg") or "a module has failed"))[:1])
     return AccessProblem("module", why, str(result.get("remedy") or _LOG_IN).rstrip("."))
+
+
+def diagnose_missing_store(result: Result) -> AccessProblem | None:
+    """Return the problem if a module has run on the store's host, and could not list the store's directory."""
+    if result.get("error_code") != "STORE_MISSING":
+        return None
+    if is_new_store(result):
+        remedy = f"if it had backups, mount its disk. Otherwise set it up: {format_prepare_command()}"
+        return AccessProblem("new store", "has not been set up yet", remedy)
+    return AccessProblem("lost store", "cannot list its directory", "mount its disk, or correct dsm_store_path")
+
+
+def is_new_store(result: Result) -> bool:
+    """Return whether a module has failed because the store was never set up on its host."""
+    return result.get("error_code") == "STORE_MISSING" and bool((result.get("details") or {}).get("is_new"))
 
 
 def quote_program_failure(result: Result) -> str:

@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
+import recordings
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
 
@@ -38,7 +41,7 @@ BEHIND_PROXY = (
         ("REMOTE HOST IDENTIFICATION HAS CHANGED!\nHost key verification failed.", "host key", "has changed"),
         ("Failed to create temporary directory. In some cases", "module", "temporary directory"),
         (f"ada@jump: Permission denied (publickey).{BEHIND_PROXY}", "jump host", "ada@jump"),
-        (f"ssh: connect to host jump port 22: Connection timed out{BEHIND_PROXY}", "jump host", "host jump"),
+        (f"Your account has expired; please contact us.{BEHIND_PROXY}", "module", "account has expired"),
         (
             f"channel 0: open failed: connect failed: No route to host\nstdio forwarding failed{BEHIND_PROXY}",
             "silent",
@@ -50,6 +53,47 @@ def test_an_error_of_the_connection(banner, said, kind, why):
     problem = host_access.diagnose_connection(FAILED + banner + said)
     assert problem.kind == kind and why in problem.why
     assert ("start" in problem.remedy) == (kind == "silent")
+
+
+def list_recorded_errors(situation: str, sharing: str) -> list[str]:
+    """Return what the real ssh has printed in a situation, with ProxyJump and with ProxyCommand."""
+    recorded = [json.loads(recordings.text("ssh", name)) for name in recordings.names("ssh", "jump_host")]
+    return [errors[situation][f"{proxy}, {sharing}"] for errors in recorded for proxy in ("ProxyJump", "ProxyCommand")]
+
+
+JUMP_HOST_FAULTS = ["jump host denies the login", "jump host does not forward", "jump host has no sshd"]
+NODE_FAULTS = ["node has no sshd", "node has no route"]
+TIMEOUTS = ["jump host is down", "node is down"]
+
+
+@pytest.mark.parametrize("situation", [*JUMP_HOST_FAULTS, *NODE_FAULTS, *TIMEOUTS])
+def test_with_control_persist_the_host_is_silent_and_the_jump_host_is_a_possible_cause(situation):
+    for said in list_recorded_errors(situation, "ControlPersist"):
+        problem = host_access.diagnose_connection(FAILED + said)
+        assert problem.is_silence
+        assert "jump host may be" in problem.why
+
+
+@pytest.mark.parametrize("situation", JUMP_HOST_FAULTS)
+def test_without_control_persist_a_failing_jump_host_is_identified(situation):
+    for said in list_recorded_errors(situation, "no ControlPersist"):
+        assert host_access.diagnose_connection(FAILED + said).kind == "jump host"
+
+
+@pytest.mark.parametrize(
+    ("situation", "sharing", "kind"),
+    [
+        ("node has no sshd", "no ControlPersist", "silent"),
+        ("node has no route", "no ControlPersist", "silent"),
+        ("node denies the login", "no ControlPersist", "login"),
+        ("node denies the login", "ControlPersist", "login"),
+    ],
+)
+def test_a_jump_host_that_is_known_to_work_is_not_blamed(situation, sharing, kind):
+    for said in list_recorded_errors(situation, sharing):
+        problem = host_access.diagnose_connection(FAILED + said)
+        assert problem.kind == kind
+        assert "jump host" not in problem.why
 
 
 @pytest.mark.parametrize("has_terminal", [False, True])
