@@ -27,14 +27,14 @@
         backup_store_sources: "{{ __dsm_known_sources | kmsops.fortanix_dsm._select_sources_in_use(__dsm_event_log.folded | default({})) }}"
         __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
-    - name: List the deliveries with the new Python environment
+    - name: Observe the store again if it has a new directory or a new Python environment
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         tasks_from: ask_api_and_store.yml
         rolespec_validate: false
       vars:
         __carry_out_ask: {reuse: 60}
-      when: "'python' in backup_store_plan and not ansible_check_mode"
+      when: backup_store_plan | intersect(['directories', 'python']) | length > 0 and not ansible_check_mode
 
     - name: Plan the shipment, and find the next step of the site
       ansible.builtin.import_tasks: private/tasks/plan_shipment.yml

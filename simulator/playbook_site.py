@@ -17,6 +17,7 @@ a self-signed certificate until restored  ``world.self_signed``
 a DSM that needs minutes to start         ``world.start_seconds``, :meth:`Site.restart`
 a store that cannot reach port 443        ``world.store_reaches_api``
 a store that is read-only                 ``world.store_read_only``
+a hostname with capitals                  ``world.hosts[name].has_capitals``
 an API key that backups do not know       :meth:`Site.rotate_api_key`
 own group names                           :meth:`Site.rename_groups`
 an appliance that is not as we guess      :meth:`Site.contradict`
@@ -145,7 +146,7 @@ class Saved(NamedTuple):
 
 
 class Site:
-    """A site with three production nodes and, out of region, two DR nodes, two spare nodes and an empty store."""
+    """A site with three production nodes and, out of region, two DR nodes, two spare nodes and a bare store host."""
 
     #: the attributes that belong to a snapshot
     _SAVED: tuple[str, ...] = ("world", "groups", "variables", "inventory", "hostvars")
@@ -168,8 +169,7 @@ class Site:
                 self.file(host.name, KUBELET_KEEP).touch()
             if host.production:
                 self.world.join(host, self.production, self.file(host.name, "/"))
-        for path in (STORE, DROP, "/etc/kmsops"):
-            self.file(STORE_HOST, path).mkdir(parents=True, mode=0o700)
+        self.file(STORE_HOST, DROP).mkdir(parents=True, mode=0o700)
         authority = re.findall(r"(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n", TLS.read_text("ascii"))
         (top / "dsm-ca.pem").write_text(authority[-1])
         self.groups = {
@@ -238,6 +238,11 @@ class Site:
     def file(self, host: str, path: str) -> Path:
         """Return where a path of a host is on this machine."""
         return self.top / "hosts" / host / path.strip("/")
+
+    def create_store_directories(self) -> None:
+        """Give the store the empty directories that role ``backup_store`` would create."""
+        for path in (STORE, "/etc/kmsops"):
+            self.file(STORE_HOST, path).mkdir(mode=0o700, exist_ok=True)
 
     def rename_groups(self, declared: bool = True) -> None:
         """Give the groups the names of a customer. ``declared``: whether variables of the inventory say so."""

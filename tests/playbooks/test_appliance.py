@@ -186,6 +186,7 @@ def test_a_node_that_was_left_isolated_checks_its_join_once_that_is_lifted(site:
 
 
 def test_a_removal_of_a_dead_node_names_its_setting(site: Site) -> None:
+    site.create_store_directories()
     contrary(site, "remove_dead_args").world.hosts["dc3-n1"].alive = False
     site.groups["dsm_nodes"].append(site.groups["dsm_spare_nodes"].pop(0))
     played = site.play(

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from playbook_site import API_CA, API_KEY, BACKUP, NODES, STORE, Site
+from playbook_site import API_CA, API_KEY, BACKUP, NODES, Site
 from site_appliance import CONFIG_PATH, SETTINGS
 
 READING = {"command", "id", "sh", "stat", "cluster_info", "backup_info", "ledger", "canary", "delivery_trial"}
@@ -28,7 +28,6 @@ def prepare(site: Site) -> None:
 @pytest.mark.core
 def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     prepare(site)
-    site.file("store1", STORE).rmdir()
     before = {name: file.content for name, file in site.save().files.items()}
     played = site.play("check_setup")
     assert {name: file.content for name, file in site.save().files.items()} == before
@@ -49,7 +48,6 @@ def test_a_destination_that_configure_backup_has_yet_to_write_blocks_nothing(sit
 
 def test_an_unknown_login_of_nodetool_blocks_the_setup(site: Site) -> None:
     site.contradict()
-    site.file("store1", STORE).rmdir()
     settings = {key: value for key, value in SETTINGS.items() if key != "nodetool_login"}
     site.variables.update(dsm_config_path=CONFIG_PATH, dsm_appliance=settings)
     site.file("dr1", SETTINGS["recovery_config_path"]).write_text("cluster:\n  name: acme\n")

@@ -201,6 +201,8 @@ EXAMPLES = {
     "source_clean": Example("site", "source_clean", with_old_deliveries),
     "witnesses": Example("prepared", "ledger"),
 }
+#: Roles whose examples begin before the first backup, and expect that role backup_store has run
+NEED_A_STORE = ("backup_ship", "dr_node", "replace_node", "source_clean")
 
 
 @pytest.mark.core
@@ -212,6 +214,8 @@ def test_every_role_has_its_example_played() -> None:
 def test_the_example_of_a_role_does_its_work(role: str, request: pytest.FixtureRequest) -> None:
     example = EXAMPLES[role]
     site = request.getfixturevalue(example.site)
+    if role in NEED_A_STORE:
+        site.create_store_directories()
     site.rename_groups(declared=False)
     example.arrange(site)
     played = play(site, of_role(role))

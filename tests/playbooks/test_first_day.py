@@ -4,11 +4,36 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 from guide_site import BACKUP
-from playbook_site import NODES, Site
+from playbook_site import NODES, STORE, Played, Site
 
 CONFIG = "/etc/dsm/config.yaml"
+
+
+def test_a_store_that_was_never_set_up_is_no_error(preparation: tuple[Site, Played]) -> None:
+    _site, played = preparation
+    assert played.code == 0, played.output
+    assert "cannot be read" not in played.summary
+
+
+def test_a_failover_is_refused_with_a_store_that_was_never_set_up(site: Site) -> None:
+    site.lose_production()
+    played = site.play("fail_over", dsm_confirm="dr1")
+    assert "STORE_UNREADABLE" in played.codes, played.output
+    assert "mount its disk" in played.summary
+    assert not played.ran("cluster_create")
+
+
+def test_a_store_that_has_disappeared_is_an_error(prepared: Site) -> None:
+    shutil.rmtree(prepared.file("store1", STORE))
+    played = prepared.play("ship_backups")
+    assert played.code != 0, played.output
+    assert "OTHER_STORE" in played.codes
+    assert f"{STORE} cannot be listed" in played.summary
+    assert not any(prepared.file("store1", STORE).iterdir())
 
 
 def test_without_config_yaml_there_is_nothing_to_configure(site: Site) -> None:

@@ -34,6 +34,7 @@ def test_after_a_failover_it_tells_the_clusters_apart(replaced: Site) -> None:
 
 
 def test_a_store_that_is_empty_or_missing_is_explained(site: Site) -> None:
+    site.create_store_directories()
     empty = site.play("list_backups")
     assert empty.code == 0 and empty.summary.startswith("The store has no backup. What to do:"), empty.output
     missing = site.play("list_backups", dsm_store_path="/srv/elsewhere")

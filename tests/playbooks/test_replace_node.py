@@ -12,6 +12,7 @@ from playbook_site import Site
 @pytest.fixture
 def broken(site: Site) -> Site:
     """dc2-n1 is broken for good, and the inventory has spare2 in its place."""
+    site.create_store_directories()
     site.world.hosts["dc2-n1"].alive = False
     site.groups["dsm_nodes"].append("spare2")
     site.groups["dsm_spare_nodes"].remove("spare2")
@@ -52,6 +53,7 @@ def test_a_host_that_replaced_a_node_is_no_longer_being_prepared(site: Site) -> 
 
 def test_new_hardware_takes_the_place_of_the_old_under_its_name(site: GuideSite) -> None:
     """The inventory still has the serial number of the old machine, as discover wrote it."""
+    site.create_store_directories()
     site.variables["dsm_version_argv"] = ["dsm-release"]
     site.exchange("dc2-n1")
     refused = site.play("replace_node", dsm_broken_node="dc2-n1")
@@ -128,6 +130,7 @@ def test_a_dr_node_that_was_taken_into_production_is_not_wiped(prepared: Site) -
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_replacement_at_home_does_not_send_clients_to_the_dr_site(site: Site) -> None:
+    site.create_store_directories()
     site.groups["dsm_nodes"].append("spare2")
     site.groups["dsm_spare_nodes"].remove("spare2")
     site.variables["dsm_version_argv"] = ["dsm-release"]

@@ -61,6 +61,7 @@ def test_an_option_wins_over_its_variable_and_does_not_set_it(prepared: Site) ->
 
 
 def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
+    site.create_store_directories()
     site.variables.update(dsm_store_path="/srv/other", dsm_backup_now_argv=["other"], dsm_kubeconfig="/etc/other")
     options = {
         "store_path": STORE,
@@ -120,6 +121,7 @@ def test_the_second_store_is_named_as_the_inventory_names_it(prepared: Site) -> 
 
 
 def test_a_preparation_checks_its_options_before_the_join(site: Site) -> None:
+    site.create_store_directories()
     site.world.clusters[site.production].labels = {name: name[:3] for name in NODES}
     played = own(site, role("dr_node", {"store_datacenter": "dc2", "minimum_size": 4}))
     assert "the store is in dc2, like production" in played.output, played.output

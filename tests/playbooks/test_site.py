@@ -24,7 +24,7 @@ from guide_site import (
     GuideSite,
     examples,
 )
-from playbook_site import API_KEY, ROOT, STORE, Site
+from playbook_site import API_KEY, ROOT, Site
 from site_playbook import watch
 
 #: What the guide names besides: variables of some sites, those that discover writes, and a group
@@ -51,7 +51,7 @@ def test_nothing_is_changed_outside_of_the_site(tmp_path: Path, monkeypatch: pyt
 @pytest.mark.core
 def test_a_site_goes_back_to_what_it_was(site: Site) -> None:
     saved = site.save()
-    ledger = site.file("store1", STORE) / "new"
+    ledger = site.file("store1", "/srv/new")
     ledger.write_text("new")
     config = site.file("dr1", "/etc/dsm/config.yaml")
     before = (config.read_text(), config.stat())

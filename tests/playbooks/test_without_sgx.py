@@ -93,7 +93,6 @@ def first_day(tmp_path_factory: pytest.TempPathFactory) -> FirstDay:
     site.world.clusters[site.production].server_mode = "Software"
     site.world.secrets = SECRETS
     site.share_wheels()
-    site.file("store1", STORE).rmdir()
     authorized = site.file(LANDING, "/home/dsmbackup/.ssh/authorized_keys")
     authorized.parent.mkdir()
     authorized.write_text('restrict,command="internal-sftp -R" ssh-ed25519 BBBB of-another-team\n')

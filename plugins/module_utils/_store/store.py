@@ -40,6 +40,8 @@ from .retention import pins
 MANIFEST, REMOVED = "manifest.json", "removed.json"
 #: Subdirectory of a backup under repair: the damaged data, kept until the good data is in place.
 BAD = "bad"
+#: Role backup_store creates this together with the store. It stays when the store's disk is not mounted.
+SETTINGS_DIRECTORY = "/etc/kmsops"
 _IF_EMPTY = (
     "If it had backups, check its path and its mount. A new store gets the first one from this: "
     f"{format_prepare_command()}"
@@ -54,12 +56,20 @@ def list_directory(*path: str) -> list[str]:
         return []
 
 
+def _explain_missing_store(root: str, error: OSError) -> Refused:
+    """Return the refusal for a store that cannot be listed. The detail ``is_new`` says that it was never set up."""
+    has_traces = os.path.lexists(root) or os.path.lexists(SETTINGS_DIRECTORY)
+    if isinstance(error, FileNotFoundError) and not has_traces:
+        return Refused(f"The store {root} has not been set up yet.", "STORE_MISSING", _IF_EMPTY, is_new=True)
+    return Refused(f"The store {root} cannot be listed: {error.strerror}.", "STORE_MISSING", _IF_EMPTY)
+
+
 def read_store_identities(root: str) -> dict[str, store_identity.StoreIdentity]:
     """Return the clusters in a store, by cluster id. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
     try:
         names = sorted(os.listdir(root))
     except OSError as error:
-        raise Refused(f"The store {root} cannot be listed: {error.strerror}.", "STORE_MISSING", _IF_EMPTY) from None
+        raise _explain_missing_store(root, error) from None
     found = {}
     for name in filter(CLUSTER_ID.match, names):
         path = os.path.join(root, name, "store.json")

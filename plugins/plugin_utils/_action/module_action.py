@@ -171,6 +171,8 @@ class ModuleAction(ActionBase):
         if problem := host_access.diagnose_result(result):
             unasked = self._note_unasked(problem)
             return unasked if self._variable(SKIP_SILENT) else result
+        if missing_store := host_access.diagnose_missing_store(result):
+            self._cache.put("missing_store", self._host, missing_store._asdict())
         if "catalogue" in result:
             self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:

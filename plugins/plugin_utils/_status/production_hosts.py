@@ -210,7 +210,7 @@ def _explain_unread_log(ledger: Result) -> list[str]:
         problem = host_access.diagnose_result(ledger)
         absence = "does not respond" if problem and problem.is_silence else "could not be asked"
         return [f"The store {absence}, so the inventory says which hosts are production."]
-    if not ledger or "known" in ledger or ledger.get("skipped"):
+    if not ledger or "known" in ledger or ledger.get("skipped") or host_access.is_new_store(ledger):
         return []
     why = str(ledger.get("msg") or "no response").strip().split("\n", 1)[0]
     return [f"The event log of the store cannot be read, so the inventory says which hosts are production: {why}"]

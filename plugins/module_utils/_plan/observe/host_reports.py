@@ -134,6 +134,7 @@ class ModuleReports(t.TypedDict, total=False):
     health_info: t.Mapping[str, HealthReport]
     isolation_probe: t.Mapping[str, HealthReport]  # ``health_info`` on isolated nodes, about production
     ledger: t.Mapping[str, Result]
+    missing_store: t.Mapping[str, Result]  # stores whose directory could not be listed, with the reason
     backup_info: t.Mapping[str, Result]
     canary: t.Mapping[str, Result]  # by the address that it was sent to
     cluster_copies: t.Mapping[str, Result]  # of production, under ""
@@ -146,6 +147,16 @@ def read_access_problems(reports: ModuleReports) -> dict[str, AccessProblem]:
     """Return the hosts that could not be asked for another reason than silence."""
     problems = {host: AccessProblem.from_result(result) for host, result in reports.get("silent", {}).items() if result}
     return {host: problem for host, problem in problems.items() if not problem.is_silence}
+
+
+def read_store_problem(reports: ModuleReports, store: str) -> AccessProblem | None:
+    """Return why the store has not reported, or None if it has, or if its host is silent."""
+    if store in reports.get("silent", {}):
+        return read_access_problems(reports).get(store)
+    missing = reports.get("missing_store", {}).get(store)
+    if missing and not reports["ledger"].get(store):
+        return AccessProblem.from_result(missing)
+    return None
 
 
 def read_cluster_view(report: NodeReport) -> ClusterView:
