@@ -66,8 +66,7 @@ class ActionModule(ActionBase):
             places = self._templar.template(known.get("__dsm_backup_places", {}))
             typed = self._task.get_variable_manager().extra_vars
             observations = collect_planner_input(context, known, settings, window=window, places=places, typed=typed)
-            if self._task.check_mode and params["goal"] in ("prepare", "ship"):
-                expect_new_store(observations, known)
+            expect_new_store(observations, params["goal"], known)
             result.update(build_module_result(plan.run_planner(context, observations), context))
             if known.get("__dsm_plan_is_not_followed"):
                 result["summary"] = {}

@@ -45,5 +45,9 @@ def test_the_inventory_may_have_the_capitals_too(site: GuideSite) -> None:
     assert site.cluster_on("dr1") == ""
 
     site.world.hosts["dc3-n1"].alive = False
-    played = site.play("replace_node", dsm_broken_node="DC3-N1", dsm_new_node="SPARE1", dsm_confirm="SPARE1")
-    assert set(site.world.clusters[site.production].nodes) == {"dc1-n1", "dc2-n1", "spare1"}, played.output
+    site.groups["dsm_spare_nodes"].remove("SPARE1")
+    site.groups["dsm_nodes"].append("SPARE1")
+    site.variables["dsm_version_argv"] = ["dsm-release"]
+    played = site.play("replace_node", dsm_broken_node="DC3-N1", dsm_new_node="SPARE1")
+    assert played.code == 0, played.output
+    assert set(site.world.clusters[site.production].nodes) == {"dc1-n1", "dc2-n1", "spare1"}

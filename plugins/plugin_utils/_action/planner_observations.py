@@ -25,7 +25,7 @@ from ...module_utils._plan.facts.inventory_choices import InventoryChoice
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS, check_redirection_home, is_at_home
 from ...module_utils._plan.facts.readiness_facts import InventoryFacts
 from ...module_utils._plan.observe import observed_appliance
-from ...module_utils._plan.observe.host_reports import ModuleReports, NodeReport
+from ...module_utils._plan.observe.host_reports import ModuleReports, NodeReport, read_store_problem
 from ...module_utils._plan.observe.observed_backups import TimeSettings
 from ...module_utils._plan.observe.observed_cluster import RunIdentity
 from ...module_utils._plan.plan_types import ACCEPTED_BY_NAME, ACCEPTED_BY_TOKEN
@@ -167,11 +167,20 @@ def collect_planner_input(
     )
 
 
-def expect_new_store(planner_input: PlannerInput, task_vars: Variables) -> None:
-    """For check mode: let a missing store count as empty, if a real run would have created it by now."""
+def expect_new_store(planner_input: PlannerInput, goal: str, task_vars: Variables) -> None:
+    """Let a missing store count as empty, but only in plans that are not carried out.
+
+    These are the status of a site whose store was never set up, and check mode if a real run would have created the
+    store by now. For all other plans, the contents of a missing store are unknown.
+    """
     store = planner_input.given.store
-    is_missing = (task_vars.get("carry_out_ledger") or {}).get("error_code") == "STORE_MISSING"
-    if is_missing and "directories" in task_vars["hostvars"][store].get("backup_store_plan", ()):
+    problem = read_store_problem(planner_input.reports, store)
+    if problem is None or problem.kind not in ("new store", "lost store"):
+        return
+    is_first_status = goal == "status" and problem.kind == "new store"
+    previews_setup = planner_input.given.check_mode and goal in ("prepare", "ship")
+    would_be_created = previews_setup and "directories" in task_vars["hostvars"][store].get("backup_store_plan", ())
+    if is_first_status or would_be_created:
         planner_input.reports["ledger"] = {store: {"known": False, "folded": fold_events(()).as_dict()}}
 
 
