@@ -192,7 +192,7 @@ def repair_backup_job(site: GuideSite) -> None:
 
 
 def empty_store(site: GuideSite) -> None:
-    for directory in site.file(STORE_HOST, STORE).iterdir():
+    for directory in site.file(STORE_HOST, STORE).glob("*"):
         shutil.rmtree(directory)
 
 
