@@ -9,13 +9,12 @@
         store: "{{ evidence_store_path }}"
         cluster_id: "{{ (evidence_cluster_id | length > 0) | ternary(evidence_cluster_id, omit) }}"
         # The head of the event log at the start of the run. Later events belong to this run. If it is unknown, none do.
-        began: "{{ ('head' in __evidence_log or __evidence_store_was_new | bool) | ternary(__evidence_log.head | default({}, true), omit) }}"
+        began: "{{ ('head' in __evidence_log) | ternary(__evidence_log.head | default({}, true), omit) }}"
         reports: "{{ evidence_reports }}"
         checksums: "{{ evidence_checksums }}"
       delegate_to: "{{ evidence_store }}"
       vars:
         __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) | kmsops.fortanix_dsm._from_host }}"
-        __evidence_store_was_new: "{{ (__evidence_log.details | default({})).is_new | default(false) }}"
       register: __evidence_found
 
     - name: Sign it on the controller
