@@ -172,6 +172,8 @@ def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None
             f"{path} is not the marker of a rehearsal or recovery.",
             remedy="Check it manually, and delete it if it is obsolete.",
         )
+    # Earlier releases recorded the hostname with its capitals.
+    value["host"] = names.normalise_name(str(value["host"]))
     # A node that joins gets a copy of the marker, and would never learn that the redirection has ended.
     value.pop("redirecting", None)
     if _read_object(OPENED_MARKER).get("redirecting"):

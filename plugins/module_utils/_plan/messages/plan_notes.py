@@ -35,7 +35,8 @@ def describe_silent_hosts(site: Site) -> list[str]:
 def list_site_notes(goal: Goal, site: Site) -> list[str]:
     """Return the notes that do not depend on a step."""
     notes = describe_silent_hosts(site)
-    if site.store is None and goal.kind != "test_node":
+    store_is_new = site.store_access is not None and site.store_access.kind == "new store"
+    if site.store is None and goal.kind != "test_node" and not store_is_new:
         notes.append(f"The store {site.store_absence}. It may have newer backups.")
     lacks_python = any(reason.code in ("NO_PARAMIKO", "STORE_NOT_READY") for reason in site.delivery_problems)
     if lacks_python and goal.traits.restores and not goal.done:

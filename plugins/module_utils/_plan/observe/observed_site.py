@@ -43,6 +43,7 @@ from .host_reports import (
     list_reported_endpoints,
     read_access_problems,
     read_cluster_marker,
+    read_store_problem,
 )
 from .node_identities import NodeIdentities, read_reported_release
 from .observed_backups import (
@@ -145,7 +146,7 @@ class _SiteBuilder:
             unshipped=read_unshipped_backups(deliveries, self._log, self._known) if was_shipped_to else (),
             silent=frozenset(host.name for host in self._hosts if host.name not in self._cluster_on),
             inaccessible={**by_node, **inaccessible},
-            store_access=inaccessible.get(self._store_host),
+            store_access=read_store_problem(self._reports, self._store_host),
             unset=unset | self._missing_files(),
             delivery_problems=read_delivery_problems(deliveries),
             target_data_loss=times.target_data_loss,

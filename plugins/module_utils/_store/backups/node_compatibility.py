@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any, Container, Iterator, NamedTuple, Sequence
 
+from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
 from ..._cluster.log_records import BackupRecord
 from ..._cluster.parsers import versions
@@ -82,7 +83,7 @@ def classify_pair(
 
     :param proved: pairs (backup id, node) that a rehearsal opened, which outweighs doubts but no contradiction
     """
-    sealed = {sealed.node: sealed for sealed in copy.sealed_for}.get(node)
+    sealed = {normalise_name(sealed.node): sealed for sealed in copy.sealed_for}.get(normalise_name(node))
     if sealed is None:
         missing = DocumentProblem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
         return BackupNodePair(
@@ -96,7 +97,7 @@ def classify_pair(
         sealed_releases=(sealed.version,),
         copy_is_refuted=bool(refuting),
         copy_is_certain=not findings,
-        has_opened=(copy.id, node) in proved,
+        has_opened=(copy.id, normalise_name(node)) in proved,
     )
     answer = judge_decryptability(evidence)
     if not answer.against:
