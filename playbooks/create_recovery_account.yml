@@ -21,6 +21,24 @@
         name: kmsops.fortanix_dsm.setup_check
         tasks_from: read_ssh_release.yml
 
+# The inventory may have been copied from another cluster, so production itself identifies the account's owner.
+- name: Read the fingerprint of production
+  hosts: "{{ __dsm_nodes | default('all:!all', true) }}"
+  strategy: ansible.builtin.linear
+  any_errors_fatal: false
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  tasks:
+    - name: Read which cluster the node belongs to
+      kmsops.fortanix_dsm.cluster_info:
+        timeout: 10
+      failed_when: false
+      ignore_unreachable: true
+      vars:
+        __dsm_node_options: true
+        __dsm_skip_if_silent: true
+      register: __dsm_account_owner
+
 - name: Create the account to which a restored cluster delivers its backups
   hosts: "{{ __dsm_store | default('all:!all', true) }}"
   strategy: ansible.builtin.linear
@@ -34,6 +52,9 @@
         tasks_from: recovery_account.yml
       vars:
         __backup_store_account: "{{ hostvars | kmsops.fortanix_dsm._read_account_options(inventory_hostname, __dsm_standby, __dsm_nodes) }}"
+        __backup_store_fingerprint: >-
+          {{ __dsm_nodes | map('extract', hostvars) | selectattr('__dsm_account_owner', 'defined') | map(attribute='__dsm_account_owner')
+             | kmsops.fortanix_dsm._find_production_fingerprint }}
         __backup_store_standby: "{{ __dsm_standby }}"
         # The rest of the store stays as it is.
         backup_store_drop_user: ''

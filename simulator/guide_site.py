@@ -138,7 +138,7 @@ class UndiscoveredSite(Site):
         return self._copied(top)
 
     def add_recovery_account(self) -> None:
-        """Give the store what ``create_recovery_account`` would."""
+        """Give the store an account that was created manually, without a recorded owner."""
         store = self.world.hosts[STORE_HOST]
         store.homes[ACCOUNT], store.scp_password = HOME, RECOVERY_PASSWORD
         self.file(STORE_HOST, RECOVERED).mkdir(parents=True, mode=0o700, exist_ok=True)
@@ -148,7 +148,8 @@ class UndiscoveredSite(Site):
         store = self.world.hosts[STORE_HOST]
         store.homes, store.scp_password = {}, ""
         shutil.rmtree(self.file(STORE_HOST, HOME))
-        self.file(STORE_HOST, SSHD_CONFIG).write_text("PasswordAuthentication no\n")
+        shutil.rmtree(self.file(STORE_HOST, f"{SSHD_CONFIG}.d"), ignore_errors=True)
+        self.file(STORE_HOST, SSHD_CONFIG).write_text(f"Include {SSHD_CONFIG}.d/*.conf\nPasswordAuthentication no\n")
 
     def deliveries(self) -> list[Path]:
         return sorted(self.top.glob("hosts/*/home/dsmbackup/[!.]*/*"))

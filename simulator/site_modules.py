@@ -96,7 +96,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         for patch in chain(files_of(world, here.name), network.patches(), waiting(world, store_lock)):
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage_backup", push(network)))
-        for patch in patch_accounts(here) if name == "recovery_account" else ():
+        for patch in patch_accounts(here) if name in ("recovery_account", "delivery_trial") else ():
             patches.enter_context(patch)
         for patch in real_buckets(network, args) if name == "backup_ship" else ():
             patches.enter_context(patch)

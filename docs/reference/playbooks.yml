@@ -47,8 +47,8 @@ sections:
         [Confine the account of a recovery](backups.md#confine-the-account-of-a-recovery).
       changes:
         store: >-
-          Appends a rule to `sshd_config`, and reloads sshd. Creates the account and its directories, sets its password,
-          and installs the Python packages of the store.
+          Adds a rule to sshd's configuration, and reloads sshd. Creates or adopts the account, creates its directories,
+          sets its password, removes password ageing, and installs the Python packages of the store.
       variables: [dsm_recovery_backup]
     check_setup:
       does: >-

@@ -27,6 +27,7 @@ Reasons that you can accept:
   CREATOR_SILENT: Run module `cluster_info` on that node in the same play.
   CRON_TIME_ZONE: Write the schedule in UTC, without `TZ=` or `CRON_TZ=`.
   DATACENTER_MISSING: Set `dsm_datacenter` for the host.
+  DROP_USER_TAKEN: Give each cluster [its own account](backups.md#one-account-per-cluster). Override only if no other cluster uses the account.
   EMPTY_PART: Accept this if that directory is meant to be empty.
   FOREIGN_BACKUP: Choose a backup of this cluster.
   HALF_DONE: >-

@@ -265,6 +265,8 @@ def summarise_member_responses(
 
 
 #: Each is a filter with an underscore before its name, and can change at any time.
+    choice_origins.drop_overridden_options,
+    choice_origins.read_requested_backup,
 _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     advice.build_status_advice,
     advice.find_next_step,
@@ -316,10 +318,11 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     observation_cache.read_reported_fingerprint,
     pruning_timer.check_pruning_timer,
     read_api_port,
+    recovery_account.find_production_fingerprint,
+    recovery_account.list_first_backup_hints,
     recovery_account.list_scp_notes,
     recovery_account.read_account_options,
-    choice_origins.drop_overridden_options,
-    choice_origins.read_requested_backup,
+    recovery_account.read_sender_options,
     restore_choices.read_restore_choices,
     restore_choices.select_standing_choices,
     role_options.key_values_by_variable,

@@ -53,6 +53,18 @@ options:
     type: list
     elements: raw
     default: []
+  clients:
+    description:
+      - The addresses of the nodes that would deliver. If the destination is the store, its sshd must admit them.
+    type: list
+    elements: str
+    default: []
+  ssh_versions:
+    description:
+      - The output of C(ssh -V) on each of these nodes. If a version is unknown or older than OpenSSH 9, a second login
+        tests whether the account accepts the protocol of an older C(scp).
+    type: dict
+    default: {}
   key_file:
     description: The SSH key of the store.
     type: path
@@ -89,6 +101,11 @@ reasons:
   elements: dict
 untried:
   description: What could not be tried, and why.
+  returned: success
+  type: list
+  elements: str
+doubts:
+  description: The entries of RV(untried) in which nothing is wrong as far as the store can test.
   returned: success
   type: list
   elements: str
@@ -158,18 +175,20 @@ def record_tries(store: ClusterStore, drill_id: str | None, tries: t.Sequence[De
     return drill
 
 
-def run_delivery_tries(params: Params, store: ClusterStore | None) -> list[DeliveryTry]:
+def run_delivery_tries(context: ModuleContext, store: ClusterStore | None) -> list[DeliveryTry]:
+    params = context.params
     sizes = [(drill.get("backup") or {}).get("bytes") for drill in drill_files.read_drills(store)] if store else []
     needed = next(filter(None, reversed(sizes)), 0)
     login = SshTarget("", "", key_file=params["key_file"], known_hosts=params["known_hosts"], connect_timeout=15)
-    tries = delivery_trial.try_delivery_and_pulls(params["scp"], params["sources"], login, needed)
+    senders = delivery_trial.inspect_senders(context)
+    tries = delivery_trial.try_delivery_and_pulls(params["scp"], params["sources"], login, needed, senders)
     playbook = delivery_tries.REHEARSE if params["drill"] else delivery_tries.CHECK_SETUP
     return [one._replace(at=format_utc_time(time.time()), by=playbook) for one in tries]
 
 
 def run_delivery_trial(context: ModuleContext) -> ModuleOutcome:
     store = find_store(context.params)
-    tries = [] if context.check_mode else run_delivery_tries(context.params, store)
+    tries = [] if context.check_mode else run_delivery_tries(context, store)
     failed = [Reason(one.code, one.message, one.remedy_with_retry) for one in tries if one.result == FAILED]
     drill: dict[str, t.Any] = {}
     try:
@@ -180,6 +199,7 @@ def run_delivery_trial(context: ModuleContext) -> ModuleOutcome:
         False,
         reasons=[reason.as_dict() for reason in failed],
         untried=[one.sentence for one in tries if one.result == UNTRIED],
+        doubts=[one.sentence for one in tries if one.doubt],
         worked=[one.sentence for one in tries if one.result == WORKED],
         drill=drill,
     )
@@ -192,6 +212,8 @@ def main() -> None:
         **build_store_spec("cluster"),
         "scp": {"type": "dict", "default": {}, "options": scp},
         "sources": {"type": "list", "elements": "raw", "default": []},
+        "clients": {"type": "list", "elements": "str", "default": []},
+        "ssh_versions": {"type": "dict", "default": {}},
         "key_file": {"type": "path", "required": True, "no_log": False},
         "known_hosts": {"type": "path", "required": True},
         "drill": {"type": "str"},

@@ -10,17 +10,20 @@ module: recovery_account
 short_description: (Private) Create the recovery account
 version_added: 0.6.0
 description:
-  - Runs on the store. Confines an account to SFTP in one directory, with a rule at the end of C(sshd_config).
-  - It refuses an account or a directory that has another use, and overrides no C(Match) of the site.
+  - Runs on the store. Confines an account to SFTP in one directory, with a rule in a drop-in file or at the end of
+    C(sshd_config).
+  - It refuses an account that belongs to another cluster, and an account or a directory that has another use.
+  - It does not override an existing C(Match), and never changes a lock or an account expiry date.
   - It does not reload sshd. The playbook does that between the states.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
 options:
   state:
     description:
       - V(restricted) validates and adds the rule.
-      - V(present) keeps that rule, creates the account and its directories, and then sets the password.
+      - V(present) keeps that rule, creates or adopts the account, creates its directories, and then sets the password.
       - V(withdrawn) removes a rule that V(present) has not kept.
     type: str
     choices: [restricted, present, withdrawn]
@@ -44,6 +47,20 @@ options:
         type: str
       path:
         description: The directory. Its parent becomes the home and the chroot.
+        type: str
+  cluster:
+    description: The cluster that owns the account.
+    type: dict
+    default: {}
+    suboptions:
+      fingerprint:
+        description: The fingerprint that production has reported in this run.
+        type: str
+      service_name:
+        description: C(dsm_service_name).
+        type: str
+      id:
+        description: C(dsm_cluster_id).
         type: str
   store_path:
     description: The directory of the store, which the account must not see.
@@ -91,6 +108,24 @@ is_sftp_only:
   description: Whether the rule refuses the protocol of C(scp) before OpenSSH 9.
   returned: with O(state=restricted)
   type: bool
+has_ageing:
+  description: Whether the account's password has a maximum age.
+  returned: with O(state=restricted)
+  type: bool
+rule_file:
+  description: The file that gets the missing rule. It is empty if no rule is missing.
+  returned: with O(state=restricted)
+  type: str
+replacements:
+  description: What V(present) has replaced or removed in an existing account. With V(restricted), what it would.
+  returned: unless O(state=withdrawn)
+  type: list
+  elements: str
+risks:
+  description: Risks that only an administrator can remove, such as an account expiry date.
+  returned: unless O(state=withdrawn)
+  type: list
+  elements: str
 """
 
 import typing as t
@@ -99,6 +134,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     ModuleContext,
     ModuleOutcome,
+    build_accept_spec,
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account import local_account, sshd_config
@@ -110,15 +146,20 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account.
 
 def restrict_account(context: ModuleContext) -> ModuleOutcome:
     plan = plan_account(context)
-    if plan.missing_rule and not context.check_mode:
-        sshd_config.append_rule(plan.missing_rule)
+    rule = plan.missing_rule
+    if rule and not context.check_mode:
+        sshd_config.add_rule(rule)
     return ModuleOutcome(
-        bool(plan.missing_rule),
+        rule is not None,
         before="",
-        after=plan.missing_rule,
+        after=rule.text if rule else "",
+        rule_file=rule.path if rule else "",
         steps=plan.list_steps(),
         exists=plan.account is not None,
+        has_ageing=plan.has_ageing,
         is_sftp_only=plan.is_sftp_only,
+        replacements=plan.list_replacements(is_done=False),
+        risks=list(plan.warnings),
     )
 
 
@@ -126,25 +167,32 @@ def plan_restricted_account(context: ModuleContext) -> AccountPlan:
     plan = plan_account(context)
     if plan.missing_rule:
         message = f"sshd does not confine {plan.wanted.user}, so it gets no password."
-        raise Refused(message, "SSHD_REFUSES", f"Find out what else writes {sshd_config.CONFIG}, and run this again.")
+        raise Refused(message, "SSHD_REFUSES", f"Find out what else writes {plan.missing_rule.path}, then rerun.")
     return plan
 
 
 def complete_account(context: ModuleContext) -> ModuleOutcome:
     plan = plan_restricted_account(context)
-    outcome = ModuleOutcome(bool(plan.list_steps()))
+    is_changed = bool(plan.list_steps())
+    replacements = plan.list_replacements(is_done=not context.check_mode)
     if context.check_mode:
-        return outcome
+        return ModuleOutcome(is_changed, replacements=replacements, risks=list(plan.warnings))
+    runner, user = context.runner, plan.wanted.user
     sshd_config.confirm_rule()
     if not plan.account:
-        local_account.create_account(context.runner, plan.wanted)
+        local_account.create_account(runner, plan.wanted, plan.comment)
         # Rules for its group only show now.
         plan = plan_restricted_account(context)
+    if plan.lacks_owner:
+        local_account.set_comment(runner, user, plan.comment)
     if plan.account and not plan.has_directories:
         local_account.create_directories(plan.wanted, plan.account)
     if not plan.has_password:
-        local_account.set_password(context.runner, plan.wanted.user, context.params["scp"]["password"])
-    return outcome
+        local_account.set_password(runner, user, context.params["scp"]["password"])
+    # After the password, so that an expired password that is being replaced never works again.
+    if plan.has_ageing:
+        local_account.remove_password_ageing(runner, user)
+    return ModuleOutcome(is_changed, replacements=replacements, risks=list(plan.warnings))
 
 
 def withdraw_rule(context: ModuleContext) -> ModuleOutcome:
@@ -164,9 +212,12 @@ def apply_account_state(context: ModuleContext) -> ModuleOutcome:
 def main() -> None:
     scp: dict[str, t.Any] = {name: {"type": "str"} for name in ("server_ip", "authmode", "username", "path")}
     scp["password"] = {"type": "str", "no_log": True}
+    cluster = {name: {"type": "str"} for name in ("fingerprint", "service_name", "id")}
     spec: dict[str, t.Any] = {
+        **build_accept_spec(),
         "state": {"type": "str", "choices": list(STATES), "required": True},
         "scp": {"type": "dict", "default": {}, "options": scp},
+        "cluster": {"type": "dict", "default": {}, "options": cluster},
         "store_path": {"type": "path", "default": "/srv/dsm-store"},
         "host_names": {"type": "list", "elements": "str", "default": []},
         "clients": {"type": "list", "elements": "str", "default": []},

@@ -70,13 +70,16 @@ def test_a_recovery_that_delivers_past_its_source_is_at_risk(guide: GuideSite) -
 def test_a_failed_first_backup_does_not_hide_that_clients_are_served(guide: GuideSite) -> None:
     opening = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
     guide.file("store1", RECOVERED).rmdir()
+    guide.world.hosts["dr1"].openssh = "8.2p1"
     guide.lose_production()
     failed = guide.play("fail_over", **opening)
     assert failed.code != 0 and "CLIENTS ARE SERVED WITHOUT A BACKUP" in failed.summary, failed.output
+    assert '"An older scp"' in " ".join(failed.summary.split())
 
     guide.file("store1", RECOVERED).mkdir()
     played = guide.play("fail_over", **opening)
     assert played.code == 0 and "WITHOUT A BACKUP" not in played.summary, played.output
+    assert "older scp" not in played.summary
     assert len(guide.events("shipped")) == 2
 
 

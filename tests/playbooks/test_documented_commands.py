@@ -97,7 +97,8 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
     created, checked = (" ".join(succeeded(site, [words + reach]).split()) for words in (account, check))
     assert checked.startswith("Nothing is wrong with the setup.")
     for summary in (created, checked):
-        assert "backups works: dsmbackup@" in summary and "the scp of OpenSSH on spare2 (8.2)." in summary
+        assert "backups works" not in summary
+        assert summary.count("the scp of OpenSSH on spare2 (8.2) does not use SFTP") == 1
 
     told = {words[3].split(".")[2]: succeeded(site, [words + reach]) for words in others}
     assert told["test_dr_node"].startswith("Passed on dr1")

@@ -30,3 +30,9 @@ def test_a_wrong_password_is_a_risk_until_a_later_try_works(just_prepared: Guide
     ready = site.play("report_readiness")
     assert ": READY" in ready.summary and "dsm_recovery_backup" not in ready.summary, ready.output
     assert RECOVERY_PASSWORD not in rehearsed.output + checked.output + page.read_text()
+
+    site.world.hosts["spare2"].openssh = "8.2p1"
+    assert site.play("check_setup").code == 0
+    doubtful = site.play("report_readiness")
+    assert doubtful.code == 0 and ": READY" in doubtful.summary, doubtful.output
+    assert "may refuse the nodes' scp" in " ".join(doubtful.summary.split())

@@ -34,6 +34,15 @@ def test_the_account_of_the_recovery_is_confined(host, of):
     assert {"chrootdirectory /home/dsmbackup", "forcecommand internal-sftp"} <= set(settings)
 
 
+def test_the_recovery_account_has_a_drop_in_rule_and_an_owner(host, of):
+    of("store")
+    with host.sudo():
+        assert host.file("/etc/ssh/sshd_config.d/50-kmsops-recovery-dsmbackup.conf").contains("Match User dsmbackup")
+        assert not host.file("/etc/ssh/sshd_config").contains("dsmbackup")
+        (cluster_id,) = host.check_output("cd /srv/dsm-store && ls -d */store.json | cut -d/ -f1").split()
+    assert f"kmsops-owner(cluster={cluster_id} " in host.user("dsmbackup").gecos
+
+
 def test_the_rehearsal_has_a_report(of):
     of("dr1")
     assert "</html>" in run_on_controller(f"cat {REPORTS}/drill-*.html").stdout

@@ -33,6 +33,8 @@ class DeliveryTry(t.NamedTuple):
     remedy: str = ""
     at: str = ""
     by: str = ""
+    #: a few words on why the result is untried although the run found nothing wrong. Earlier results no longer count.
+    doubt: str = ""
 
     @property
     def code(self) -> str:
@@ -92,7 +94,7 @@ def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> D
     last = of_way[-1] if of_way else None
     if way == DELIVERY and last and last.result == FAILED:
         return last
-    with_result = [one for one in here if one.result != UNTRIED]
+    with_result = [one for one in here if one.result != UNTRIED or one.doubt]
     return next(reversed(with_result or here), None)
 
 

@@ -174,6 +174,8 @@ def _assess_tried_transfer(tries: t.Sequence[delivery_tries.DeliveryTry], way: s
     if not decisive:
         return FailoverNeed(what, UNTRIED, "No rehearsal has recorded a try.", None, headline)
     worked = [one.at for one in tries if (one.way, one.place, one.result) == (way, place, WORKED)]
+    if decisive.doubt:
+        return FailoverNeed(what, UNTRIED, decisive.why, None, f"{headline} ({decisive.doubt})")
     note = decisive.why or f"Tried by the playbook {decisive.by}."
     return FailoverNeed(what, decisive.result, note, max(worked, default=None), headline)
 

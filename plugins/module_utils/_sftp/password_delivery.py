@@ -58,15 +58,31 @@ def deliver_trial_file(target: ssh.SshTarget, password: str, directory: str, nee
     :raises Undeliverable: if DSM would fail as well
     :raises Refused: if nothing can be tried, because the host is out of reach, or its key is unknown
     """
-    # Both protocols begin a relative path in the home directory, and neither expands a tilde.
-    directory = posixpath.normpath(f".{directory[1:]}" if f"{directory}/".startswith("~/") else directory)
     try:
         with open_password_session(target, password) as session:
-            return _write_and_remove(session, directory, needed)
+            return _write_and_remove(session, _normalise_directory(directory), needed)
     except DsmError as error:
         if error.code in ("NO_PARAMIKO", "SSH_UNREACHABLE", "UNKNOWN_HOST"):
             raise
         raise UndeliverableError(HOST, error.message.rstrip(".")) from None
+
+
+def accepts_old_scp(target: ssh.SshTarget, password: str, directory: str) -> bool:
+    """Log in, and return whether the account starts the receiver that ``scp`` before OpenSSH 9 needs.
+
+    No file is sent, because that protocol could not remove it.
+    """
+    try:
+        with _open_login(target, password) as connection:
+            _Scp(connection, password).start_receiver(_normalise_directory(directory))
+    except (UndeliverableError, DsmError):
+        return False
+    return True
+
+
+def _normalise_directory(directory: str) -> str:
+    """Both protocols begin a relative path in the home directory, and neither expands a tilde."""
+    return posixpath.normpath(f".{directory[1:]}" if f"{directory}/".startswith("~/") else directory)
 
 
 def _write_and_remove(session: WriteSession, directory: str, needed: int) -> bool:
@@ -98,7 +114,14 @@ def _remove(session: WriteSession, path: str) -> bool:
 
 @contextlib.contextmanager
 def open_password_session(target: ssh.SshTarget, password: str) -> t.Iterator[WriteSession]:
-    """Check the key of the host, only then log in, and yield a session of SFTP, or else of scp."""
+    """Log in, and yield a session of SFTP, or else of scp."""
+    with _open_login(target, password) as connection:
+        yield _start_sftp(connection) or _Scp(connection, password)
+
+
+@contextlib.contextmanager
+def _open_login(target: ssh.SshTarget, password: str) -> t.Iterator[ssh.SshConnection]:
+    """Check the key of the host, and only then log in."""
     with contextlib.ExitStack() as connections:
         connection = connections.enter_context(_connect(target))
         methods = _list_methods(connection)
@@ -107,7 +130,7 @@ def open_password_session(target: ssh.SshTarget, password: str) -> t.Iterator[Wr
             connections.close()
             connection = connections.enter_context(_connect(target))
         _log_in(connection, password, methods)
-        yield _start_sftp(connection) or _Scp(connection, password)
+        yield connection
 
 
 @contextlib.contextmanager
@@ -222,6 +245,15 @@ class _Scp:
             raise OSError(errno.ENOSPC if is_full else errno.EACCES, str(error)) from None
         except self._connection.failures as error:
             raise UndeliverableError(ACCOUNT, f"it has neither SFTP nor scp ({type(error).__name__})") from None
+
+    def start_receiver(self, directory: str) -> None:
+        """Wait until ``scp`` on the other host is ready for a file. Raises :class:`UndeliverableError` otherwise."""
+        failures: tuple[type[Exception], ...] = (*self._connection.failures, _ScpError)
+        try:
+            with self._run("scp", "-d", "-t", _escape_leading_dash(directory)) as channel:
+                self._await_consent(channel)
+        except failures as error:
+            raise UndeliverableError(ACCOUNT, f"scp does not start ({type(error).__name__})") from None
 
     def remove(self, path: str) -> None:
         with contextlib.suppress(*self._connection.failures), self._run(

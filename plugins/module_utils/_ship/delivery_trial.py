@@ -10,7 +10,9 @@ import contextlib
 import typing as t
 from dataclasses import replace
 
+from .._base import names
 from .._base.errors import DsmError
+from .._base.module import ModuleContext
 from .._readiness.delivery_tries import DELIVERY, PULL, DeliveryTry
 from .._readiness.readiness_types import FAILED, UNTRIED, WORKED
 from .._sftp import password_delivery
@@ -18,6 +20,8 @@ from .._sftp.endpoint import SftpEndpoint
 from .._sftp.password_delivery import ACCOUNT, DIRECTORY, HOST, PASSWORD, SPACE, TRIAL_FILE, UndeliverableError
 from .._sftp.ssh import SshTarget
 from . import recovery_places
+from .account import login_routes, old_scp
+from .account.login_routes import Exclusions
 from .glob import split_glob_pattern
 from .recovery_places import BACKUP, Known
 
@@ -36,7 +40,34 @@ _REMEDIES = {
 _UNKNOWN_KEY = "the store does not know the key of that host. ship_backups pins those of dsm_recovery_sources"
 
 
-def try_delivery(scp: Known, login: SshTarget, needed: int) -> DeliveryTry:
+class Senders(t.NamedTuple):
+    """What is known about the nodes that would deliver, for which the store stands in."""
+
+    #: the output of ``ssh -V`` by node, which is empty if the node did not answer
+    ssh_versions: t.Mapping[str, str] = {}
+    exclusions: Exclusions = Exclusions()
+
+
+_NO_SENDERS = Senders()
+
+
+def inspect_senders(context: ModuleContext) -> Senders:
+    """Read the options of module ``delivery_trial``. If the destination is this host, also query its sshd."""
+    params, scp = context.params, context.params["scp"]
+    senders = Senders(params["ssh_versions"])
+    if not (params["clients"] and scp["server_ip"] and scp["username"]):
+        return senders
+    try:
+        addresses = context.read_host_identity().addresses
+    except DsmError:
+        return senders
+    if not login_routes.is_this_host(scp["server_ip"], names.normalise_names(addresses)):
+        return senders
+    routes = login_routes.find_routes(scp["server_ip"], addresses, params["clients"])
+    return senders._replace(exclusions=login_routes.read_exclusions(context.runner, scp["username"], routes))
+
+
+def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _NO_SENDERS) -> DeliveryTry:
     """Deliver a file to the destination in the section ``scp``.
 
     :param login: the time limits and the known hosts of the store
@@ -51,6 +82,8 @@ def try_delivery(scp: Known, login: SshTarget, needed: int) -> DeliveryTry:
         return DeliveryTry(DELIVERY, place, UNTRIED, "only DSM has the key for this login")
     if not scp["username"] or not scp["password"]:
         return DeliveryTry(DELIVERY, place, UNTRIED, "the account or its password is not set")
+    if excluded := _judge_exclusions(place, senders):
+        return excluded
     target = replace(login, host=scp["server_ip"], user=scp["username"], port=SSH_PORT)
     try:
         is_removed = password_delivery.deliver_trial_file(target, scp["password"], scp["path"], needed)
@@ -58,8 +91,32 @@ def try_delivery(scp: Known, login: SshTarget, needed: int) -> DeliveryTry:
         return DeliveryTry(DELIVERY, place, FAILED, f"check the {error.cause}, because {error}", _REMEDIES[error.cause])
     except DsmError as error:
         return DeliveryTry(DELIVERY, place, UNTRIED, _describe_obstacle(error))
+    doubtful = old_scp.describe_doubtful_nodes(senders.ssh_versions)
+    if doubtful and not password_delivery.accepts_old_scp(target, scp["password"], scp["path"]):
+        why = f"the store delivered a file by SFTP, but the account accepts only SFTP, and {doubtful}. {old_scp.SEE}"
+        return DeliveryTry(DELIVERY, place, UNTRIED, why, doubt=old_scp.DOUBT)
     left = "" if is_removed else f"the account may not remove the file {TRIAL_FILE}, which shipping ignores"
     return DeliveryTry(DELIVERY, place, WORKED, left)
+
+
+def _judge_exclusions(place: str, senders: Senders) -> DeliveryTry | None:
+    """Return a result if sshd keeps out a node or the store. The store's own login would then mislead."""
+    of_nodes, of_store = senders.exclusions
+    if of_nodes:
+        settings = dict.fromkeys(setting for found in of_nodes.values() for setting in found)
+        why = f"sshd refuses the account's login from {', '.join(of_nodes)} because of {', '.join(settings)}"
+        remedy = "Allow these addresses for the account in the store's sshd configuration, and reload sshd"
+        return DeliveryTry(DELIVERY, place, FAILED, why, remedy)
+    if not of_store:
+        return None
+    why = (
+        f"sshd admits the nodes but not the store itself ({', '.join(of_store)}), so the store cannot send a test "
+        "file. To enable the test, also allow the store's address"
+    )
+    if doubtful := old_scp.describe_doubtful_nodes(senders.ssh_versions):
+        why += f". The account may accept only SFTP, and {doubtful}. {old_scp.SEE}"
+    doubt = "sshd does not admit the store's test login"
+    return DeliveryTry(DELIVERY, place, UNTRIED, why, doubt=f"{doubt}; {old_scp.DOUBT}" if doubtful else doubt)
 
 
 def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
@@ -85,10 +142,12 @@ def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
     return DeliveryTry(PULL, place, WORKED)
 
 
-def try_delivery_and_pulls(scp: Known, sources: t.Iterable[Known], login: SshTarget, needed: int) -> list[DeliveryTry]:
+def try_delivery_and_pulls(
+    scp: Known, sources: t.Iterable[Known], login: SshTarget, needed: int, senders: Senders = _NO_SENDERS
+) -> list[DeliveryTry]:
     """Try the delivery, and the pull from each source on another host."""
     remote = recovery_places.list_remote_sources({recovery_places.SOURCES: list(sources)})
-    return [try_delivery(scp, login, needed), *(try_pull(source, login) for source in remote)]
+    return [try_delivery(scp, login, needed, senders), *(try_pull(source, login) for source in remote)]
 
 
 def _describe_obstacle(error: DsmError) -> str:

@@ -8,19 +8,18 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
+from collections import Counter
 
 from ...module_utils._base.output.playbook_commands import format_command
 from ...module_utils._base.settings import unreadable_variables
 from ...module_utils._ship import recovery_places
+from ...module_utils._ship.account import old_scp
 from ...module_utils._ship.recovery_places import BACKUP, Known
 from .._settings import derived_variables, host_variables, value_checks
 
 ByHost = t.Mapping[str, Known]
 _OF_PRODUCTION = ("dsm_backup", "dsm_audit_backup")
-#: From this release of OpenSSH on, ``scp`` speaks SFTP.
-_FIRST_WITH_SFTP = 9
 
 
 def read_account_options(
@@ -41,47 +40,89 @@ def read_account_options(
     reasons = [unreadable_variables.build_unreadable_reason(name, why) for name, why in unreadable.items()]
     reasons += [reason for reason in value_checks.check_variable_value(BACKUP, given.get(BACKUP)) if reason.hard]
 
-    def read_addresses(host: str) -> Known:
-        return host_variables.evaluate_variables(hostvars[host], ("ansible_host", "dsm_address"))
-
+    of_store = host_variables.evaluate_variables(hostvars[store], ("dsm_cluster_id",))
+    cluster = {"service_name": given.get("dsm_service_name"), "id": of_store.get("dsm_cluster_id")}
     options = {
         "reasons": [reason.as_dict() for reason in reasons],
         "scp": {} if reasons else (given.get(BACKUP) or {}).get("scp") or {},
-        "host_names": [store, *map(str, read_addresses(store).values())],
-        "clients": [derived_variables.derive_host_address(host, read_addresses(host)) for host in standby],
+        "host_names": [store, *map(str, _read_addresses(hostvars, store).values())],
+        "clients": _list_addresses(hostvars, standby),
+        "cluster": {name: str(value) for name, value in cluster.items() if value},
         "production": list(filter(None, production)),
     }
     return dict(host_variables.protect_from_templating(options))
 
 
-def list_scp_notes(hostvars: ByHost, standby: t.Iterable[str], account: Known) -> list[str]:
-    """Return which nodes have an ``scp`` that the rule refuses, and of which that is unknown.
+def find_production_fingerprint(reports: t.Iterable[Known]) -> str:
+    """Return the fingerprint that most nodes report in module ``cluster_info``, or an empty string."""
+    counts = Counter(report["fingerprint"] for report in reports if report.get("fingerprint"))
+    return str(counts.most_common(1)[0][0]) if counts else ""
+
+
+def read_sender_options(
+    hostvars: ByHost, standby: t.Sequence[str], results: t.Sequence[Known] | None = None
+) -> dict[str, t.Any]:
+    """Return the options of module ``delivery_trial`` that describe the nodes of a restored cluster.
+
+    :param results: the results of ``ssh -V`` on these nodes, unless each node has registered its own
+    """
+    options = {
+        "clients": _list_addresses(hostvars, standby),
+        "ssh_versions": _read_ssh_versions(hostvars, standby, results),
+    }
+    return dict(host_variables.protect_from_templating(options))
+
+
+def _read_addresses(hostvars: ByHost, host: str) -> Known:
+    return host_variables.evaluate_variables(hostvars[host], ("ansible_host", "dsm_address"))
+
+
+def _list_addresses(hostvars: ByHost, hosts: t.Iterable[str]) -> list[str]:
+    return [derived_variables.derive_host_address(host, _read_addresses(hostvars, host)) for host in hosts]
+
+
+def _read_ssh_versions(
+    hostvars: ByHost, hosts: t.Collection[str], results: t.Sequence[Known] | None = None
+) -> dict[str, str]:
+    if results is None:
+        results = [hostvars[host].get("__dsm_ssh_release") or {} for host in hosts]
+    return {host: str(result.get("stdout") or "") for host, result in zip(hosts, results)}
+
+
+def list_scp_notes(hostvars: ByHost, standby: t.Collection[str], account: Known) -> list[str]:
+    """Return a note if the account's rule may refuse the ``scp`` of a node. It is for runs that test no delivery.
 
     :param account: the result of module ``recovery_account``
     """
-    if not account.get("is_sftp_only"):
+    doubtful = old_scp.describe_doubtful_nodes(_read_ssh_versions(hostvars, standby))
+    if not doubtful or not account.get("is_sftp_only"):
         return []
-    old, unknown = [], []
-    for host in standby:
-        printed = (hostvars[host].get("__dsm_ssh_release") or {}).get("stdout") or ""
-        release = re.search(r"OpenSSH_(\d+)\.(\d+)", printed)
-        if not release:
-            unknown.append(host)
-        elif int(release[1]) < _FIRST_WITH_SFTP:
-            old.append(f"{host} ({release[1]}.{release[2]})")
-    notes = []
-    if old:
-        notes.append(
-            f"The account of a recovery takes only SFTP, which refuses the scp of OpenSSH on {', '.join(old)}. Unless "
-            'DSM brings a newer one, change its rule: docs/reference/backups.md, "An older scp".'
-        )
-    if unknown:
-        notes.append(f"It is unknown whether the account of a recovery takes the scp of {', '.join(unknown)}.")
-    return notes
+    return [f"The recovery account accepts only SFTP, and {doubtful}. {old_scp.SEE}."]
+
+
+def list_first_backup_hints(result: Known, host: str) -> list[str]:
+    """Return a possible cause of a missing first backup, from the result of ``ssh -V`` on the restored node."""
+    doubtful = old_scp.describe_doubtful_nodes({host: str(result.get("stdout") or "")})
+    if not doubtful:
+        return []
+    hint = (
+        "If the first backup has not arrived, the recovery account may have refused the node's scp. By default the "
+        f"account accepts only SFTP, and {doubtful}. {old_scp.SEE}."
+    )
+    return [hint]
 
 
 def list_confinement_notes(account: Known) -> list[str]:
-    """Return a note if an account lacks its rule, which goes when a template replaces ``sshd_config``."""
-    if not (account.get("exists") and account.get("after")):
-        return []
-    return [f"sshd lacks the rule for the account of a recovery. Add it: {format_command('create_recovery_account')}"]
+    """Return what is wrong with an existing account. Its rule is lost when a template replaces ``sshd_config``."""
+    other_owner = (account.get("details") or {}).get("other_owner") or ()
+    notes = [f"The recovery account {reason['message']}. What to do: {reason['remedy']}." for reason in other_owner]
+    if not account.get("exists"):
+        return notes
+    command = format_command("create_recovery_account")
+    if account.get("after"):
+        notes.append(f"sshd lacks the rule for the recovery account. Add it: {command}")
+    if account.get("has_ageing"):
+        notes.append(
+            f"The recovery account's password is subject to ageing, and will expire. Remove the ageing: {command}"
+        )
+    return [*notes, *account.get("risks", ())]

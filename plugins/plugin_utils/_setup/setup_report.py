@@ -163,8 +163,9 @@ def build_setup_report(
     notes += connection_variables.describe_missing_forks(by_host)
     notes += _list_delivery_notes(setup)
     notes += recovery_account.list_confinement_notes(setup.store["account"])
-    standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
-    notes += recovery_account.list_scp_notes(hostvars, standby, setup.store["account"])
+    if not setup.store["delivery"].get("doubts"):
+        standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
+        notes += recovery_account.list_scp_notes(hostvars, standby, setup.store["account"])
     notes += host_text.list_unpatched_ansible_notes()
     reasons = [
         *_check_inventory(hostvars, groups, setup.names),

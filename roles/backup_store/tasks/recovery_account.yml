@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# For the playbook create_recovery_account, which passes __backup_store_account and __backup_store_standby.
+# For the playbook create_recovery_account, which passes __backup_store_account, __backup_store_fingerprint and __backup_store_standby.
 # As in drop_box.yml, the account is created after its restrictions, so that it never exists without them.
 - name: Fail if the variables cannot be used
   kmsops.fortanix_dsm.refuse:
@@ -20,14 +20,20 @@
     host_names: "{{ __backup_store_account.host_names }}"
     clients: "{{ __backup_store_account.clients }}"
     production: "{{ __backup_store_account.production }}"
+    cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_fingerprint}) }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
   register: __backup_store_restricted
 
-- name: Show what will be done, and the nodes whose scp the account refuses
+- name: Show what will be done
   kmsops.fortanix_dsm.show:
     plan: >-
       {{ inventory_hostname }}: {{ (__backup_store_restricted.steps + backup_store_plan | intersect(['python']) | map('extract', __backup_store_words) | list)
                                    | join(', ') | default('the account is already set up, nothing to do', true) }}
-    warning: "{{ hostvars | kmsops.fortanix_dsm._list_scp_notes(__backup_store_standby, __backup_store_restricted) }}"
+    # Outside check mode, later tasks report what was replaced and whether the nodes' scp is accepted.
+    warning: >-
+      {{ __backup_store_restricted.risks
+         + (__backup_store_restricted.replacements + hostvars | kmsops.fortanix_dsm._list_scp_notes(__backup_store_standby, __backup_store_restricted)
+            if ansible_check_mode else []) }}
   no_log: false
   changed_when: ansible_check_mode and __backup_store_restricted.steps | length > 0
 
@@ -45,6 +51,8 @@
         host_names: "{{ __backup_store_account.host_names }}"
         clients: "{{ __backup_store_account.clients }}"
         production: "{{ __backup_store_account.production }}"
+        cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_fingerprint}) }}"
+        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
       vars:
         __dsm_new_login: true
         # sshd does not listen while it starts again.
@@ -60,6 +68,25 @@
           left in its configuration. What to do: keep your sessions there open, read the log of sshd, and run this again when a login works.
       no_log: false
       when: __backup_store_completed is unreachable
+
+    - name: Show what was replaced in the account
+      kmsops.fortanix_dsm.show:
+        warning: "{{ __backup_store_completed.replacements + __backup_store_completed.risks | reject('in', __backup_store_restricted.risks) | list }}"
+      no_log: false
+
+    - name: Show that an existing account got a rule
+      kmsops.fortanix_dsm.show:
+        warning: sshd had no complete rule for the existing account, so a rule was added to {{ __backup_store_restricted.rule_file }}.
+      no_log: false
+      when: __backup_store_restricted.exists and __backup_store_restricted.rule_file | length > 0
+
+    - name: Show how an appended rule affects later lines
+      kmsops.fortanix_dsm.show:
+        warning: >-
+          The rule was appended to /etc/ssh/sshd_config on {{ inventory_hostname }}, because a drop-in file could not be used. Add future global
+          settings above the first Match line. At the end of the file, a setting such as AllowUsers would replace the earlier list instead of extending it.
+      no_log: false
+      when: __backup_store_restricted.rule_file == '/etc/ssh/sshd_config'
   always:
     # After a failed login, this uses the connection that SSH has kept open.
     - name: Take the rule back, unless a login has worked with it
@@ -69,7 +96,7 @@
 
     - name: Show that the former configuration is back  # noqa: no-handler
       kmsops.fortanix_dsm.show:
-        warning: The new rule was removed from /etc/ssh/sshd_config on {{ inventory_hostname }} again.
+        warning: The new rule was removed from sshd's configuration on {{ inventory_hostname }} again.
       no_log: false
       when: __backup_store_withdrawn is changed
 
@@ -89,10 +116,13 @@
         store: "{{ backup_store_path }}"
         cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         scp: "{{ __backup_store_account.scp }}"
+        clients: "{{ __backup_store_senders.clients }}"
+        ssh_versions: "{{ __backup_store_senders.ssh_versions }}"
         key_file: "{{ backup_store_key_file }}"
         known_hosts: "{{ backup_store_known_hosts }}"
       vars:
         ansible_python_interpreter: "{{ __backup_store_python }}"
+        __backup_store_senders: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__backup_store_standby) }}"
       register: __backup_store_delivery
 
     - name: Fail unless it has arrived
@@ -104,11 +134,12 @@
           code: DELIVERY_FAILED
           message: "{{ __backup_store_delivery.untried | join(' ') }}"
           remedy: repair that, then run this again
-      when: __backup_store_delivery.worked | length == 0
+      when: (__backup_store_delivery.worked + __backup_store_delivery.doubts) | length == 0
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ __backup_store_delivery.worked }}"
+        answer: "{{ __backup_store_delivery.worked | default(['The recovery account is set up.'], true) }}"
+        warning: "{{ __backup_store_delivery.doubts }}"
         msg:
           - Give the account a quota. If it fills the disk of the store, old backups are deleted to make room.
           - "Next: ansible-playbook -i inventory kmsops.fortanix_dsm.check_setup"

@@ -2,6 +2,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # A failure is only a warning: on the first day, the rehearsal comes before the account. It puts readiness at risk.
+- name: Read which scp the nodes of a restored cluster have
+  kmsops.fortanix_dsm.lenient_command:
+    argv: [sh, -c, ssh -V 2>&1]
+    stdin: ''
+  delegate_to: "{{ __carry_out_sender }}"
+  loop: "{{ __carry_out_senders }}"
+  loop_control:
+    loop_var: __carry_out_sender
+  changed_when: false
+  failed_when: false
+  ignore_unreachable: true
+  any_errors_fatal: false
+  vars:
+    __dsm_skip_if_silent: true
+  register: __carry_out_ssh_versions
+
 - name: Deliver a file as a restored cluster would, and remove it
   kmsops.fortanix_dsm.delivery_trial:
     store: "{{ __carry_out_store_path }}"
@@ -10,11 +26,14 @@
     # Not the default of this variable: a failed login could lock the account of production.
     scp: "{{ dsm_recovery_backup.scp | default({}, true) }}"
     sources: "{{ __carry_out_recovery_sources }}"
+    clients: "{{ __carry_out_sender_options.clients }}"
+    ssh_versions: "{{ __carry_out_sender_options.ssh_versions }}"
     key_file: "{{ __carry_out_store_key }}"
     known_hosts: "{{ __carry_out_known_hosts }}"
   delegate_to: "{{ __carry_out_store_host }}"
   vars:
     ansible_python_interpreter: "{{ __carry_out_store_python }}"
+    __carry_out_sender_options: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__carry_out_senders, __carry_out_ssh_versions.results) }}"
   # This also covers a password that cannot be decrypted.
   ignore_errors: true  # noqa: ignore-errors
   register: __carry_out_delivery

@@ -104,6 +104,10 @@
       failed_when: false
       register: __setup_check_directories
 
+    - name: Read which scp the node has
+      ansible.builtin.import_tasks: read_ssh_release.yml
+      when: __setup_check_is_node | bool
+
     # Not the default of this variable: a failed login could lock the account of production.
     - name: Deliver a file as a restored cluster would, and remove it
       kmsops.fortanix_dsm.delivery_trial:
@@ -111,6 +115,8 @@
         cluster_id: "{{ __setup_check_known.dsm_cluster_id | default(omit, true) }}"
         scp: "{{ __setup_check_dr_node.dsm_recovery_backup.scp | default({}, true) }}"
         sources: "{{ __setup_check_dr_node.dsm_recovery_sources | default([], true) }}"
+        clients: "{{ __setup_check_senders.clients }}"
+        ssh_versions: "{{ __setup_check_senders.ssh_versions }}"
         key_file: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_store_key_file') }}"
         known_hosts: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_store_known_hosts') }}"
       vars:
@@ -128,17 +134,14 @@
         scp: "{{ __setup_check_account_options.scp }}"
         store_path: "{{ __setup_check_store_path }}"
         host_names: "{{ __setup_check_account_options.host_names }}"
-        clients: "{{ __setup_check_account_options.clients }}"
+        clients: "{{ __setup_check_senders.clients }}"
+        cluster: "{{ __setup_check_account_options.cluster | combine({'fingerprint': __setup_check_fingerprint}) }}"
       check_mode: true
       changed_when: false
       failed_when: false
       diff: false
       when: "'dsm_store' in __setup_check_known.kinds"
       register: __setup_check_account
-
-    - name: Read which scp the node has
-      ansible.builtin.import_tasks: read_ssh_release.yml
-      when: __setup_check_is_node | bool
 
     - name: Read the backup sections of config.yaml
       kmsops.fortanix_dsm.backup_config:

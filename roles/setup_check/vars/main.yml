@@ -16,6 +16,13 @@ __setup_check_dr_node: >-
 __setup_check_account_options: >-
   {{ hostvars | kmsops.fortanix_dsm._read_account_options(
        inventory_hostname, groups[setup_check_groups.dsm_dr_nodes | default('dsm_dr_nodes', true)] | default([])) }}
+__setup_check_senders: >-
+  {{ hostvars | kmsops.fortanix_dsm._read_sender_options(
+       groups[setup_check_groups.dsm_dr_nodes | default('dsm_dr_nodes', true)] | default([])
+       + groups[setup_check_groups.dsm_spare_nodes | default('dsm_spare_nodes', true)] | default([])) }}
+__setup_check_fingerprint: >-
+  {{ groups[setup_check_groups.dsm_nodes | default('dsm_nodes', true)] | default([]) | map('extract', hostvars)
+     | selectattr('__setup_check_cluster', 'defined') | map(attribute='__setup_check_cluster') | kmsops.fortanix_dsm._find_production_fingerprint }}
 # Members of production that respond.
 __setup_check_members: >-
   {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__setup_check_cluster.membership', 'defined')

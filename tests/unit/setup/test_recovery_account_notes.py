@@ -10,8 +10,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import 
 def test_an_old_scp_is_named_only_if_the_rule_refuses_it() -> None:
     printed = {"old": "OpenSSH_8.9p1 Ubuntu-3", "new": "OpenSSH_10.0p2", "silent": None}
     hosts = {name: {"__dsm_ssh_release": {"stdout": text}} for name, text in printed.items()}
-    old, unknown = recovery_account.list_scp_notes(hosts, hosts, {"is_sftp_only": True})
-    assert "on old (8.9)." in old and unknown.endswith("of silent.")
+    (note,) = recovery_account.list_scp_notes(hosts, hosts, {"is_sftp_only": True})
+    assert "on old (8.9) does not use SFTP; the scp version on silent is unknown." in note
     assert recovery_account.list_scp_notes(hosts, hosts, {"is_sftp_only": False}) == []
 
 
@@ -33,5 +33,6 @@ def test_the_destination_is_that_of_the_dr_node_and_the_audit_log_counts_as_prod
         "scp": scp,
         "host_names": ["store", "203.0.113.50"],
         "clients": ["203.0.113.11"],
+        "cluster": {},
         "production": [scp],
     }

@@ -2,25 +2,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Looks at the store, and finds what the account of a recovery lacks, or why it cannot have one."""
+"""Inspects the store, and finds what a recovery account lacks or why the cluster cannot have it."""
 
 from __future__ import annotations
 
-import ipaddress
-import os
+import time
 import typing as t
 
 from ..._base import names
-from ..._base.errors import refuse_unless_accepted
+from ..._base.errors import DsmError, refuse_unless_accepted
 from ..._base.module import ModuleContext
 from ..._base.reasons import Reason, Reasons
-from ..._cluster.local_node import resolve_host_name
+from ..._store.store import ClusterStore, read_store_identities
 from ..recovery_places import BACKUP
-from . import account_rules, local_account, sshd_config, sshd_rule
+from . import account_owner, account_rules, local_account, login_routes, sshd_config, sshd_rule
+from .account_owner import Claim, Owner
 from .account_rules import BY_HAND, Account, Destination
-from .sshd_rule import Settings
+from .rule_plan import plan_rule
+from .sshd_config import Addition
 
-_REFUSAL = "The account of a recovery was not set up."
+_REFUSAL = "The recovery account was not set up."
+#: The length of a cluster ID, which is the start of a fingerprint
+_ID_LENGTH = 16
 
 
 class AccountPlan(t.NamedTuple):
@@ -28,24 +31,55 @@ class AccountPlan(t.NamedTuple):
 
     wanted: Destination
     account: Account | None
-    missing_rule: str
+    #: the comment that the account should have, with its owner
+    comment: str
+    missing_rule: Addition | None
     is_rule_unconfirmed: bool
     has_directories: bool
     has_password: bool
     #: whether the rule, once it is complete, refuses an old ``scp``
     is_sftp_only: bool
+    #: risks that only an administrator can remove
+    warnings: t.Sequence[str]
+
+    @property
+    def lacks_owner(self) -> bool:
+        return self.account is not None and self.account.comment != self.comment
+
+    @property
+    def has_ageing(self) -> bool:
+        return self.account is not None and self.account.has_ageing
 
     def list_steps(self) -> list[str]:
         """Return what is left to do. sshd is reloaded before any change, because it may not have read its file."""
         user = self.wanted.user
-        is_done = {
-            f"create the account {user}": self.account is not None,
-            f"give it the directory {self.wanted.directory}": self.has_directories,
-            "set its password": self.has_password,
+        is_needed = {
+            f"create the account {user}": self.account is None,
+            f"record this cluster as the owner of {user}": self.lacks_owner,
+            f"give it the directory {self.wanted.directory}": not self.has_directories,
+            "set its password": not self.has_password,
+            "remove its password ageing": self.has_ageing,
         }
-        first = [f"confine {user} in {sshd_config.CONFIG}"] if self.missing_rule else []
-        last = [step for step in is_done if not is_done[step]]
+        first = [f"confine {user} in {self.missing_rule.path}"] if self.missing_rule else []
+        last = [step for step in is_needed if is_needed[step]]
         return [*first, "reload sshd and log in again", *last] if first or last or self.is_rule_unconfirmed else []
+
+    def list_replacements(self, is_done: bool) -> list[str]:
+        """Return a sentence for each property of an existing account that the plan replaces or removes."""
+        if self.account is None:
+            return []
+        user, verb = self.wanted.user, "was" if is_done else "would be"
+        sentences = []
+        if self.lacks_owner and account_owner.parse_owner(self.account.comment) is None:
+            sentences.append(f"The existing account {user} {verb} adopted, with this cluster recorded as its owner.")
+        if not self.has_password and self.account.has_any_password:
+            sentences.append(f"The password of {user} {verb} replaced with the password in {BACKUP}.")
+        if self.has_ageing:
+            sentences.append(
+                f"Password ageing (a maximum of {self.account.max_password_days} days) {verb} removed from {user}, "
+                "because an expired password stops deliveries."
+            )
+        return sentences
 
 
 def plan_account(context: ModuleContext) -> AccountPlan:
@@ -58,56 +92,76 @@ def plan_account(context: ModuleContext) -> AccountPlan:
 
     wanted = Destination(scp["username"], scp["path"].rstrip("/"))
     account = local_account.read_account(context.runner, wanted.user)
-    server = next(filter(None, map(names.parse_address, [scp["server_ip"], *addresses])), "127.0.0.1")
-    clients = list(filter(None, map(names.parse_address, params["clients"]))) or [server]
+    routes = login_routes.find_routes(scp["server_ip"], addresses, params["clients"])
+    rule = plan_rule(context.runner, wanted, account, routes)
+    has_password = local_account.has_password(account, scp["password"])
+    claim = _read_claim(params)._replace(has_password=has_password)
 
-    def read_logins(path: str) -> list[Settings]:
-        return [sshd_config.read_settings(context.runner, path, wanted.user, client, server) for client in clients]
-
-    before = after = read_logins(sshd_config.CONFIG)
-    producing = [one["username"] for one in params["production"] if _is_among(one["server_ip"], own)]
-    reasons = account_rules.check_other_uses(wanted, account, producing, before[0].get("allowgroups", "").split())
-    is_confined = all(sshd_rule.is_confined(wanted, settings) for settings in before)
+    producing = [one["username"] for one in params["production"] if login_routes.is_this_host(one["server_ip"], own)]
+    login_groups = rule.before[0].settings.get("allowgroups", "").split()
+    is_confined = all(sshd_rule.is_confined(wanted, login.settings) for login in rule.before)
+    reasons = account_rules.check_other_uses(wanted, account, producing, login_groups)
     reasons += account_rules.check_home(wanted, local_account.read_home(wanted, account), bool(account), is_confined)
-    if rule := sshd_rule.format_missing_rule(wanted, before):
-        with sshd_config.write_candidate(rule) as candidate:
-            after = read_logins(candidate)
-            reasons += _check_other_accounts(context, candidate, wanted, server)
-    reasons += sshd_rule.check_logins(wanted, account.groups if account else [wanted.user], before, after)
-    refuse_unless_accepted(reasons, (), _REFUSAL)
+    of_owner: list[Reason] = []
+    warnings = list(rule.warnings)
+    if account:
+        of_owner = account_owner.check_owner(wanted.user, account_owner.parse_owner(account.comment), claim)
+        if reasons:
+            # An override would not help.
+            of_owner = [reason for reason in of_owner if reason.hard]
+        reasons += account_rules.check_expiry(wanted.user, account, has_password, time.time())
+        warnings += account_rules.list_expiry_warnings(wanted.user, account)
+    other_owner = [reason.as_dict() for reason in of_owner if reason.hard]
+    refuse_unless_accepted([*of_owner, *reasons, *rule.reasons], params["accept"], _REFUSAL, other_owner=other_owner)
     return AccountPlan(
         wanted=wanted,
         account=account,
-        missing_rule=rule,
+        comment=_choose_comment(account, claim.cluster),
+        missing_rule=rule.addition,
         is_rule_unconfirmed=sshd_config.has_unconfirmed_rule(),
         has_directories=local_account.has_directories(wanted, account),
-        has_password=local_account.has_password(account, scp["password"]),
-        is_sftp_only=any(map(sshd_rule.allows_only_sftp, after)),
+        has_password=has_password,
+        is_sftp_only=any(sshd_rule.allows_only_sftp(login.settings) for login in rule.after),
+        warnings=warnings,
     )
 
 
-def _check_other_accounts(context: ModuleContext, candidate: str, wanted: Destination, server: str) -> list[Reason]:
-    """Compare the settings of root, of the user of this run, and of an account that no rule is likely to name."""
-    reasons = []
-    for user in sorted({"root", os.environ.get("SUDO_USER", "root"), "nobody"} - {wanted.user}):
-        before = sshd_config.read_settings(context.runner, sshd_config.CONFIG, user, server, server)
-        after = sshd_config.read_settings(context.runner, candidate, user, server, server)
-        reasons += sshd_rule.check_other_account(user, before, after)
-    return reasons
+def _read_claim(params: t.Mapping[str, t.Any]) -> Claim:
+    """Identify the cluster of this run. The store links the fingerprints from before and after each failover."""
+    given = params["cluster"]
+    fingerprint = given["fingerprint"] or ""
+    cluster = Owner(fingerprint[:_ID_LENGTH], names.normalise_name(given["service_name"] or ""), given["id"] or "")
+    if not fingerprint:
+        return Claim(cluster)
+    try:
+        store = ClusterStore.find(params["store_path"], fingerprint=fingerprint)
+        stored_clusters = len(read_store_identities(params["store_path"]))
+    except DsmError as error:
+        if error.code != "STORE_MISSING":
+            raise
+        store = None
+    if store is None:
+        return Claim(cluster, {cluster.fingerprint})
+    earlier = {generation.fingerprint[:_ID_LENGTH] for generation in store.identity.generations}
+    first = cluster._replace(fingerprint=store.identity.cluster_id)
+    return Claim(first, {cluster.fingerprint, *earlier}, is_alone_in_store=stored_clusters == 1)
+
+
+def _choose_comment(account: Account | None, cluster: Owner) -> str:
+    if account is None:
+        return account_owner.format_comment(account_rules.CREATED_COMMENT, cluster)
+    recorded = account_owner.parse_owner(account.comment)
+    owner = account_owner.update_owner(recorded, cluster)
+    if owner is None or owner == recorded:
+        return account.comment
+    return account_owner.format_comment(account.comment, owner)
 
 
 def _check_server(server: str | None, own: t.AbstractSet[str]) -> list[Reason]:
-    if not server or _is_among(server, own):
+    if not server or login_routes.is_this_host(server, own):
         return []
     return Reasons.of(
         "DROP_PATH_BAD",
         f"{BACKUP} delivers to {server}, which is not the store ({', '.join(sorted(own))})",
         f"set its server_ip to an address of the store, or create the account on that host yourself ({BY_HAND})",
     )
-
-
-def _is_among(server: str, own: t.AbstractSet[str]) -> bool:
-    """Whether a node that delivers to a server would reach the host with these names and addresses."""
-    if address := names.parse_address(server):
-        return address in own and not ipaddress.ip_address(address).is_loopback
-    return names.normalise_name(server) in own or not own.isdisjoint(resolve_host_name(server))

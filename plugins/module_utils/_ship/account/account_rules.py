@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import datetime
 import posixpath
 import re
 import typing as t
@@ -17,11 +18,18 @@ BY_HAND = 'docs/reference/backups.md, "Create the account by hand"'
 _NAME = re.compile(r"[a-z_][a-z0-9_-]{0,31}")
 #: Three levels or more, so that its parent is no directory of the system
 _DIRECTORY = re.compile(r"(/[A-Za-z0-9_][A-Za-z0-9_.-]*){3,}")
-#: What ``useradd`` gives to an account that is not of the system
-_ORDINARY_IDS = range(1000, 60001)
+#: The comment of every account that the playbook creates. Release 0.6.0 recorded no owner after it.
+CREATED_COMMENT = "kmsops recovery"
+#: The IDs that ``useradd`` gives to ordinary accounts unless ``login.defs`` sets others
+_DEFAULT_IDS = range(1000, 60001)
+#: What ``useradd`` writes in place of a password hash
+_NO_PASSWORD = ("", "!", "!!")
+#: ``chage`` treats a maximum password age of this many days or more as no limit.
+_NO_AGEING_DAYS = 10000
+_DAY = 24 * 3600
 _EXAMPLE = "/home/dsmrecovery/recovery"
 _OTHER_PATH = f"give {BACKUP} and {SOURCES} a path with a new parent directory, such as {_EXAMPLE}"
-_OTHER_ACCOUNT = f"give {BACKUP} another username, such as dsmrecovery, and {_OTHER_PATH}"
+OTHER_ACCOUNT = f"give {BACKUP} another username, such as dsmrecovery, and {_OTHER_PATH}"
 
 
 class Destination(t.NamedTuple):
@@ -54,6 +62,25 @@ class Account(t.NamedTuple):
     groups: t.Sequence[str]
     #: None unless it is in the files of this host
     password_hash: str | None
+    comment: str = ""
+    is_system_account: bool = False
+    max_password_days: int | None = None
+    #: whether an administrator has expired the password, as ``passwd --expire`` does
+    needs_new_password: bool = False
+    #: the account expiry date, in days since 1970
+    expiry_day: int | None = None
+
+    @property
+    def has_any_password(self) -> bool:
+        return (self.password_hash or "") not in _NO_PASSWORD
+
+    @property
+    def is_locked(self) -> bool:
+        return self.has_any_password and (self.password_hash or "").startswith(("!", "*"))
+
+    @property
+    def has_ageing(self) -> bool:
+        return self.max_password_days is not None and self.max_password_days < _NO_AGEING_DAYS
 
 
 class HomeState(t.NamedTuple):
@@ -108,16 +135,56 @@ def check_other_uses(
     if account:
         groups = [group for group in account.groups[1:] if group not in login_groups]
         signs = {
-            "it is an account of the system": account.uid not in _ORDINARY_IDS and account.password_hash is not None,
+            "it is an account of the system": account.is_system_account and account.password_hash is not None,
             "it comes from a directory service": account.password_hash is None,
-            "somebody has locked its password": bool(re.match(r"!+\$", account.password_hash or "")),
+            "somebody has locked its password": account.is_locked,
             f"its home is {account.home}, not {wanted.home}": posixpath.normpath(account.home) != wanted.home,
             f"it is a member of {', '.join(groups)}": bool(groups),
         }
         uses += [sign for sign, is_seen in signs.items() if is_seen]
     if not uses:
         return []
-    return Reasons.of("DROP_USER_TAKEN", f"{wanted.user} has another use: {'; '.join(uses)}", _OTHER_ACCOUNT)
+    remedy = OTHER_ACCOUNT
+    if account and account.is_locked and len(uses) == 1:
+        remedy = f"ask the store's administrator to unlock the account (usermod --unlock {wanted.user}), or {remedy}"
+    return Reasons.of("DROP_USER_TAKEN", f"{wanted.user} has another use: {'; '.join(uses)}", remedy)
+
+
+def is_system_account(uid: int, comment: str, login_defs: str) -> bool:
+    """Whether an account has an ID outside the range for ordinary accounts, and was not created by the playbook."""
+    limits = dict(re.findall(r'(?m)^[ \t]*(UID_MIN|UID_MAX)[ \t]+"?(\d+)', login_defs))
+    lowest = int(limits.get("UID_MIN", _DEFAULT_IDS[0]))
+    highest = int(limits.get("UID_MAX", _DEFAULT_IDS[-1]))
+    # An account may be older than the present limits.
+    has_ordinary_id = lowest <= uid <= highest or uid in _DEFAULT_IDS
+    return uid == 0 or not (has_ordinary_id or comment.startswith(CREATED_COMMENT))
+
+
+def check_expiry(user: str, account: Account, has_password: bool, now: float) -> list[Reason]:
+    """Return a reason if an administrator has expired the account, or the password that the inventory has."""
+    found = Reasons()
+    if account.expiry_day is not None and account.expiry_day * _DAY <= now:
+        message = f"the account {user} expired on {_format_day(account.expiry_day)}, so sshd refuses its logins"
+        found.add("SSHD_REFUSES", message, f"ask the store's administrator to run: chage --expiredate -1 {user}")
+    if account.needs_new_password and has_password:
+        message = f"an administrator has expired the password of {user}, so sshd refuses its deliveries"
+        found.add("SSHD_REFUSES", message, f"set a new password in {BACKUP}, then rerun")
+    return found
+
+
+def list_expiry_warnings(user: str, account: Account) -> list[str]:
+    if account.expiry_day is None:
+        return []
+    warning = (
+        f"The account {user} expires on {_format_day(account.expiry_day)}. From then on, a restored cluster cannot "
+        f"deliver its backups. The store's administrator can remove the date: chage --expiredate -1 {user}"
+    )
+    return [warning]
+
+
+def _format_day(day: int) -> str:
+    ordinal = datetime.date(1970, 1, 1).toordinal() + day
+    return datetime.date.fromordinal(min(ordinal, datetime.date.max.toordinal())).isoformat()
 
 
 def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confined: bool) -> list[Reason]:
@@ -137,5 +204,5 @@ def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confi
         return []
     message = f"{wanted.user} cannot be confined to {wanted.home}: {why}"
     if has_account:
-        return Reasons.of("DROP_USER_TAKEN", message, _OTHER_ACCOUNT)
+        return Reasons.of("DROP_USER_TAKEN", message, OTHER_ACCOUNT)
     return Reasons.of("DROP_PATH_BAD", message, _OTHER_PATH)

@@ -9,11 +9,12 @@ from __future__ import annotations
 import ctypes
 import ctypes.util
 import os
+import pwd
 import stat
 from pathlib import PurePosixPath
 
 from ..._base.process.runner import Runner
-from .account_rules import Account, Destination, HomeState
+from .account_rules import Account, Destination, HomeState, is_system_account
 
 
 def read_account(runner: Runner, user: str) -> Account | None:
@@ -23,9 +24,37 @@ def read_account(runner: Runner, user: str) -> Account | None:
     entry = ask("getent", "passwd")
     if not entry:
         return None
-    _name, _password, uid, _gid, _comment, home, _shell = entry.split(":")
+    _name, _password, uid, _gid, comment, home, _shell = entry.split(":")
+    account = Account(
+        uid=int(uid),
+        home=home,
+        groups=ask("id", "-Gn").split(),
+        password_hash=None,
+        comment=comment,
+        is_system_account=is_system_account(int(uid), comment, _read_login_defs()),
+    )
     shadow = ask("getent", "-s", "files", "shadow")
-    return Account(int(uid), home, ask("id", "-Gn").split(), shadow.split(":")[1] if shadow else None)
+    if not shadow:
+        return account
+    _name, password_hash, last_change, _min_days, max_days, _warning, _inactive, expiry, _unused = shadow.split(":")
+    return account._replace(
+        password_hash=password_hash,
+        max_password_days=_parse_days(max_days),
+        needs_new_password=_parse_days(last_change) == 0,
+        expiry_day=_parse_days(expiry),
+    )
+
+
+def _parse_days(field: str) -> int | None:
+    return int(field) if field.isdecimal() else None
+
+
+def _read_login_defs() -> str:
+    try:
+        with open("/etc/login.defs", encoding="utf-8", errors="replace") as file:
+            return file.read()
+    except FileNotFoundError:
+        return ""
 
 
 def read_home(wanted: Destination, account: Account | None) -> HomeState:
@@ -52,10 +81,20 @@ def is_owned_by(account: Account | None, path: str) -> bool:
 
 
 def _is_free_for(account: Account | None, directory: str) -> bool:
-    """Whether a directory is that of the account, or as empty as a new file system."""
+    """Whether a directory is that of the account, or as empty as a new file system and not another account's."""
     if os.path.islink(directory) or not os.path.isdir(directory):
         return False
-    return is_owned_by(account, directory) or set(os.listdir(directory)) <= {"lost+found"}
+    if is_owned_by(account, directory):
+        return True
+    return set(os.listdir(directory)) <= {"lost+found"} and not _has_ordinary_owner(directory)
+
+
+def _has_ordinary_owner(path: str) -> bool:
+    """Whether a path belongs to an existing account other than root."""
+    try:
+        return pwd.getpwuid(os.stat(path).st_uid).pw_uid != 0
+    except KeyError:
+        return False
 
 
 def has_directories(wanted: Destination, account: Account | None) -> bool:
@@ -72,11 +111,20 @@ def has_password(account: Account | None, password: str) -> bool:
     return bool(crypt(password.encode(), hashed) == hashed)
 
 
-def create_account(runner: Runner, wanted: Destination) -> None:
+def create_account(runner: Runner, wanted: Destination, comment: str) -> None:
     """Create it without a password. The one that it gets must not expire, because nobody would see that."""
     home = ["--no-create-home", "--home-dir", wanted.home]
     limits = ["--shell", "/usr/sbin/nologin", "--key", "PASS_MAX_DAYS=-1"]
-    runner.run(["useradd", *home, *limits, "--comment", "kmsops recovery", wanted.user])
+    runner.run(["useradd", *home, *limits, "--comment", comment, wanted.user])
+
+
+def set_comment(runner: Runner, user: str, comment: str) -> None:
+    runner.run(["usermod", "--comment", comment, user])
+
+
+def remove_password_ageing(runner: Runner, user: str) -> None:
+    """Remove the maximum password age. A lock and the account expiry date are not affected."""
+    runner.run(["chage", "--maxdays", "-1", user])
 
 
 def create_directories(wanted: Destination, account: Account) -> None:
@@ -87,9 +135,10 @@ def create_directories(wanted: Destination, account: Account) -> None:
         os.umask(umask)
     if not os.path.islink(wanted.link):
         os.symlink(os.path.relpath(wanted.home, os.path.dirname(wanted.link)), wanted.link)
-    os.makedirs(wanted.directory, exist_ok=True)
-    os.chmod(wanted.directory, 0o700)
-    os.chown(wanted.directory, account.uid, -1)
+    if not is_owned_by(account, wanted.directory):
+        os.makedirs(wanted.directory, exist_ok=True)
+        os.chmod(wanted.directory, 0o700)
+        os.chown(wanted.directory, account.uid, -1)
 
 
 def set_password(runner: Runner, user: str, password: str) -> None:

@@ -2,24 +2,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The rule that confines an account, and what the output of ``sshd -T`` says about it. Pure.
-
-The rule goes to the end of ``sshd_config``. sshd takes each setting from the first ``Match`` that has it, so there it
-cannot override a rule of the site.
-"""
+"""The rule that confines an account, and what the output of ``sshd -T`` says about it. Pure."""
 
 from __future__ import annotations
 
-import fnmatch
 import typing as t
 
 from ..._base.reasons import Reason, Reasons
 from .account_rules import BY_HAND, Destination
-
-#: What sshd applies to one login, by the name of the setting in lower case
-Settings = t.Mapping[str, str]
+from .sshd_access import Login, Settings, list_exclusions
 
 _RESTRICTIONS = {"DisableForwarding": "yes", "PermitTTY": "no", "PermitUserRC": "no"}
+_CONFINEMENT = ("ChrootDirectory", "ForceCommand")
+#: Every keyword that a rule can set
+KEYWORDS = ("PasswordAuthentication", *_RESTRICTIONS, *_CONFINEMENT)
+#: Ends a rule in ``sshd_config``, so that lines which are appended later apply to all accounts.
+END_OF_RULE = "Match all\n"
 
 
 def parse_settings(printed: str) -> dict[str, str]:
@@ -42,42 +40,49 @@ def is_confined(wanted: Destination, settings: Settings) -> bool:
     return takes_old_scp or (root == wanted.home and allows_only_sftp(settings))
 
 
-def format_missing_rule(wanted: Destination, logins: t.Sequence[Settings]) -> str:
-    """Return the text to append, which is empty if these logins of the account need none."""
-    rule = {"PasswordAuthentication": "yes", **_RESTRICTIONS}
-    if not all(is_confined(wanted, settings) for settings in logins):
+def format_missing_rule(wanted: Destination, logins: t.Sequence[Login], may_allow_password: bool) -> str:
+    """Return the rule to add, which is empty if these logins of the account need none.
+
+    :param may_allow_password: without it, the rule only restricts the account
+    """
+    rule = dict(_RESTRICTIONS)
+    if may_allow_password:
+        rule = {"PasswordAuthentication": "yes", **rule}
+    if not all(is_confined(wanted, login.settings) for login in logins):
         rule.update(ChrootDirectory=wanted.home, ForceCommand="internal-sftp")
-    elif not any(_list_differences(rule, settings) for settings in logins):
+    elif not any(_list_differences(rule, login) for login in logins):
         return ""
     lines = [
-        "",
         "# From kmsops.fortanix_dsm.create_recovery_account: a restored cluster delivers with this account.",
         f"Match User {wanted.user}",
         *(f"    {name} {value}" for name, value in rule.items()),
-        # Lines that are appended later are for all accounts again.
-        "Match all",
     ]
     return "\n".join(lines) + "\n"
 
 
 def check_logins(
-    wanted: Destination, groups: t.Sequence[str], before: t.Sequence[Settings], after: t.Sequence[Settings]
+    wanted: Destination, groups: t.Sequence[str], before: t.Sequence[Login], after: t.Sequence[Login]
 ) -> list[Reason]:
     """Return the settings of the site that the rule would replace, that would beat it, or that keep the account out."""
-    conflicts = []
+    conflicts: list[str] = []
+    addresses = []
     for old, new in zip(before, after):
-        is_kept = all(old.get(name, "none") in ("none", new.get(name)) for name in ("chrootdirectory", "forcecommand"))
-        if not is_kept or not is_confined(wanted, new):
-            conflicts += [_quote(name, old) for name in ("ChrootDirectory", "ForceCommand")]
-        conflicts += _list_differences({"PasswordAuthentication": "yes", **_RESTRICTIONS}, new)
-        conflicts += _list_exclusions(wanted.user, groups, new)
+        found = []
+        is_kept = all(old.quote(name) in (f"{name} none", new.quote(name)) for name in _CONFINEMENT)
+        if not is_kept or not is_confined(wanted, new.settings):
+            found += [old.quote(name) for name in _CONFINEMENT]
+        found += _list_differences(_RESTRICTIONS, new)
+        found += list_exclusions(wanted.user, groups, new)
+        if found:
+            addresses.append(new.address)
+        conflicts += found
     if not conflicts:
         return []
     return Reasons.of(
         "SSHD_REFUSES",
-        f"sshd would not confine {wanted.user}, or not let it in with a password, and no existing rule is loosened: "
-        f"{', '.join(dict.fromkeys(conflicts))}",
-        f"adapt these settings for {wanted.user} in the configuration of sshd ({BY_HAND})",
+        f"sshd would not confine {wanted.user}, or would refuse its password login, from {', '.join(addresses)}. "
+        f"The playbook does not relax existing settings: {', '.join(dict.fromkeys(conflicts))}",
+        f"change these settings in sshd's configuration, for {wanted.user} and these addresses ({BY_HAND})",
     )
 
 
@@ -90,26 +95,5 @@ def check_other_account(user: str, before: Settings, after: Settings) -> list[Re
     return Reasons.of("SSHD_REFUSES", message, f"add the rule yourself ({BY_HAND})")
 
 
-def _list_differences(rule: Settings, settings: Settings) -> list[str]:
-    return [_quote(name, settings) for name, value in rule.items() if settings.get(name.lower()) != value]
-
-
-def _list_exclusions(user: str, groups: t.Sequence[str], settings: Settings) -> list[str]:
-    """Return the settings that keep an account out wherever it comes from."""
-
-    def matches(names: t.Iterable[str], patterns: t.Iterable[str]) -> bool:
-        return any(fnmatch.filter(names, pattern) for pattern in patterns)
-
-    allowed_users = [pattern.partition("@")[0] for pattern in settings.get("allowusers", "*").split()]
-    excludes = {
-        "AllowUsers": not matches([user], allowed_users),
-        "AllowGroups": not matches(groups, settings.get("allowgroups", "*").split()),
-        "DenyUsers": matches([user], settings.get("denyusers", "").split()),
-        "DenyGroups": matches(groups, settings.get("denygroups", "").split()),
-        "AuthenticationMethods": {"any", "password"}.isdisjoint(settings.get("authenticationmethods", "any").split()),
-    }
-    return [_quote(name, settings) for name, is_excluded in excludes.items() if is_excluded]
-
-
-def _quote(name: str, settings: Settings) -> str:
-    return f"{name} {settings.get(name.lower(), 'none')}"
+def _list_differences(rule: Settings, login: Login) -> list[str]:
+    return [login.quote(name) for name, value in rule.items() if login.settings.get(name.lower()) != value]

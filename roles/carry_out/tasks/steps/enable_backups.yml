@@ -30,17 +30,30 @@
   any_errors_fatal: false
   vars: {__dsm_node_options: true}
 
-- name: Take, ship and verify the first backup of the cluster
-  ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.backup_ship
+- name: Store the first backup, or report a possible cause of the failure
   when: __carry_out_step.store_takes_it
-  vars:
-    backup_ship_members: ["{{ inventory_hostname }}"]
-    backup_ship_store: "{{ __carry_out_store }}"
-    backup_ship_sources: "{{ __carry_out_recovery_sources }}"
-    backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-    backup_ship_now: true
-    # A backup without a new canary value is better than none.
-    backup_ship_api_key: "{{ __carry_out_step.writes_canary | ternary(__carry_out_api_key, '') }}"
-    backup_ship_run_id: "{{ carry_out_run_id }}"
-    __backup_ship_around: "{{ carry_out_plan.around }}"
+  block:
+    - name: Take, ship and verify the first backup of the cluster
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.backup_ship
+      vars:
+        backup_ship_members: ["{{ inventory_hostname }}"]
+        backup_ship_store: "{{ __carry_out_store }}"
+        backup_ship_sources: "{{ __carry_out_recovery_sources }}"
+        backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+        backup_ship_now: true
+        # A backup without a new canary value is better than none.
+        backup_ship_api_key: "{{ __carry_out_step.writes_canary | ternary(__carry_out_api_key, '') }}"
+        backup_ship_run_id: "{{ carry_out_run_id }}"
+        __backup_ship_around: "{{ carry_out_plan.around }}"
+
+    - name: Save that the first backup is stored
+      ansible.builtin.set_fact:
+        __carry_out_has_first_backup: true
+  # Unlike rescue, this keeps the failure and its reasons.
+  always:
+    - name: Check whether the node's scp may have been refused
+      ansible.builtin.include_tasks: explain_missing_backup.yml
+      when:
+        - __carry_out_has_first_backup is not defined
+        - __carry_out_recovery_backup.scp is defined

@@ -12,6 +12,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account.
     Destination,
     HomeState,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account.sshd_access import (
+    Login,
+    list_delivery_exclusions,
+)
 
 WANTED = Destination("dsm", "/home/dsm/recovery")
 SCP = {"server_ip": "203.0.113.50", "authmode": None, "username": "dsm", "password": "a b", "path": WANTED.directory}
@@ -67,16 +71,42 @@ def test_only_a_confined_account_may_have_other_directories() -> None:
         ("authenticationmethods publickey password", False),
         ("authenticationmethods publickey,password", True),
         ("denyusers d*", True),
+        ("allowusers dsm@*.EXAMPLE.test", False),
+        ("allowusers dsm@2001:db8::/32", True),
+        ("allowusers dsm@!192.0.2.1", True),
+        ("allowusers ds[m]", True),
         ("allowgroups admins", True),
         ("denygroups dsm", True),
     ],
 )
 def test_settings_that_keep_the_account_out_are_not_overridden(setting: str, is_refused: bool) -> None:
-    logins = [{**CONFINED, **sshd_rule.parse_settings(setting)}]
-    assert sshd_rule.format_missing_rule(WANTED, logins) == ""
+    logins = [Login("203.0.113.11", "dr1.example.test", {**CONFINED, **sshd_rule.parse_settings(setting)})]
+    assert sshd_rule.format_missing_rule(WANTED, logins, may_allow_password=True) == ""
     assert bool(sshd_rule.check_logins(WANTED, ["dsm"], logins, logins)) is is_refused
 
 
 def test_a_rule_that_changes_another_account_is_refused() -> None:
     (reason,) = sshd_rule.check_other_account("root", CONFINED, {**CONFINED, "permittty": "yes"})
     assert reason.message.endswith("permittty for root")
+
+
+def test_a_password_prompt_from_pam_does_not_make_a_delivery_fail() -> None:
+    settings = {"passwordauthentication": "no", "kbdinteractiveauthentication": "yes", "usepam": "yes"}
+    assert list_delivery_exclusions("dsm", ["dsm"], Login("::1", "::1", settings)) == []
+    without_pam = Login("::1", "::1", {**settings, "usepam": "no"})
+    assert list_delivery_exclusions("dsm", ["dsm"], without_pam) == ["PasswordAuthentication no"]
+
+
+@pytest.mark.parametrize(
+    ("uid", "comment", "login_defs", "is_system"),
+    [
+        (500, "", "#UID_MIN 500\nSYS_UID_MIN 100\n", True),
+        (500, "", "UID_MIN 1000\r\n  UID_MIN\t500\r\n", False),
+        (500, "kmsops recovery", "", False),
+        (1001, "", "UID_MIN 5000\n", False),
+        (70000, "", "UID_MAX 99999\n", False),
+        (0, "kmsops recovery", "UID_MIN 0\n", True),
+    ],
+)
+def test_login_defs_decides_what_a_system_account_is(uid: int, comment: str, login_defs: str, is_system: bool) -> None:
+    assert account_rules.is_system_account(uid, comment, login_defs) is is_system
