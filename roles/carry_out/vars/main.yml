@@ -47,8 +47,10 @@ __carry_out_node_groups:
   - "{{ 'dsm_dr_nodes_group' | kmsops.fortanix_dsm._setting }}"
   - "{{ 'dsm_spare_nodes_group' | kmsops.fortanix_dsm._setting }}"
   - "{{ 'dsm_home_nodes_group' | kmsops.fortanix_dsm._setting }}"
-# The nodes that would deliver the backups of a cluster that is restored on this host
-__carry_out_senders: "{{ ([inventory_hostname] + groups.get('dsm_spare_nodes_group' | kmsops.fortanix_dsm._setting, [])) | unique }}"
+# The nodes that would deliver the backups of a restored cluster
+__carry_out_senders: >-
+  {{ ([inventory_hostname] + groups.get('dsm_dr_nodes_group' | kmsops.fortanix_dsm._setting, [])
+      + groups.get('dsm_spare_nodes_group' | kmsops.fortanix_dsm._setting, [])) | unique }}
 __carry_out_other_groups:
   - "{{ __carry_out_sources_group }}"
   - "{{ __carry_out_store_group }}"
