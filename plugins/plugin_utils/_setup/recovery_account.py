@@ -10,8 +10,10 @@ from __future__ import annotations
 
 import typing as t
 from collections import Counter
+from dataclasses import replace
 
 from ...module_utils._base.output.playbook_commands import format_command
+from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import unreadable_variables
 from ...module_utils._ship import recovery_places
 from ...module_utils._ship.account import old_scp
@@ -112,12 +114,17 @@ def list_first_backup_hints(result: Known, host: str) -> list[str]:
     return [hint]
 
 
+def check_account_owner(account: Known) -> list[Reason]:
+    """Return a soft reason if module ``recovery_account`` has found that the account belongs to another cluster."""
+    other_owner = (account.get("details") or {}).get("other_owner") or ()
+    return [replace(Reason.from_dict(reason), hard=False) for reason in other_owner]
+
+
 def list_confinement_notes(account: Known) -> list[str]:
     """Return what is wrong with an existing account. Its rule is lost when a template replaces ``sshd_config``."""
-    other_owner = (account.get("details") or {}).get("other_owner") or ()
-    notes = [f"The recovery account {reason['message']}. What to do: {reason['remedy']}." for reason in other_owner]
     if not account.get("exists"):
-        return notes
+        return []
+    notes = []
     command = format_command("create_recovery_account")
     if account.get("after"):
         notes.append(f"sshd lacks the rule for the recovery account. Add it: {command}")

@@ -282,6 +282,7 @@ def _check_recovery_backups(setup: _Setup) -> list[Reason]:
         *(replace(reason, hard=False) for reason in refused if reason.code not in reported),
         *recovery_destination.check_recovery_destination(given, places),
         *setup_check.check_recovery_directories(setup.store_host, looked),
+        *recovery_account.check_account_owner(setup.store["account"]),
         *_check_delivery_trial(setup),
     ]
 

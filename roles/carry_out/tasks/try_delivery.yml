@@ -6,10 +6,10 @@
   kmsops.fortanix_dsm.lenient_command:
     argv: [sh, -c, ssh -V 2>&1]
     stdin: ''
-  delegate_to: "{{ __carry_out_sender }}"
+  delegate_to: "{{ __carry_out_sending_node }}"
   loop: "{{ __carry_out_senders }}"
   loop_control:
-    loop_var: __carry_out_sender
+    loop_var: __carry_out_sending_node
   changed_when: false
   failed_when: false
   ignore_unreachable: true
