@@ -110,7 +110,5 @@ def check_owner(user: str, recorded: Owner | None, claim: Claim) -> list[Reason]
         "nor the backup store shows that it belongs to this cluster. An override replaces the password, which would "
         "stop the other cluster's backups after a failover"
     )
-    remedy = (
-        f"if another cluster uses the account, {OTHER_ACCOUNT}. Otherwise, correct the password or use the override"
-    )
+    remedy = f"if another cluster uses the account, {OTHER_ACCOUNT}. Otherwise, correct the password or override this"
     return [Reason("DROP_USER_TAKEN", message, remedy, hard=False, about=user)]
