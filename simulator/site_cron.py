@@ -35,7 +35,7 @@ def run_program(argv: Sequence[str], text: str = "", **_unused: Any) -> Answer:
         CRONTAB.write_bytes(os.fsencode(text))
     elif program == "sendmail":
         _deliver(text)
-    elif program != "pgrep":
+    elif program not in ("chage", "pgrep"):
         raise NotImplementedError(f"{program} is no command of the simulated controller")
     return Answer(0)
 

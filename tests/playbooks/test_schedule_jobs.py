@@ -21,7 +21,8 @@ def test_jobs_keep_what_describes_the_site_and_no_secret_or_waiver(site: Site) -
     options = shlex.split(jobs["prune_backups"])
     assert options[1::2] == [str(site.top / "inventory"), "@our site.yml", "dsm_store_group=dsm_store", "dsm_accept="]
     assert jobs["prune_backups"] in played.output and "hunter2" not in played.output
-    assert "Jobs run without -e dsm_api_key" in played.summary
+    omitted = "-e dsm_api_key, -e dsm_confirm, -e dsm_source_clean_older_than"
+    assert f"Jobs run without {omitted}" in played.summary
 
 
 def test_it_refuses_in_awx(site: Site) -> None:

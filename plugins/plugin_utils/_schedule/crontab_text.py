@@ -21,6 +21,7 @@ _BLOCK = re.compile(rf"(?ms)^{_BEGIN}(?P<site>\S+)[ \t\r]*\n.*?^{_END}(?P=site)[
 _SETTING = re.compile(r"""\s*(\w+)\s*=\s*["']?(.*?)["']?\s*""")
 _JOB = re.compile(r"\s*(?P<times>@\w+|[\d*]\S*(?:\s+\S+){4})\s+(?P<command>.*)")
 _PLAYBOOK = re.compile(r"kmsops[./]fortanix_dsm(?:\.|/playbooks/)(\w+)")
+_JOB_SCRIPT = re.compile(r".*/\.kmsops/jobs/[\w.-]+/run")
 _GROUP_VARIABLE = re.compile(r"\b(dsm_\w+_group|dsm_cluster_id)\W+([\w.-]+)")
 
 
@@ -35,12 +36,14 @@ class JobTarget(t.NamedTuple):
     choices: frozenset[str]
 
 
-class ManualJob(t.NamedTuple):
-    """A line that runs a playbook of the collection, and that ``schedule_jobs`` has not written."""
+class CronJob(t.NamedTuple):
+    """A line that runs a playbook of the collection."""
 
     playbook: str
     times: str
     target: JobTarget
+    #: whether the line adds a run to the regular schedule, and so cannot replace it
+    is_extra: bool
 
 
 def format_cron_line(times: str, argv: t.Sequence[str]) -> str:
@@ -63,30 +66,56 @@ def read_blocks(crontab: str) -> dict[str, str]:
     return {block["site"]: block[0] for block in _BLOCK.finditer(crontab)}
 
 
-def replace_block(crontab: str, site: str, block: str) -> str:
-    """Return the crontab with this block. A new one comes first, where no ``SHELL`` or ``CRON_TZ`` applies to it."""
-    former = read_blocks(crontab).get(site)
-    if any(crontab.count(f"{mark}{site}") != bool(former) for mark in (_BEGIN, _END)):
-        raise Refused(
-            f"the marks BEGIN and END of {site} in the crontab are not one pair, so its lines cannot be told apart",
-            "CRONTAB_UNUSABLE",
-            "delete these marks and their jobs with crontab -e",
-        )
-    return crontab.replace(former, block) if former else block + crontab
+def list_block_lines(block: str) -> list[str]:
+    """Return the lines between the markers of a block."""
+    return block.removesuffix("\n").split("\n")[1:-1]
 
 
-def list_manual_jobs(crontab: str, home: str) -> list[ManualJob]:
-    """Return the jobs outside of all blocks."""
+def replace_blocks(crontab: str, site: str, block: str, former_sites: t.Sequence[str]) -> str:
+    """Return the crontab with this block in place of the blocks of ``former_sites``.
+
+    A new block comes first, where no ``SHELL`` or ``CRON_TZ`` applies to it.
+    """
+    blocks = read_blocks(crontab)
+    for key in (site, *former_sites):
+        if any(crontab.count(f"{mark}{key}") != (key in blocks) for mark in (_BEGIN, _END)):
+            raise Refused(
+                f"the BEGIN and END markers of {key} in the crontab do not form one pair",
+                "CRONTAB_UNUSABLE",
+                "delete these markers and their jobs with crontab -e",
+            )
+    if not former_sites:
+        return block + crontab
+    first, *others = former_sites
+    for key in others:
+        crontab = crontab.replace(blocks[key], "")
+    return crontab.replace(blocks[first], block)
+
+
+def remove_blocks(crontab: str) -> str:
+    """Return the lines outside all blocks."""
+    return _BLOCK.sub("", crontab)
+
+
+def is_extra_run(line: str) -> bool:
+    """Return whether a job runs only after a reboot, or takes a backup of its own."""
+    return bool(re.search(r"(^|[\s#])@reboot\s|\bdsm_backup_now\b", line))
+
+
+def list_jobs(text: str, home: str, script_directory: str) -> list[CronJob]:
+    """Return the active jobs in these lines. A job starts in ``home``, but the job script changes the directory."""
     environment = {"HOME": home}
     jobs = []
-    for line in _BLOCK.sub("", crontab).split("\n"):
+    for line in text.split("\n"):
         if setting := _SETTING.fullmatch(line):
             environment[setting[1]] = setting[2]
         elif job := _JOB.fullmatch(line):
             words = [_expand_variables(word, environment) for word in _split_command(job["command"])]
-            target = read_job_target(words, environment, environment["HOME"])
-            times = " ".join(job["times"].split())
-            jobs += [ManualJob(playbook, times, target) for playbook in _PLAYBOOK.findall(" ".join(words))]
+            uses_script = any(map(_JOB_SCRIPT.fullmatch, words))
+            target = read_job_target(words, environment, script_directory if uses_script else environment["HOME"])
+            times, command = " ".join(job["times"].split()), " ".join(words)
+            is_extra = is_extra_run(f"{times} {command}")
+            jobs += [CronJob(playbook, times, target, is_extra) for playbook in _PLAYBOOK.findall(command)]
     return jobs
 
 

@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 import getpass
+import json
 import os
 import re
 import shlex
@@ -21,7 +22,7 @@ from pathlib import Path
 from ansible import constants, context
 
 from ...module_utils._base.output.command_lines import AnsibleCommand
-from ...module_utils._base.output.pasteable_commands import RunInvocation, format_pasteable_command, may_be_shown
+from ...module_utils._base.output.pasteable_commands import RunInvocation, format_pasteable_command
 from .._output.stdout_owner import STEPS
 from .crontab_text import COLLECTION
 
@@ -35,6 +36,8 @@ _KEPT_SETTING = re.compile(
 )
 #: Those that the options of a job replace
 _REPLACED_SETTINGS = ("ANSIBLE_INVENTORY", "ANSIBLE_VAULT_IDENTITY_LIST")
+#: An unknown name after ``-e`` may be a piece of a password, so only names with these prefixes are shown.
+_SHOWN_NAME = re.compile(r"(dsm|ansible|vault)_\w+")
 _PROMPT_OPTIONS = ("-k", "-K", "--ask-vault-pass")
 _PROMPT_IDENTITY = re.compile(r"(.*@)?prompt(_ask_vault_pass)?")
 
@@ -55,25 +58,53 @@ def build_job_command(run: RunInvocation, inventories: t.Sequence[str]) -> JobCo
     """Return the command of the jobs. It has the options that a summary would print for another playbook."""
     printed = format_pasteable_command(replace(run, inventory="inventory"), AnsibleCommand("ship_backups", {}))
     repeated = shlex.split(printed.partition(f"{COLLECTION}.ship_backups")[2])
-    options = [word for inventory in inventories for word in ("-i", inventory)]
+    options = [word for inventory in inventories for word in ("-i", _restore_link(inventory))]
     options += _drop_prompts(repeated)
     password_file = os.path.expanduser(VAULT_PASSWORD_FILE)
     if _has_asked_for_vault_password() and os.path.exists(password_file):
         options += ["--vault-password-file", password_file]
-    program = _find_ansible_playbook()
+    program = _restore_link(_find_ansible_playbook())
     is_usual_inventory = (
         list(constants.DEFAULT_HOST_LIST) == list(inventories) and "ANSIBLE_INVENTORY" not in os.environ
     )
     config = str(constants.CONFIG_FILE or "") if is_usual_inventory else ""
-    return JobCommand(program, options, os.getcwd(), _build_environment(program), config)
+    return JobCommand(program, options, _restore_link(os.getcwd()), _build_environment(program), config)
 
 
 def list_omitted_settings(run: RunInvocation, command: JobCommand) -> list[str]:
-    """Return what this run was given and jobs do not get. An unknown name after ``-e`` may be a piece of a secret."""
-    hidden = [name for name, value in run.typed.items() if not may_be_shown(name, value)]
-    options = {f"-e {name}" if name.startswith(("dsm_", "ansible_", "vault_")) else "-e ..." for name in hidden}
+    """Return the names of the typed variables and Ansible settings that this run has, and that the jobs lack."""
+    received = _read_extra_variables(command.options)
+    options = set()
+    for name, value in run.typed.items():
+        # Jobs get an empty value in place of a decision, such as dsm_accept.
+        is_cleared = received.get(name) == "" and value not in ("", None)
+        is_received = name in received and not is_cleared
+        # The job script contains the recipients.
+        if not is_received and name != "dsm_mail_to":
+            options.add(f"-e {name}" if _SHOWN_NAME.fullmatch(name) else "-e ...")
     of_ansible = {name for name in os.environ if name.startswith("ANSIBLE_")}
     return sorted(options | of_ansible.difference(command.environment, _REPLACED_SETTINGS))
+
+
+def _read_extra_variables(options: t.Sequence[str]) -> dict[str, t.Any]:
+    """Return the variables that a job's own ``-e`` options set. Each option sets one variable, or names a file."""
+    variables = {}
+    for option, word in zip(options, options[1:]):
+        if option == "-e" and word.startswith("{"):
+            variables.update(json.loads(word))
+        elif option == "-e" and not word.startswith("@"):
+            name, _equals, value = word.partition("=")
+            variables[name] = value
+    return variables
+
+
+def _restore_link(path: str) -> str:
+    """Return a path in the working directory as the shell spells it, so that jobs follow a link such as ``current``."""
+    physical, typed = os.getcwd(), os.path.normpath(os.environ.get("PWD", ""))
+    is_same_directory = os.path.isabs(typed) and os.path.realpath(typed) == physical
+    if is_same_directory and Path(path).is_relative_to(physical):
+        return str(typed / Path(path).relative_to(physical))
+    return path
 
 
 def _drop_prompts(words: t.Iterable[str]) -> list[str]:
@@ -108,7 +139,7 @@ def _build_environment(program: str) -> dict[str, str]:
     for name in ("ASK_PASS", "ASK_VAULT_PASS", "BECOME_ASK_PASS", "FORCE_COLOR"):
         environment[f"ANSIBLE_{name}"] = "false"
     if constants.CONFIG_FILE:
-        environment["ANSIBLE_CONFIG"] = str(constants.CONFIG_FILE)
+        environment["ANSIBLE_CONFIG"] = _restore_link(str(constants.CONFIG_FILE))
     identities = constants.DEFAULT_VAULT_IDENTITY_LIST
     if unprompted := [identity for identity in identities if not _PROMPT_IDENTITY.fullmatch(identity)]:
         environment["ANSIBLE_VAULT_IDENTITY_LIST"] = ",".join(unprompted)

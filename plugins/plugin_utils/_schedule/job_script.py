@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import textwrap
 import typing as t
 from pathlib import Path
 
@@ -36,7 +37,7 @@ class Mailer(t.NamedTuple):
     def headers(self) -> str:
         """All headers but the subject. The mail agent adds the sender and the date."""
         lines = (
-            f"To: {', '.join(self.recipients)}",
+            textwrap.fill(f"To: {', '.join(self.recipients)}", 900, subsequent_indent=" ", break_on_hyphens=False),
             "Auto-Submitted: auto-generated",
             "MIME-Version: 1.0",
             "Content-Type: text/plain; charset=UTF-8",

@@ -12,6 +12,7 @@ neither the controller's time zone nor daylight saving time can move it in front
 
 from __future__ import annotations
 
+import re
 from datetime import datetime, timedelta
 
 from ...module_utils._base.parsers.cron import CronSchedule
@@ -37,6 +38,14 @@ def choose_job_times(backups: CronSchedule, now: datetime) -> dict[str, str]:
     minutes = "*" if len(shipments) == 60 else ",".join(map(str, shipments))
     others = {job: f"{(shipments[0] + delay) % 60} {rest}" for job, (delay, rest) in _AFTER_SHIPPING.items()}
     return {"ship_backups": f"{minutes} * * * *", **others}
+
+
+def has_generated_times(playbook: str, times: str) -> bool:
+    """Return whether :func:`choose_job_times` could have chosen these times for some backup schedule."""
+    minutes, _space, rest = times.partition(" ")
+    if playbook == "ship_backups":
+        return bool(re.fullmatch(r"\*|[\d,]+", minutes)) and rest == "* * * *"
+    return playbook in _AFTER_SHIPPING and minutes.isdigit() and rest == _AFTER_SHIPPING[playbook][1]
 
 
 def _list_backup_minutes(backups: CronSchedule, now: datetime) -> list[int]:

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import fcntl
+import hashlib
+import json
 import os
 import re
 import shlex
@@ -18,6 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import parse_cron_schedule
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.summary import BANNER
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import account
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.crontab_text import format_cron_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.job_command import JobCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.scheduler import Scheduler
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.site_jobs import SiteJobs
@@ -29,7 +32,8 @@ FAILING = f"echo a step; echo '{BANNER}'; echo It failed.; echo '100% of the dis
 
 class Controller:
     def __init__(self, home: Path) -> None:
-        self.home = home
+        self.home = self.directory = home
+        self.options: list[str] = []
         (home / "bin").mkdir(parents=True)
         self.install("crontab", 'if [ "$1" = - ]; then cat >tab; else cat tab || ! echo no crontab for dr >&2; fi')
         self.install("sendmail", "cat >>mail")
@@ -48,10 +52,26 @@ class Controller:
     def read(self, name: str) -> str:
         return os.fsdecode((self.home / name).read_bytes()) if (self.home / name).exists() else ""
 
+    def edit(self, pattern: str, replacement: str) -> None:
+        """Change the crontab as a user does with ``crontab -e``."""
+        text, count = re.subn(pattern, replacement, self.read("tab"), flags=re.MULTILINE)
+        assert count
+        (self.home / "tab").write_bytes(os.fsencode(text))
+
+    def list_times(self, playbook: str) -> list[str]:
+        """Return the times of each active line that runs a playbook."""
+        return re.findall(rf"(?m)^(@\w+|[\d*]\S*(?: \S+){{4}}) .*fortanix_dsm\.{playbook}", self.read("tab"))
+
+    def reschedule(self, **site: Any) -> str:
+        """Schedule again, check that the result is stable, and return the cautions."""
+        cautions = "\n".join(self.schedule(**site)["cautions"])
+        assert not self.schedule(**site)["changed"]
+        return cautions
+
     def schedule(self, inventory: str = "dsm/inventory", check: bool = False, accept: str = "", **site: Any) -> Any:
         environment = {"HOME": str(self.home), "USER": "dr", "PATH": f"{self.home}/bin:/usr/bin:/bin"}
-        options = ["-i", str(self.home / inventory)]
-        command = JobCommand(self.find("ansible-playbook"), options, str(self.home), environment)
+        options = ["-i", str(self.home / inventory), *self.options]
+        command = JobCommand(self.find("ansible-playbook"), options, str(self.directory), environment)
         return Scheduler(SITE._replace(**site), command).schedule(check, [accept])
 
     def list_refusals(self, **site: Any) -> list[str]:
@@ -173,7 +193,7 @@ def test_a_failure_of_several_hosts_is_quoted_once(controller: Controller) -> No
     controller.install("ansible-playbook", """printf 'fatal: [%s]: FAILED! => {"msg": "No sudo"}\\n' b a; exit 2""")
     with pytest.raises(Refused) as refusal:
         controller.schedule()
-    assert refusal.value.reasons[0].message.endswith("no prompt. On a, b: No sudo")
+    assert refusal.value.reasons[0].message.endswith("under cron. On a, b: No sudo")
 
 
 def test_an_accepted_trial_is_not_called_a_success(controller: Controller) -> None:
@@ -192,3 +212,192 @@ def test_a_lost_mark_costs_no_other_line(controller: Controller) -> None:
     (controller.home / "mail").unlink()
     (controller.home / "tab").write_text(re.sub("# END.*", "@daily backup", controller.read("tab")))
     assert controller.list_refusals() == ["CRONTAB_UNUSABLE"]
+
+
+SHIP_LINE = rf"^25 \* \* \* \* (.*{SHIP}.*)$"
+
+
+@pytest.mark.parametrize("place", ["above the managed line", "below it", "below the block"])
+@pytest.mark.parametrize(
+    ("times", "options"),
+    [("@reboot", ""), ("0 2 * * *", " -e dsm_backup_now=true"), ("25 * * * *", """ -e '{"dsm_backup_now": 1}'""")],
+)
+def test_an_extra_run_never_replaces_shipping(controller: Controller, place: str, times: str, options: str) -> None:
+    controller.schedule()
+    extra = rf"{times} \1{options}"
+    if place == "below the block":
+        controller.edit(rf"{SHIP_LINE}(?s:.*)", rf"\g<0>{extra}\n")
+    else:
+        controller.edit(SHIP_LINE, rf"\g<0>\n{extra}" if place == "below it" else rf"{extra}\n\g<0>")
+    edited = controller.read("tab")
+    assert f"do not replace a managed job: ship_backups ({times})" in controller.reschedule()
+    assert controller.read("tab") == edited
+
+
+def test_a_periodic_line_below_the_block_replaces_the_job_and_the_removal_is_reported(controller: Controller) -> None:
+    controller.directory = controller.home / "bin"
+    controller.options = ["-e", "@site.yml"]
+    controller.schedule()
+    controller.edit(rf"{SHIP_LINE}(?s:.*)", r"\g<0>*/20 * * * * \1\n")
+    assert "ship_backups (25 * * * *) would be removed" in str(controller.schedule(check=True)["cautions"])
+    assert "ship_backups (25 * * * *) was removed" in controller.reschedule()
+    assert controller.list_times("ship_backups") == ["*/20 * * * *"]
+
+
+def test_added_lines_stay_in_the_block_and_out_of_the_diff(controller: Controller) -> None:
+    controller.schedule()
+    controller.edit(SHIP_LINE, r"55 * * * * \1\n\g<0>\nTOKEN=hunter2\n\n# Müller\r\n7 7 * * * export-audit-log")
+    edited = controller.read("tab")
+    controller.reschedule()
+    assert controller.read("tab") == edited
+    controller.edit(r"^55 .*\n", "")
+    controller.options = ["--become"]
+    result = controller.schedule(backups=parse_cron_schedule("20 * * * *"))
+    assert "--become\nTOKEN=hunter2\n\n# Müller\r\n7 7 * * * export-audit-log\n" in controller.read("tab")
+    assert "hunter2" not in str(result)
+    assert "ship_backups was moved from 25 * * * * to 35 * * * *" in str(result["cautions"])
+    assert "overwritten with this run's options: ship_backups, " in str(result["cautions"])
+
+
+@pytest.mark.parametrize("comment", ["#", "# ", "  ## paused until 2031 "])
+def test_a_job_that_is_commented_out_stays_disabled_and_current(controller: Controller, comment: str) -> None:
+    controller.schedule()
+    controller.edit(r"^(?=\d.*prune_backups)", comment)
+    controller.options = ["--become"]
+    assert "prune_backups is DISABLED" in controller.reschedule()
+    assert controller.list_times("prune_backups") == []
+    assert "prune_backups" not in str(controller.schedule()["answer"])
+    controller.edit(rf"^{comment}(?=\d.*prune_backups.*--become$)", "")
+    assert controller.reschedule() == ""
+    assert controller.list_times("prune_backups") == ["30 5 * * *"]
+
+
+@pytest.mark.parametrize("edited", [r"30 7 * * 0 \1", r"30 5 * * * \1 -e dsm_keep=99", r"30 5 * * * nice \1"])
+def test_a_job_with_other_hours_or_options_becomes_the_users(controller: Controller, edited: str) -> None:
+    controller.schedule()
+    controller.edit(r"^30 5 \* \* \* (.*prune_backups.*)", edited)
+    before = controller.read("tab")
+    assert "replace the managed jobs, and are untried: prune_backups" in controller.reschedule()
+    assert controller.read("tab") == before
+    controller.edit(r"^(?=\d.*prune_backups)", "#")
+    assert "prune_backups is DISABLED" in controller.reschedule()
+    assert controller.list_times("prune_backups") == []
+
+
+def test_a_job_that_the_inventory_no_longer_allows_is_reported_as_removed(controller: Controller) -> None:
+    controller.schedule()
+    assert "rehearse (0 9 1 * *) was removed" in controller.reschedule(forbidden={"rehearse": "a host"})
+
+
+def add_block_of_0_6(controller: Controller, inventory: str) -> Path:
+    """Add a block as release 0.6.0 wrote it, with pruning commented out. Returns the path of its script."""
+    path = controller.home / inventory
+    digest = hashlib.sha256(json.dumps([[os.path.realpath(path)], []]).encode()).hexdigest()
+    key = f"{SITE.name}-{digest[:8]}"
+    script = controller.home / ".kmsops/jobs" / key / "run"
+    lines = [f"# BEGIN kmsops.fortanix_dsm.schedule_jobs {key}"]
+    for times, playbook in (("25 * * * *", SHIP), ("#30 5 * * *", "kmsops.fortanix_dsm.prune_backups")):
+        lines.append(format_cron_line(times, ["/bin/sh", str(script), playbook, "-i", str(path)]))
+    lines += [f"@daily audit {digest[:8]}", f"# END kmsops.fortanix_dsm.schedule_jobs {key}", ""]
+    (controller.home / "tab").write_text("\n".join(lines) + controller.read("tab"))
+    return script
+
+
+def deploy(controller: Controller, release: str) -> None:
+    """Point the link ``current`` to a new directory, and work there."""
+    (controller.home / release / "inventory").mkdir(parents=True)
+    controller.directory = controller.home / "current"
+    controller.directory.unlink(missing_ok=True)
+    controller.directory.symlink_to(release)
+
+
+def test_a_block_of_release_0_6_is_updated_in_place(controller: Controller) -> None:
+    script = add_block_of_0_6(controller, "dsm/inventory")
+    assert (
+        controller.reschedule()
+        == "The job prune_backups is DISABLED. To enable it, uncomment its line with crontab -e."
+    )
+    assert controller.read("tab").count("# BEGIN") == controller.read("tab").count("# Managed by schedule_jobs") == 1
+    assert list(controller.home.rglob("run")) == [script]
+
+
+@pytest.mark.parametrize(
+    "inventories",
+    [
+        ["releases/2/inventory"],
+        ["releases/1/inventory"],
+        ["current/inventory"],
+        ["releases/1/inventory", "releases/2/inventory"],
+    ],
+)
+def test_blocks_of_release_0_6_behind_a_link_become_one(controller: Controller, inventories: list[str]) -> None:
+    deploy(controller, "releases/1")
+    scripts = [add_block_of_0_6(controller, inventory) for inventory in inventories]
+    deploy(controller, "releases/2")
+    assert "was replaced" in controller.reschedule(inventory="current/inventory")
+    crontab = controller.read("tab")
+    assert crontab.count("# BEGIN") == 1
+    assert "releases/" not in crontab
+    assert crontab.count("@daily audit") == len(inventories)
+    assert controller.list_times("prune_backups") == []
+    assert list(controller.home.rglob("run")) == scripts[-1:], "lines that the user has copied refer to this script"
+    deploy(controller, "releases/3")
+    assert not controller.schedule("current/inventory")["changed"]
+
+
+def test_blocks_of_other_inventories_behind_a_link_stay(controller: Controller) -> None:
+    add_block_of_0_6(controller, "releases/1/staging")
+    controller.schedule("releases/chosen-on-purpose/inventory")
+    others = controller.read("tab")
+    deploy(controller, "releases/2")
+    controller.schedule("current/inventory")
+    assert controller.read("tab").endswith(others)
+
+
+@pytest.mark.parametrize("sendmail", ["cat >>mail", "exit 75"])
+def test_no_line_of_a_mail_is_too_long_for_smtp(controller: Controller, sendmail: str) -> None:
+    controller.schedule(recipients=[f"on-call-{number}@example.com" for number in range(60)])
+    controller.install("sendmail", sendmail)
+    long_lines = "printf '\\rloaded é %s' $(seq 400); echo; printf 'x%.0s' $(seq 3000); echo"
+    controller.install("ansible-playbook", f"{long_lines}; echo '{BANNER}'; {long_lines}; exit 2")
+    text = controller.ship() + controller.read("mail")
+    assert max(map(len, text.encode().split(b"\n"))) <= 998
+    assert text.replace("\n", "").count("x" * 3000) == 2
+
+
+@pytest.mark.parametrize(
+    ("error", "advice"),
+    [
+        ("ssh: connect to host vault1 port 22: Network is unreachable", []),
+        ("Host key verification failed.", []),
+        ("dr@store: Permission denied (publickey).", ["ansible_ssh_private_key_file"]),
+        ("Missing sudo password", [".vault-password", "ansible_become_password"]),
+        ("Attempting to decrypt but no vault secrets found", [".vault-password"]),
+        ("Vault password script /home/dr/ask returned non-zero (1)", [".vault-password"]),
+    ],
+)
+@pytest.mark.parametrize("form", ["""echo 'fatal: [a]: FAILED! => {"msg": "%s"}'""", "echo 'ERROR! %s' >&2"])
+def test_the_advice_fits_the_error(controller: Controller, form: str, error: str, advice: list[str]) -> None:
+    controller.install("ansible-playbook", f"{form % error}; exit 2")
+    with pytest.raises(Refused) as refusal:
+        controller.schedule()
+    remedy = refusal.value.reasons[0].remedy
+    known = (".vault-password", "ansible_become_password", "ansible_ssh_private_key_file")
+    assert [name for name in known if name in remedy] == advice
+
+
+@pytest.mark.parametrize(
+    ("password", "of_account", "warning"),
+    [
+        ("never", "never", ""),
+        ("Apr 04, 2999", "never", "The password of dr expires on Apr 04, 2999."),
+        ("Jan 01, 2001", "never", "The password of dr has expired,"),
+        ("password must be changed", "never", "The password of dr has expired,"),
+        ("never", "Apr 04, 2999", "The account dr expires on Apr 04, 2999."),
+    ],
+)
+def test_an_expiry_date_gives_a_warning(controller: Controller, password: str, of_account: str, warning: str) -> None:
+    lines = f"Password expires\t\t: {password}\nPassword inactive\t\t: never\nAccount expires\t\t: {of_account}"
+    controller.install("chage", f"[ \"$*\" = '-l dr' ] && echo '{lines}'")
+    cautions = controller.schedule()["cautions"]
+    assert [caution[: len(warning)] for caution in cautions] == ([warning] if warning else [])

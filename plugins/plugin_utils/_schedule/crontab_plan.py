@@ -1,0 +1,135 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Plans the new crontab for one cluster, and describes how it differs from the current one. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+from pathlib import Path
+
+from . import crontab_text
+from .crontab_text import COLLECTION, CronJob
+from .job_block import JobBlock, ScriptCall, list_script_calls
+from .job_command import JobCommand
+from .site_identity import SiteIdentity
+from .site_jobs import SiteJobs
+
+
+class CrontabPlan:
+    """Raises :class:`Refused` if the markers of the cluster's block are damaged.
+
+    :param times: the five time fields for each playbook
+    """
+
+    def __init__(self, crontab: str, site: SiteJobs, command: JobCommand, times: t.Mapping[str, str]) -> None:
+        self._site = site
+        self._identity = SiteIdentity(site, command)
+        self._blocks = crontab_text.read_blocks(crontab)
+        own_blocks = self._identity.find_blocks(crontab)
+        self._own_keys = list(own_blocks)
+        current_lines, *duplicates = list(own_blocks.values()) or [[]]
+
+        self.script = Path(command.environment["HOME"], ".kmsops", "jobs", self._choose_folder(current_lines), "run")
+        self._wanted = {playbook: self._format_line(playbook, fields, command) for playbook, fields in times.items()}
+        inherited = [line for lines in duplicates for line in JobBlock(lines, self._wanted).list_user_lines()]
+        self._block = JobBlock([*current_lines, *inherited], self._wanted)
+        self._disabled = self._block.list_disabled_jobs()
+        self._user_jobs_inside = self._list_user_jobs(self._block.list_user_lines())
+        self._user_jobs_outside = self._list_user_jobs([crontab_text.remove_blocks(crontab)])
+        self._replacements = self._find_replacements()
+
+        left_out = {*site.forbidden, *self._disabled, *(job.playbook for job in self._replacements)}
+        #: the times of the jobs to schedule, by playbook
+        self.jobs = {playbook: fields for playbook, fields in times.items() if playbook not in left_out}
+        lines = self._block.update_lines({playbook: self._wanted[playbook] for playbook in self.jobs}, self._wanted)
+        block = crontab_text.format_block(self._identity.key, lines)
+        self.old_crontab = crontab
+        self.new_crontab = crontab_text.replace_blocks(crontab, self._identity.key, block, self._own_keys)
+
+        # The user's lines may contain secrets, so a diff shows only the managed jobs.
+        self.old_managed_lines = "".join(map(self._select_managed_lines, own_blocks.values()))
+        self.new_managed_lines = self._select_managed_lines(lines)
+
+    def describe_changes(self, is_check: bool) -> t.Iterator[str]:
+        """Yield a line for each managed job that is removed or overwritten, and for each block that is replaced."""
+        was = "would be" if is_check else "was"
+        for old, new in self._pair_managed_calls():
+            if old.playbook in self._site.forbidden:
+                yield f"The job {old.playbook} ({old.times}) {was} removed, because the inventory no longer allows it."
+            elif old.playbook not in self.jobs:
+                yield f"The job {old.playbook} ({old.times}) {was} removed, because your own line replaces it."
+            elif old.times != new.times:
+                yield f"The job {old.playbook} {was} moved from {old.times} to {new.times}."
+        updated = [
+            old.playbook
+            for old, new in self._pair_managed_calls()
+            if old.playbook in self.jobs and old.command != new.command
+        ]
+        if updated:
+            yield f"The command of these jobs {was} overwritten with this run's options: {', '.join(updated)}."
+        for key in self._own_keys:
+            if key != self._identity.key:
+                yield f"The block {key}, which used another path to this inventory, {was} replaced."
+
+    def describe_user_lines(self) -> t.Iterator[str]:
+        """Yield how the user's own lines and other blocks affect the schedule."""
+        replaced = {job.playbook for job in self._replacements}
+        for playbook in self._wanted:
+            if playbook in self._disabled and playbook not in {*replaced, *self._site.forbidden}:
+                yield f"The job {playbook} is DISABLED. To enable it, uncomment its line with crontab -e."
+        if self._replacements:
+            yield (
+                f"Your own lines replace the managed jobs, and are untried: {_name_jobs(self._replacements)}. "
+                "To restore the managed jobs, delete your lines with crontab -e, and rerun this playbook."
+            )
+        remaining = [job for job in self._user_jobs_inside + self._user_jobs_outside if job not in self._replacements]
+        if additional := [job for job in remaining if self._identity.owns_job(job)]:
+            yield f"Your own lines add these runs, and do not replace a managed job: {_name_jobs(additional)}."
+        if others := [job for job in remaining if job not in additional]:
+            yield (
+                f"These jobs use another inventory or other options: {_name_jobs(others)}. "
+                "If they are for this cluster, delete their lines with crontab -e."
+            )
+        for key in self._blocks:
+            if key not in self._own_keys and self._identity.has_same_name(key):
+                yield f"The block {key} has jobs for the same name. If it is outdated, delete it with crontab -e."
+
+    def _choose_folder(self, lines: t.Sequence[str]) -> str:
+        """Keep an existing script where it is, because lines that the user has copied refer to it."""
+        folders = [call.folder for call in list_script_calls(lines) if self._identity.has_same_name(call.folder)]
+        return max(folders, key=folders.count, default=self._identity.key)
+
+    def _format_line(self, playbook: str, times: str, command: JobCommand) -> str:
+        argv = ["/bin/sh", str(self.script), f"{COLLECTION}.{playbook}", *command.options]
+        return crontab_text.format_cron_line(times, argv)
+
+    def _list_user_jobs(self, lines: t.Sequence[str]) -> list[CronJob]:
+        return [job for job in self._identity.list_jobs(lines) if job.playbook in self._wanted]
+
+    def _find_replacements(self) -> list[CronJob]:
+        """Return the user's jobs that run instead of a managed one.
+
+        Inside the block, the user has seen the managed line, so a line beside an active one is an addition.
+        """
+        active = {playbook for playbook, call in self._block.managed.items() if not call.comment}
+        candidates = [job for job in self._user_jobs_inside if job.playbook not in active] + self._user_jobs_outside
+        return [job for job in candidates if self._identity.owns_job(job) and not job.is_extra]
+
+    def _pair_managed_calls(self) -> t.Iterator[tuple[ScriptCall, ScriptCall]]:
+        """Yield each active managed line of the current block, with the line that this run would write for it."""
+        for new in list_script_calls(self._wanted.values()):
+            old = self._block.managed.get(new.playbook)
+            if old and not old.comment:
+                yield old, new
+
+    def _select_managed_lines(self, lines: t.Sequence[str]) -> str:
+        positions = sorted(call.position for call in JobBlock(lines, self._wanted).managed.values())
+        return "".join(f"{lines[position]}\n" for position in positions)
+
+
+def _name_jobs(jobs: t.Iterable[CronJob]) -> str:
+    return ", ".join(f"{job.playbook} ({job.times})" for job in jobs)

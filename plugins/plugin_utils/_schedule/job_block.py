@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Updates the managed jobs in a crontab block, and keeps everything else that the user wrote there. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from collections import Counter
+
+from .crontab_text import COLLECTION, is_extra_run
+from .job_times import has_generated_times
+
+NOTICE = (
+    "# Managed by schedule_jobs, which overwrites its own job lines. "
+    "It keeps lines that you add, and jobs that you comment out."
+)
+#: A call of the job script, which may be commented out. The script's path may be quoted.
+_SCRIPT_CALL = re.compile(
+    r"(?P<comment>\s*#.*?)??\s*(?P<times>@\w+|[\d*][^\s#]*(?:\s+\S+){4})\s+"
+    rf"(?P<start>/bin/sh .*?/\.kmsops/jobs/(?P<folder>[\w.-]+)/run'?) {re.escape(COLLECTION)}\.(?P<playbook>\w+)"
+    r"(?P<options>.*?)\s*"
+)
+#: Any comment that contains a call of the job script, even one that the user has edited
+_DISABLED_CALL = re.compile(rf"\s*#.*/run'? {re.escape(COLLECTION)}\.(?P<playbook>\w+)")
+
+
+class ScriptCall(t.NamedTuple):
+    """A crontab line that runs a playbook through the job script."""
+
+    #: the line's position in its block
+    position: int
+    #: the text that disables the line, such as ``# paused: ``; empty if the line is active
+    comment: str
+    playbook: str
+    times: str
+    #: the name of the script's directory
+    folder: str
+    #: the command without its playbook. All jobs that one run has written share it.
+    command: tuple[str, str]
+
+
+def list_script_calls(lines: t.Iterable[str]) -> list[ScriptCall]:
+    """Return the active and the disabled calls of the job script."""
+    calls = []
+    for position, line in enumerate(lines):
+        if found := _SCRIPT_CALL.fullmatch(line):
+            comment = line[: found.start("times")] if found["comment"] else ""
+            times = " ".join(found["times"].split())
+            command = (found["start"], found["options"])
+            calls.append(ScriptCall(position, comment, found["playbook"], times, found["folder"], command))
+    return calls
+
+
+class JobBlock:
+    """The lines between the markers of one block.
+
+    :param wanted: the line that this run would write for each playbook
+    """
+
+    def __init__(self, lines: t.Sequence[str], wanted: t.Mapping[str, str]) -> None:
+        self._lines = list(lines)
+        #: for each playbook, the line that an earlier run wrote. It may have been commented out since.
+        self.managed = _find_managed_calls(list_script_calls(lines), list_script_calls(wanted.values()))
+
+    def list_user_lines(self) -> list[str]:
+        """Return the lines that ``schedule_jobs`` did not write."""
+        managed = {call.position for call in self.managed.values()}
+        return [line for position, line in enumerate(self._lines) if position not in managed and not _is_notice(line)]
+
+    def list_disabled_jobs(self) -> set[str]:
+        """Return the playbooks whose regular job is commented out."""
+        active = {playbook for playbook, call in self.managed.items() if not call.comment}
+        disabled = set()
+        for line in self._lines:
+            found = _DISABLED_CALL.match(line)
+            if found and not is_extra_run(line):
+                disabled.add(found["playbook"])
+        return disabled - active
+
+    def update_lines(self, active: t.Mapping[str, str], wanted: t.Mapping[str, str]) -> list[str]:
+        """Return the new lines of the block. Existing lines stay in their order, so comments stay beside their jobs.
+
+        :param active: the lines of the jobs to schedule, by playbook
+        :param wanted: the lines of all jobs. A disabled line is updated too, so that it works when it is uncommented.
+        """
+        managed = {call.position: call for call in self.managed.values()}
+        lines = [NOTICE, *(line for playbook, line in active.items() if playbook not in self.managed)]
+        for position, line in enumerate(self._lines):
+            call = managed.get(position)
+            if call is None:
+                if not _is_notice(line):
+                    lines.append(line)
+            elif call.comment:
+                lines.append(call.comment + wanted[call.playbook])
+            elif call.playbook in active:
+                lines.append(active[call.playbook])
+        return lines
+
+
+def _find_managed_calls(calls: t.Sequence[ScriptCall], wanted: t.Sequence[ScriptCall]) -> dict[str, ScriptCall]:
+    """Return at most one call per playbook: one that has generated times, and the command of the other jobs."""
+    regular = [call for call in calls if not is_extra_run(call.command[1])]
+    generated = [call for call in regular if has_generated_times(call.playbook, call.times)]
+    commands = Counter(call.command for call in generated)
+    # If the earlier run had other options, its command is the one that most jobs share.
+    current = wanted[0].command
+    command = current if current in commands else max(commands, key=commands.__getitem__, default=current)
+    managed = {}
+    for new in wanted:
+        candidates = [call for call in generated if call.playbook == new.playbook and call.command == command]
+        unchanged = [call for call in candidates if call.times == new.times]
+        unchanged_and_active = [call for call in unchanged if not call.comment]
+        if candidates:
+            managed[new.playbook] = (unchanged_and_active or unchanged or candidates)[0]
+    return managed
+
+
+def _is_notice(line: str) -> bool:
+    return line.strip() == NOTICE

@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Runs a test playbook in the environment of a scheduled job, and explains why it has failed."""
+
+from __future__ import annotations
+
+import json
+import re
+import typing as t
+
+from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command
+from ...module_utils._base.reasons import Reason
+from ...module_utils._base.settings.unreadable_variables import has_vault_remedy, is_closed_vault
+from .._output.summary import strip_ansible_prefixes
+from . import account
+from .crontab_text import COLLECTION
+from .job_command import VAULT_PASSWORD_FILE, JobCommand
+
+TRIAL = f"{COLLECTION}.private.try_job"
+_TRIAL_SECONDS = 600
+#: With these settings, Ansible prints the result of a failed task as one line of JSON, whatever ansible.cfg says.
+_TRIAL_OUTPUT = {
+    "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
+    "ANSIBLE_CALLBACK_FORMAT_PRETTY": "false",
+    "ANSIBLE_VERBOSITY": "0",
+    "ANSIBLE_DISPLAY_FAILED_STDERR": "false",
+}
+_FAILED_TASK = re.compile(r"(?m)^fatal: \[(.+?)\]: \w+! => (\{.*\})$")
+#: The text that repeats the host's name before the reason for a failed login
+_SSH_PREAMBLE = re.compile(r".* (over|via) ssh: (\S+@\S+: )?")
+_VAULT_PASSWORD_ERROR = re.compile(r"(?i)vault password")
+_SUDO_ERROR = re.compile(r"(?i)(missing|incorrect) \w+ password|a password is required")
+_LOGIN_ERROR = re.compile(r"(?i)permission denied [(]|authentication failures|incorrect (username/)?password")
+
+
+class _Failure(t.NamedTuple):
+    host: str
+    message: str
+
+
+def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Reason]:
+    """Return why a scheduled job could not read its secrets or log in to these hosts."""
+    expected = json.dumps({"__dsm_scheduled_hosts": hosts})
+    argv = [command.program, TRIAL, *command.options, "-e", expected]
+    job = command._replace(environment={**command.environment, **_TRIAL_OUTPUT})
+    answer = account.run_program(argv, like=job, seconds=_TRIAL_SECONDS)
+    if answer.code == 0:
+        return []
+    failures = [
+        _Failure(host, str(json.loads(result).get("msg", "a task has failed")))
+        for host, result in _FAILED_TASK.findall(answer.stdout)
+    ]
+    errors = "\n".join(failure.message for failure in failures) or answer.stderr or answer.stdout
+    fixes = _list_credential_fixes(errors)
+    problem = "a job would fail under cron"
+    if fixes:
+        problem += ", which has no SSH agent and answers no prompt"
+    quoted = _quote_failures(failures) or answer.complaint
+    remedy = f"{'; '.join(fixes) or 'correct this error'}. Then rerun: {format_command(THIS_RUN)}"
+    return [Reason("JOB_TRIAL_FAILED", f"{problem}. {quoted}", remedy, hard=False)]
+
+
+def _list_credential_fixes(errors: str) -> list[str]:
+    """Return a fix for each kind of credential that the errors show to be missing."""
+    fixes = []
+    if is_closed_vault(errors) or has_vault_remedy(errors) or _VAULT_PASSWORD_ERROR.search(errors):
+        fixes.append(f"save the vault password in {VAULT_PASSWORD_FILE}, or specify its file or script with --vault-id")
+    if _SUDO_ERROR.search(errors):
+        fixes.append(f"put ansible_become_password into the vault, and the vault password into {VAULT_PASSWORD_FILE}")
+    if _LOGIN_ERROR.search(errors):
+        fixes.append("set ansible_ssh_private_key_file to an authorised key without a passphrase")
+    return fixes
+
+
+def _quote_failures(failures: t.Iterable[_Failure]) -> str:
+    """Return each message once, with its hosts. Its advice is omitted, because it applies to interactive runs."""
+    hosts_of: dict[str, list[str]] = {}
+    for host, message in failures:
+        lines = _SSH_PREAMBLE.sub("", message).split("\n")
+        words = " ".join(line.partition("What to do")[0] for line in lines).split()
+        hosts_of.setdefault(strip_ansible_prefixes(" ".join(words)).rstrip(".:"), []).append(host)
+    return ". ".join(f"On {', '.join(sorted(hosts))}: {message}" for message, hosts in hosts_of.items())

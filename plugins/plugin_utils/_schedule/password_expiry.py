@@ -1,0 +1,48 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Warns if the jobs' account or its password will expire. Cron then starts no job, and sends no mail."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from datetime import date, datetime
+
+from . import account
+
+_EXPIRY = re.compile(r"(?m)^(Password|Account) expires\s*:\s*(.*?)\s*$")
+#: chage prints this instead of a date if the password must be changed at the next login.
+_CHANGE_FORCED = "password must be changed"
+
+
+def list_expiry_warnings(user: str, today: date) -> list[str]:
+    """Return a warning for each expiry date. ``chage`` knows only local accounts, so others get no warning."""
+    chage = account.find_program("chage")
+    if not chage:
+        return []
+    warnings = []
+    for kind, when in _EXPIRY.findall(account.run_program([chage, "-l", user]).stdout):
+        if when == "never":
+            continue
+        if kind == "Password":
+            subject = f"The password of {user}"
+            fix = f"Renew it with passwd, or have root disable its expiry: chage -M -1 {shlex.quote(user)}"
+        else:
+            subject = f"The account {user}"
+            fix = f"Have root disable its expiry: chage -E -1 {shlex.quote(user)}"
+        if _has_expired(when, today):
+            warnings.append(f"{subject} has expired, so cron will NOT start any job, and will send no mail. {fix}")
+        else:
+            warnings.append(f"{subject} expires on {when}. Cron will then stop all jobs without sending mail. {fix}")
+    return warnings
+
+
+def _has_expired(when: str, today: date) -> bool:
+    try:
+        return datetime.strptime(when, "%b %d, %Y").date() < today  # noqa: DTZ007
+    except ValueError:
+        return when == _CHANGE_FORCED

@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Decides which crontab blocks and which jobs belong to the cluster that is being scheduled."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import typing as t
+from pathlib import Path
+
+from . import crontab_text
+from .crontab_text import CronJob
+from .job_block import NOTICE, list_script_calls
+from .job_command import JobCommand
+from .site_jobs import SiteJobs
+
+
+class SiteIdentity:
+    """A cluster as the crontab knows it: by its name, its inventories, and the options that select it."""
+
+    def __init__(self, site: SiteJobs, command: JobCommand) -> None:
+        self._site = site
+        self._command = command
+        self._target = crontab_text.read_job_target(command.options, command.environment, command.directory)
+        #: The name in the block's markers. Links are not resolved, so a deployment does not change it.
+        self.key = self._build_key(sorted(path.removesuffix("/hosts.yml") for path in self._target.inventories))
+
+    def list_jobs(self, lines: t.Iterable[str]) -> list[CronJob]:
+        """Return the active jobs in these crontab lines, for any cluster."""
+        return crontab_text.list_jobs("\n".join(lines), self._command.environment["HOME"], self._command.directory)
+
+    def owns_job(self, job: CronJob) -> bool:
+        """Return whether a job is for this cluster. In doubt it is not: a duplicate is safer than a missing job."""
+        if not self._has_same_choices(job):
+            return False
+        if job.target.inventories:
+            return _resolve_paths(job.target.inventories) == _resolve_paths(self._target.inventories)
+        return _resolve_paths([job.target.config]) == _resolve_paths([self._command.inventory_config])
+
+    def has_same_name(self, key: str) -> bool:
+        """Return whether a block's key contains the name of this cluster."""
+        return key.rpartition("-")[0] == self._site.name
+
+    def find_blocks(self, crontab: str) -> dict[str, list[str]]:
+        """Return the lines of this cluster's blocks, by key. The block with the current key comes first."""
+        # Release 0.6.0 resolved links before it built the key.
+        keys = (self.key, self._build_key(_resolve_paths(self._target.inventories)))
+        blocks = crontab_text.read_blocks(crontab)
+        found = {}
+        for key in dict.fromkeys([*filter(blocks.__contains__, keys), *blocks]):
+            lines = crontab_text.list_block_lines(blocks[key])
+            if key in keys or (self.has_same_name(key) and self._has_own_jobs(lines)):
+                found[key] = lines
+        return found
+
+    def _has_own_jobs(self, lines: t.Sequence[str]) -> bool:
+        """Return whether most of a block's jobs use this inventory through another path, or an earlier deployment."""
+        calls = list_script_calls(lines)
+        jobs = self.list_jobs(lines[call.position].removeprefix(call.comment) for call in calls)
+        regular = [job for job in jobs if not job.is_extra]
+        # A block with the notice has its paths as they were typed, so another directory was chosen on purpose.
+        may_have_resolved_link = NOTICE not in lines
+        own = [job for job in regular if self.owns_job(job) or (may_have_resolved_link and self._is_earlier(job))]
+        return len(own) * 2 > len(regular)
+
+    def _is_earlier(self, job: CronJob) -> bool:
+        """Return whether a job uses the same inventories in a sibling of the directory that a link now points to."""
+        typed = Path(self._command.directory)
+        link = next((path for path in (typed, *typed.parents) if path.is_symlink()), None)
+        if link is None or not self._has_same_choices(job):
+            return False
+        deployments = link.resolve().parent
+        through_link = []
+        for inventory in map(Path, job.target.inventories):
+            if inventory.is_relative_to(deployments):
+                through_link.append(str(link.joinpath(*inventory.relative_to(deployments).parts[1:])))
+            else:
+                through_link.append(str(inventory))
+        return _resolve_paths(through_link) == _resolve_paths(self._target.inventories)
+
+    def _has_same_choices(self, job: CronJob) -> bool:
+        return _resolve_choices(job.target.choices) == _resolve_choices(self._target.choices)
+
+    def _build_key(self, inventories: t.Sequence[str]) -> str:
+        identity = json.dumps([inventories, self._site.distinction])
+        return f"{self._site.name}-{hashlib.sha256(identity.encode()).hexdigest()[:8]}"
+
+
+def _resolve_paths(paths: t.Iterable[str]) -> list[str]:
+    """Return real paths. Users specify the same inventory by its directory or by its ``hosts.yml``."""
+    return sorted(os.path.realpath(path).removesuffix("/hosts.yml") for path in paths)
+
+
+def _resolve_choices(choices: t.Iterable[str]) -> set[str]:
+    return {os.path.realpath(choice) if os.path.isabs(choice) else choice for choice in choices}
