@@ -43,3 +43,6 @@
 
     - name: Write and sign the page, and show the verdict
       ansible.builtin.import_tasks: private/tasks/publish_readiness.yml
+
+- name: Send the heartbeat
+  ansible.builtin.import_playbook: private/send_heartbeat.yml

@@ -14,6 +14,7 @@ import importlib
 import json
 import os
 import platform
+import re
 import shlex
 import shutil
 import socket
@@ -210,6 +211,20 @@ def _run_program(world: World, here: Host, args: dict[str, Any]) -> dict[str, An
     }
 
 
+def _request_from_loopback(args: dict[str, Any]) -> dict[str, Any]:
+    """Run the real module ``uri``. It can only reach a server that a test runs on loopback."""
+    ports = re.findall(r"^https?://127\.0\.0\.1:(\d+)", str(args["url"]))
+
+    def resolve_loopback(name: str, port: int, *_unused: Any, **_more: Any) -> list[Any]:
+        if name != "127.0.0.1":
+            raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+        return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (name, port))]
+
+    allowed_port = mock.patch.dict(os.environ, SITE_BUCKET_PORTS=" ".join(ports))
+    with allowed_port, mock.patch.object(socket, "getaddrinfo", resolve_loopback):
+        return module_run.call(importlib.import_module("ansible.modules.uri").main, args, check=False).result
+
+
 def execute(
     self: ActionBase,
     module_name: str | None = None,
@@ -252,6 +267,8 @@ def execute(
             return {"changed": False}
         if called == "cluster_info" and here.name in world.fragile and "reset" in here.operations:
             raise AnsibleConnectionFailure("Failed to connect to the host via ssh: Connection timed out")
+        if name == "uri" and script is None:
+            return _request_from_loopback({**args, "_ansible_no_log": bool(self._task.no_log)})
         if script is None:
             return run(world, here, name, {**args, "_ansible_no_log": bool(self._task.no_log)}, check)
         world.scripted.remove(script)

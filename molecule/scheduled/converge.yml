@@ -11,7 +11,7 @@
           - "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/molecule/scheduled/play"
           - "{{ item }}"
           - "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/scheduled"
-      loop: [set-up, refusals, schedule, good-job, failed-job]
+      loop: [set-up, refusals, schedule, good-job, heartbeat, failed-job]
       loop_control:
         break_when: played is failed
       register: played

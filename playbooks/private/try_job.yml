@@ -42,7 +42,8 @@
         - inventory_hostname == __dsm_store
         - __dsm_unreadable | length > 0
       vars:
-        __dsm_unreadable: "{{ ['dsm_api_key', 'dsm_backup', 'dsm_bucket_credentials', 'dsm_recovery_backup'] | kmsops.fortanix_dsm._check_settings }}"
+        __dsm_unreadable: >-
+          {{ ['dsm_api_key', 'dsm_backup', 'dsm_bucket_credentials', 'dsm_heartbeat_url', 'dsm_recovery_backup'] | kmsops.fortanix_dsm._check_settings }}
 
     - name: Log in, with sudo where the inventory asks for it
       ansible.builtin.ping:

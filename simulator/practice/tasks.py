@@ -139,6 +139,9 @@ def execute(
 ) -> dict[str, Any]:
     """Replaces ``ActionBase._execute_module``: checks a task, and hands it to the simulated host."""
     whole_name = module_name or action._task.resolved_action or action._task.action
+    if whole_name == "ansible.legacy.uri" and _is_of_collection(action):
+        # A real monitor must not receive a heartbeat from a simulated site.
+        return {"changed": False, "skipped": True, "msg": "The simulated site sends no HTTP requests."}
     mends_the_store = whole_name == "ansible.builtin.pip" and _is_of_collection(action)
     if not mends_the_store:
         _require_simulated_module(whole_name)

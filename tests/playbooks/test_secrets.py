@@ -60,6 +60,7 @@ def plant(site: GuideSite) -> None:
         dsm_nodetool_argv=["nodetool", "-pw", "pl4nted-nodetool"],
         dsm_join_extra_args=["--proxy=http://ops:pl4nted-join@example.test"],
         dsm_appliance={"environment": {"JMX_PW": "pl4nted-environment-of-the-vendor"}},
+        dsm_heartbeat_url="https://monitor.example.test/pl4nted-heartbeat",
         dsm_recovery_kit_password_file=".kit",
         dsm_recovery_kit_pythons=["3.11"],
         dsm_report_directory=str(site.top / "reports"),
@@ -100,6 +101,7 @@ def test_a_first_day_a_kit_and_a_failover_leave_no_secret_behind(site: GuideSite
         texts = [(f"output of {playbook}", played.output.encode()), *left_behind(site.top)]
         searched.update(name for name, _content in texts)
         found.update((name, secret) for name, data in texts for secret in PLANTED.findall(data.decode("latin-1")))
+        assert bool(played.ran("uri")) is (playbook == "report_readiness")
         assert playbook != "fail_over" or observations.stat().st_size
         observations.write_text("")
         return played
@@ -111,7 +113,7 @@ def test_a_first_day_a_kit_and_a_failover_leave_no_secret_behind(site: GuideSite
     play("test_dr_node", dsm_confirm="dr1")
     play("prepare_dr_node", dsm_confirm="dr1")
     play("rehearse", dsm_rehearsal_host="dr1")
-    play("report_readiness", dsm_fail_when="never")
+    assert "The heartbeat request failed" in play("report_readiness", dsm_fail_when="never").summary
     play("build_recovery_kit")
 
     site.lose_production()

@@ -16,7 +16,7 @@ def read_words(name):
 
 
 def find_mails(name, subject):
-    """Readiness may have mailed as well, because no DR node is prepared."""
+    """Readiness may have mailed as well, because no DR node is prepared at first."""
     return [mail for mail in mailbox.mbox(PLACE / name, create=False) if subject in mail["Subject"]]
 
 
@@ -50,6 +50,13 @@ def test_a_good_job_ships_in_silence(host, of):
         assert host.check_output("ls /srv/dsm-store/*/backups/*/manifest.json")
     assert "SUMMARY" in read_words("good-log")
     assert find_mails("good-mailbox", "ship_backups") == []
+
+
+def test_the_heartbeat_arrives_while_cron_runs_and_its_url_stays_secret():
+    assert read_words("heartbeat") == "/secret-of-the-monitor", read_words("readiness-log")
+    assert "AT RISK" in read_words("readiness-log")
+    for name in ("readiness-log", "mailbox"):
+        assert "secret-of-the-monitor" not in read_words(name)
 
 
 def test_the_mail_of_a_failed_job_begins_with_its_summary():

@@ -20,12 +20,16 @@ _CHANGE_FORCED = "password must be changed"
 
 
 def list_expiry_warnings(user: str, today: date) -> list[str]:
-    """Return a warning for each expiry date. ``chage`` knows only local accounts, so others get no warning."""
+    """Return a warning for each expiry date, or a warning that the dates are unknown, as for an LDAP account."""
     chage = account.find_program("chage")
     if not chage:
         return []
+    answer = account.run_program([chage, "-l", user])
+    if answer.code:
+        unknown = f"Cannot determine whether the password of {user} expires ({answer.complaint})."
+        return [f"{unknown} Ask your administrator: once it expires, cron will stop all jobs without sending mail."]
     warnings = []
-    for kind, when in _EXPIRY.findall(account.run_program([chage, "-l", user]).stdout):
+    for kind, when in _EXPIRY.findall(answer.stdout):
         if when == "never":
             continue
         if kind == "Password":

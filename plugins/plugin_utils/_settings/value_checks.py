@@ -68,6 +68,8 @@ _TEXTS = (
 )
 #: What follows is a comment in YAML, but not in an INI inventory.
 _COMMENT = re.compile(r"\s[#;]")
+#: A scheme and a host, in printable ASCII without spaces
+_HTTP_URL = re.compile(r"(?ai)https?://[\w\[][!-~]*")
 _BACKUP = ("state", "cron_schedule", "backup_mode", "exclude_auditlog", "scp", "settings", "secret_settings", "remove")
 _SCP = ("server_ip", "authmode", "username", "password", "path")
 
@@ -167,6 +169,8 @@ def check_variable_value(name: str, value: t.Any) -> list[Reason]:
         return []
     if name == bandwidth.VARIABLE:
         return bandwidth.check_bandwidth_limit(value)
+    if name == "dsm_heartbeat_url":
+        return _check_secret_url(name, value)
     kind = variables.BY_NAME[name].type
     if kind == variables.DURATION:
         return [durations.build_duration_refusal(name, value)] if durations.is_invalid_duration(value) else []
@@ -206,6 +210,14 @@ def check_variable_value(name: str, value: t.Any) -> list[Reason]:
         for reason in unquoted_arguments.check_unquoted_arguments(name, words)
     ]
     return entry_checks.check_variable_keys(name, value) + list(dict.fromkeys(doubts))
+
+
+def _check_secret_url(name: str, value: t.Any) -> list[Reason]:
+    """Check that a value is one HTTP or HTTPS URL. A vault may have added a line break to it."""
+    if isinstance(value, str) and _HTTP_URL.fullmatch(value.strip()):
+        return []
+    remedy = "copy the whole URL from your monitor, starting with https:// and without spaces or quotes"
+    return [Reason("VARIABLE_TYPE", f"{name} is not an HTTP or HTTPS URL", remedy)]
 
 
 def _list_argument_lists(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:

@@ -401,3 +401,8 @@ def test_an_expiry_date_gives_a_warning(controller: Controller, password: str, o
     controller.install("chage", f"[ \"$*\" = '-l dr' ] && echo '{lines}'")
     cautions = controller.schedule()["cautions"]
     assert [caution[: len(warning)] for caution in cautions] == ([warning] if warning else [])
+
+
+def test_an_unknown_expiry_date_is_reported_as_unknown(controller: Controller) -> None:
+    controller.install("chage", "echo chage: user dr does not exist in /etc/passwd >&2; exit 1")
+    assert "Cannot determine whether the password of dr expires (chage: user" in controller.schedule()["cautions"][0]

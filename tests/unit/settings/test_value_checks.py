@@ -147,3 +147,18 @@ def test_the_time_of_a_disaster_is_not_lost_to_a_typo(name: str) -> None:
     assert value_checks.list_disaster_time_typos([name, "dsm_installed_at", "dsm_disaster_at"]) == [name]
     (reason,) = value_checks.check_disaster_time_typos({name: "2026-12-31T17:41:16Z", "dsm_disaster_site": "oor"})
     assert name in reason.message and reason.remedy == "write dsm_disaster_at"
+
+
+@pytest.mark.parametrize("url", ["https://monitor.example.com/pl4nted?a=b&c=\n", " HTTP://[::1]:3001/pl4nted"])
+def test_a_heartbeat_url_may_be_surrounded_by_white_space(url: str) -> None:
+    assert value_checks.check_variable_value("dsm_heartbeat_url", url) == []
+
+
+@pytest.mark.parametrize(
+    "value",
+    ["example.com/pl4nted", "file:///pl4nted", "https:///pl4nted", "https://a/pl4nted # note", ["https://pl4nted"], 7],
+)
+def test_a_malformed_heartbeat_url_is_not_quoted(value: Any) -> None:
+    (reason,) = value_checks.check_variable_value("dsm_heartbeat_url", value)
+    assert reason.code == "VARIABLE_TYPE"
+    assert "pl4nted" not in str(reason)

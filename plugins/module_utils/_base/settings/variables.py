@@ -715,6 +715,14 @@ SUBJECTS = {
             "Addresses to which the jobs of `schedule_jobs` mail their failures.",
         ),
         Variable(
+            "dsm_heartbeat_url",
+            "str",
+            None,
+            HIDDEN,
+            "URL that the controller requests when `report_readiness` succeeds with a verdict other than *not ready*. "
+            "Use one URL per cluster, and keep it in a vault. See [Heartbeat](schedule.md#heartbeat).",
+        ),
+        Variable(
             "dsm_fail_when",
             "str",
             "not_ready",
