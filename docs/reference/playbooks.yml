@@ -208,6 +208,7 @@ sections:
         Reports whether production could be recovered now, from which backup, and whether that meets your RPO and RTO.
         See [Readiness](readiness.md) and [Evidence](../options/evidence.md).
       changes:
+        controller: Requests `dsm_heartbeat_url`, if it is set and the run succeeds with a verdict other than *not ready*.
         control host: Writes `readiness.html`, if `dsm_report_directory` is set.
         store: Writes metrics, a JSON file and a signature, if you ask for them. Records an upgrade of production.
       variables:

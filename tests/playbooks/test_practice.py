@@ -20,6 +20,7 @@ import pytest
 import yaml
 from failures import FAILURES
 from guide_site import SECRETS, examples
+from heartbeat_monitor import run_monitor
 from playbook_site import API_KEY, ROOT
 
 PLAYBOOK = "ansible-playbook -i inventory kmsops.fortanix_dsm."
@@ -456,6 +457,13 @@ def assert_reaches_nothing(shell: Shell) -> None:
     task = ["-e", "ansible_connection=local", "-m", "file", "-a", f"path={touched} state=touch"]
     done = shell.run_outside(sys.executable, "-m", "ansible.cli.adhoc", "localhost,fra-dsm1", *options, *task)
     assert done.returncode != 0 and "Decryption failed" in done.stdout and not touched.exists()
+
+
+def test_the_site_sends_no_heartbeat(fresh: Shell) -> None:
+    with run_monitor() as monitor:
+        said = fresh.type(f"{PLAYBOOK}report_readiness -e dsm_fail_when=not_ready -e 'dsm_heartbeat_url={monitor.url}'")
+    assert "heartbeat request failed" not in said
+    assert monitor.requests == []
 
 
 def test_outside_of_the_shell_the_inventory_reaches_nothing(fresh: Shell) -> None:
