@@ -265,8 +265,6 @@ def summarise_member_responses(
 
 
 #: Each is a filter with an underscore before its name, and can change at any time.
-    choice_origins.drop_overridden_options,
-    choice_origins.read_requested_backup,
 _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     advice.build_status_advice,
     advice.find_next_step,
@@ -281,6 +279,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     bandwidth.parse_bandwidth_limit,
     check_retention_variables,
     check_scenario_option,
+    choice_origins.drop_overridden_options,
+    choice_origins.read_requested_backup,
     config_addresses.replace_address_in_text,
     dns_records.build_dns_records,
     dns_records.build_nsupdate_findings,
