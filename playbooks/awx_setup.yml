@@ -37,6 +37,7 @@
       store: "{{ __dsm_store }}"
       store_groups: "{{ [__dsm_store_group, __dsm_second_store_group] }}"
       redirect_kinds: "{{ __dsm_awx_redirect_kinds | default([]) }}"
+      home_redirect_kinds: "{{ __dsm_awx_home_redirect_kinds | default({}) }}"
       # Read from the variables of a host, because localhost may have no inventory_dir.
       inventory: "{{ hostvars[__dsm_store].inventory_dir | default('', true) if __dsm_store | length > 0 else '' }}"
       api_ca: "{{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting(__dsm_store) if __dsm_store | length > 0 else '' }}"
@@ -54,7 +55,7 @@
       vars:
         __dsm_awx_problems: "{{ __dsm_awx_kit | kmsops.fortanix_dsm.dsm_awx_problems(__dsm_awx_wish, __dsm_awx_site) }}"
 
-    - name: Find out whether a failover has to wait for people who redirect clients
+    - name: Find out whether the workflows have to wait for a manual client redirection
       block:
         - name: Read by what clients are redirected
           ansible.builtin.set_fact:
@@ -62,12 +63,23 @@
               {{ 'dsm_open_service_steps' | kmsops.fortanix_dsm._setting(__dsm_awx_in_inventory.dr_nodes[0]) | default([], true)
                  | map('kmsops.fortanix_dsm._classify_redirect_step') | list }}
           no_log: true
+
+        - name: Read how clients are redirected to the home site
+          ansible.builtin.set_fact:
+            __dsm_awx_home_redirect_kinds:
+              dsm_home_service_steps: >-
+                {{ hostvars[__dsm_home[0]].dsm_home_service_steps | default([], true) | map('kmsops.fortanix_dsm._classify_redirect_step') | list }}
+              dsm_open_service_steps: >-
+                {{ 'dsm_open_service_steps' | kmsops.fortanix_dsm._setting(__dsm_home[0]) | default([], true)
+                   | map('kmsops.fortanix_dsm._classify_redirect_step') | list }}
+          no_log: true
+          when: __dsm_home | length > 0
       rescue:
         - name: Show that this is not known
           kmsops.fortanix_dsm.show:
             warning: >-
-              Warning: dsm_open_service_steps cannot be read here, so the workflow does not wait for people who redirect clients. What to do:
-              if a step is by_hand, run this again with the vault password and the variables that the steps use.
+              Warning: dsm_open_service_steps or dsm_home_service_steps cannot be read here, so a workflow may not wait for a manual client redirection.
+              What to do: if a step is by_hand, rerun this playbook with the vault password and the variables that the steps use.
           no_log: false
 
     # Included at runtime, because Ansible cannot parse these tasks if the collection awx.awx is missing.

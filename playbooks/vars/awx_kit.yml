@@ -77,6 +77,10 @@ failure_mail: !unsafe |-
   {%- else -%}
   {{ (job.artifacts | default({})).kmsops_summary | default(job_metadata) }}
   {%- endif %}
+success_mail: !unsafe |-
+  {{ job.name }}: {{ url }}
+
+  {{ (job.artifacts | default({})).kmsops_summary | default(job_metadata) }}
 # It follows the question of the approval. AWX gives this mail no summary.
 question_mail: !unsafe |-
   Answer "{{ approval_node_name }}" here: {{ workflow_url }}
@@ -85,7 +89,7 @@ answer_mail: !unsafe |-
   "{{ approval_node_name }}": {{ approval_status | replace('_', ' ') }}. See what follows: {{ workflow_url }}
 
 # By playbook, of which project/ has a wrapper each. The name is that of the playbook, unless it is given.
-# quiet: its failure is expected, and sends no notification.
+# quiet: its failure is expected, and sends no notification. A workflow's report also sends one when it succeeds.
 # Summaries name them, too, from the tables in plugins/module_utils/_base/output/awx_launch.py.
 job_templates:
   abort_recovery: {description: Cancels a recovery after a false alarm}
@@ -147,7 +151,9 @@ schedules:
 # not answered in time. After a step with anyway the next one follows in any case: what it tells helps to decide, no more.
 # confirms: the variable that gets the name of the DR node, in this step alone.
 # on_failure: the steps between the failure and the report. If one with goes_on_with succeeds, the workflow resumes there.
-# by_hand: the step only exists where people redirect clients, or where they do not.
+# by_hand: the step exists only if clients are redirected manually (true) or automatically (false).
+# if_not_given: what the report adds if this approval is denied or expires.
+# leads_home: the workflow redirects clients with dsm_home_service_steps.
 workflows:
   - name: fail over
     description: Recovers production on the DR node. People approve the restore and the redirection of clients.
@@ -195,7 +201,8 @@ workflows:
         by_hand: true
         approval: >-
           Has DNS or the load balancer been changed? The summary of the step "redirect clients" has the addresses, unless clients are there
-          already. Approve as soon as that is done: until you answer, the recovered cluster gets no backups and no more nodes. Denying undoes nothing.
+          already. Approve as soon as that is done: until you answer, the recovered cluster gets no backups and no more nodes.
+          Denying undoes nothing: if the cluster already serves clients, it still gets backups and more nodes.
         # People may have redirected clients without answering, or may have called the recovery off.
         on_failure:
           - step: enable backups if clients are served
@@ -208,10 +215,7 @@ workflows:
         by_hand: true
         template: fail_over
         confirms: dsm_confirm
-        variables:
-          dsm_open_service: true
-          open_service_timeout: 600
-          __dsm_redirection_is_confirmed: true
+        variables: {dsm_open_service: true, __dsm_redirection_is_confirmed: true}
         on_failure:
           - {step: expand if clients are served after the check, template: expand_cluster, variables: {__dsm_only_if_served: true}}
       - step: expand
@@ -259,9 +263,11 @@ workflows:
           type: multiplechoice
           required: false
 
-  # Which hosts leave is only known after the disaster, so the survey asks for dsm_confirm. No approval lies within "clients follow":
-  # while both sites have as many members, the loss of either stops writes.
+  # Which hosts leave is only known after the disaster, so the survey asks for dsm_confirm.
+  # While both sites have the same number of members, losing either one stops writes. The only approval in that state is the
+  # wait for a manual redirection.
   - name: fail back
+    leads_home: true
     description: Takes production home. People approve the joins, the redirection of clients, and the removal of the other nodes.
     steps:
       - {step: status, template: cluster_status, anyway: true}
@@ -269,14 +275,34 @@ workflows:
       - {step: plan, template: fail_back, job_type: check}
       - step: approve the joins
         approval: >-
-          May the hosts at home be wiped and join production? Read the summary of the step "plan" first. Clients stay where they are.
+          May the hosts at home be wiped and join production? Read the summary of the step "plan" first.
+          Hosts that have already joined are not wiped again, and this approval does not redirect clients.
       - step: nodes join
         template: fail_back
       - step: approve the redirection of clients
-        approval: May clients use the nodes at home? Home gets the majority of the members. This can still be undone.
+        approval: >-
+          May clients use the nodes at home? The remaining home nodes join first, which can leave both sites with the same number of nodes.
+          Losing either site then stops writes, until clients are redirected and one node has left the DR site.
+          If you change DNS or the load balancer manually, have the network team ready before you approve. The failback can still be undone.
       - step: clients follow
+        by_hand: false
         template: fail_back
         variables: {dsm_open_service: true}
+      - step: clients follow
+        by_hand: true
+        template: fail_back
+        variables: {dsm_open_service: true, __dsm_approval_follows: true}
+      - step: confirm that clients are redirected home
+        by_hand: true
+        approval: >-
+          Has DNS or the load balancer been changed to the nodes at home? The summary of the step "clients follow" lists the addresses, unless clients
+          already use them. Approve as soon as the change is made: while both sites have the same number of nodes, losing either site stops writes.
+          To end that state, the next step removes and wipes one node at the DR site. Denying undoes nothing and leaves the risk in place.
+        if_not_given: A new launch repeats the approvals but not the finished work, so have an approver ready.
+      - step: check clients and give home the majority
+        by_hand: true
+        template: fail_back
+        variables: {dsm_open_service: true, __dsm_redirection_is_confirmed: true}
       - step: approve the removal
         approval: Do clients work at home? The other nodes leave production, are wiped, and stand by as DR nodes.
       - step: the others leave

@@ -199,6 +199,8 @@ drill:
         - When a run saw that clients were served (C(at)), and the C(seconds) that all runs took until then, divided
           into C(vendor), C(site) and C(own). The seconds C(between_runs) are not among them. C(sentence) says all this.
         - C(complete) is false if the run that redirected the clients did not record its time.
+        - C(elapsed) is the number of seconds from the start of the recovery until C(at), including all waits.
+          Records written by release 0.6.0 or earlier do not have it.
       returned: after O(state=served)
       type: dict
       version_added: 0.3.0

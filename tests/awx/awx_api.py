@@ -89,7 +89,7 @@ class Awx:
         #: requests with a method other than GET
         self.written: list[tuple[str, str]] = []
         #: the hosts of the inventory in Git, and whether Git responds
-        self.hosts_in_git = ["oor-store", "oor-dsm1"]
+        self.hosts_in_git = ["oor-store", "oor-dsm1", "ams-dsm1"]
         self.git_responds = True
         #: what an import of the inventory prints, if it fails
         self.import_error = ""
@@ -192,11 +192,11 @@ class Awx:
         found = [self.shown(others, self.objects[others][one]) for one in linked]
         return 200, {"count": len(found), "next": None, "results": found}
 
-    def list_alarms(self, template: str) -> list[Record]:
-        """Return the notifications of a job that fails: those of its template, its project and its organization."""
+    def list_alarms(self, template: str, event: str = "error") -> list[Record]:
+        """Return the notifications of a job for an event: those of its template, its project and its organization."""
         job = self.objects["job_templates"][self.named("job_templates")[template]["id"]]
         owners = (job, self.objects["projects"][job["project"]], self.objects["organizations"][job["organization"]])
-        numbers = {number for owner in owners for number in owner["linked"].get("notification_templates_error", [])}
+        numbers = {number for owner in owners for number in owner["linked"].get(f"notification_templates_{event}", [])}
         return [self.objects["notification_templates"][number] for number in numbers]
 
     def read_hosts(self, inventory: int) -> None:

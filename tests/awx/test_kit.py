@@ -144,9 +144,8 @@ def test_what_is_compared_is_what_the_task_sends() -> None:
     }
     made = objects("dr1", "store1")
     also = {"same"}
-    assert {*sent["awx.awx.job_template"]} - {"organization", "notification_templates_error"} == (
-        made["job_templates"][0].keys() - also
-    )
+    not_compared = {"organization", "notification_templates_error", "notification_templates_success"}
+    assert {*sent["awx.awx.job_template"]} - not_compared == made["job_templates"][0].keys() - also
     assert {*sent["awx.awx.schedule"]} - {"organization"} == made["schedules"][0].keys() - also
 
 
@@ -353,6 +352,62 @@ def test_the_notifications_of_the_team_stay(suffix: str, notification: dict[str,
     }
 
 
+@pytest.mark.parametrize(("notification", "expected"), [({"type": "email"}, ["9", "DSM failures"]), ({}, ["9"])])
+def test_only_the_report_notifies_of_success(notification: dict[str, str], expected: list[str]) -> None:
+    found = {**NOTHING, "job_templates": [{"name": "DSM report failover", "id": 1}]}
+    found["notified"] = [{"path": path, "ids": [9]} for path in awx_notifications.list_notification_paths(found)]
+    made = awx.plan_awx_objects(KIT, {"notification": notification}, keyed([]), found)
+    assert made["notify_success"] == {"DSM report failover": expected}
+
+
+def test_the_mail_of_a_successful_report_has_its_summary_unless_the_team_wrote_the_text() -> None:
+    body = plan_messages({"success": None})["success"]["body"]
+    assert awx_api.render_mail(body, artifacts={"kmsops_summary": "Add spare1."}).endswith("/7\n\nAdd spare1.")
+    assert awx_api.render_mail(body, type="workflow_job").endswith("its fields")
+    assert plan_messages({"success": {"body": "ours"}})["success"] == {"body": "ours"}
+
+
+CONFIRM_HOME = "confirm that clients are redirected home"
+AWAY, HOME = "dsm_open_service_steps", "dsm_home_service_steps"
+
+
+@pytest.mark.parametrize(
+    ("at_dr_node", "at_home", "of_jobs", "waits"),
+    [
+        (["hand"], {}, {}, True),
+        (["command"], {}, {}, False),
+        (["hand"], {HOME: ["command"], AWAY: ["hand"]}, {}, False),
+        (["command"], {HOME: ["tasks", "hand"]}, {}, True),
+        (["command"], {AWAY: ["hand"]}, {}, True),
+        (["command"], {HOME: ["command"]}, {HOME: [{"tasks": "by_hand"}]}, True),
+        (["command"], {HOME: ["command"]}, {AWAY: [{"tasks": "by_hand"}]}, False),
+    ],
+)
+def test_the_failback_waits_only_if_the_redirection_home_is_manual(
+    at_dr_node: list[str], at_home: dict[str, list[str]], of_jobs: dict[str, Any], waits: bool
+) -> None:
+    site = awx.InventoryValues(["dr1"], "store1", redirect_kinds=at_dr_node, home_redirect_kinds=at_home)
+    _failover, failback = awx.plan_awx_objects(KIT, {"variables": of_jobs}, site, NOTHING)["workflows"]
+    assert (CONFIRM_HOME in [node["identifier"] for node in failback["nodes"]]) is waits
+
+
+@pytest.mark.parametrize("approvals", range(4))
+def test_no_job_but_the_report_follows_a_refused_failback_approval(approvals: int) -> None:
+    answers = [walker.APPROVED] * approvals + [walker.TIMED_OUT]
+    survey = {"dsm_attested_by": "Ada", "dsm_confirm": "dr1"}
+    made = objects("dr1", "store1", by_hand=True)
+    _status, steps = walker.walk(made, lambda _job: walker.JobResult(0), answers, survey, "DSM fail back")
+    refused, report = steps[-2:]
+    assert (refused.job, refused.status) == (None, "failed")
+    assert report.name == f"report: {refused.name}"
+    assert (refused.name == CONFIRM_HOME) is (approvals == 2)
+
+
+def test_no_step_overrides_the_timeout_of_the_team() -> None:
+    made = objects("dr1", "store1", by_hand=True)
+    assert "open_service_timeout" not in str([made["workflows"], made["job_templates"]])
+
+
 CHECK, IF_SERVED = "check clients and enable backups", "enable backups if clients are served"
 
 
@@ -372,13 +427,12 @@ def test_any_end_of_the_wait_for_people_leads_to_backups_and_nodes(answer: str, 
     assert report.variables["dsm_failover_complete"] is not fails
 
 
-def test_only_a_failover_by_hand_waits_for_people() -> None:
+def test_only_a_manual_redirection_waits_for_an_approval() -> None:
     def build(by_hand: bool, *of_jobs: str) -> Any:
         steps = [{"tasks": name} for name in of_jobs]
         return objects("dr1", "store1", by_hand=by_hand, variables={"dsm_open_service_steps": steps})["workflows"]
 
     assert build(False, "haproxy", "by_hand") == build(True) != build(False) == build(True, "haproxy")
-    assert build(True)[1] == build(False)[1]
     assert "__dsm_approval_follows" not in str([build(False), objects("dr1", "store1", by_hand=True)["job_templates"]])
 
 

@@ -85,13 +85,14 @@ def place(tmp_path_factory: pytest.TempPathFactory) -> Path:
     top = tmp_path_factory.mktemp("controller")
     (top / "ansible_collections" / "kmsops").mkdir(parents=True)
     (top / "ansible_collections" / "kmsops" / "fortanix_dsm").symlink_to(ROOT)
-    groups = {"dsm_store": ["oor-store"], "dsm_dr_nodes": ["oor-dsm1"]}
+    groups = {"dsm_store": ["oor-store"], "dsm_dr_nodes": ["oor-dsm1"], "dsm_nodes": ["ams-dsm1"]}
     inventory: dict[str, Any] = {
         # The playbook must ignore connection variables for all hosts.
         "vars": {"ansible_become": True, "ansible_connection": "ssh", "ansible_python_interpreter": "/nowhere/python"},
         "children": {group: {"hosts": {name: {} for name in names}} for group, names in groups.items()},
     }
     inventory["children"]["dsm_dr_nodes"]["vars"] = {"dsm_open_service_steps": [{"tasks": "by_hand"}]}
+    inventory["children"]["dsm_nodes"]["vars"] = {"dsm_home_service_steps": [{"tasks": "by_hand"}]}
     (top / "inventory.json").write_text(json.dumps({"all": inventory}))
     # AWX takes an invalid key for one with a passphrase, and refuses schedules with it.
     keygen = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", str(top / "key")]
@@ -194,6 +195,9 @@ def only_unexpected_failures_send_their_summary(simulated: awx_api.Awx, prefix: 
     assert quiet == [f"{prefix} ship last backups"]
     (alarm,) = simulated.list_alarms(f"{prefix} ship backups")
     assert alarm["messages"]["error"]["body"].endswith(KIT["failure_mail"])
+    on_success = [name for name in simulated.named("job_templates") if alarm in simulated.list_alarms(name, "success")]
+    assert on_success == [f"{prefix} report failover"]
+    assert alarm["messages"]["success"]["body"].endswith(KIT["success_mail"])
 
 
 @pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
@@ -210,9 +214,20 @@ def test_what_an_earlier_release_has_set_up_is_repaired(applied: Awx, place: Pat
     find("projects", "project")["linked"]["notification_templates_error"] = [notification["id"]]
     saved = {"host": applied.url, "oauth_token": "a token that was changed in AWX"}
     find("credentials", "AWX")["inputs"] = saved
+    # The team has its own success notification, and a step still has the timeout that release 0.6.0 gave it.
+    of_team = simulated.save("notification_templates", {**notification, "name": "on call", "messages": None})["id"]
+    for template in ("report failover", "ship backups"):
+        find("job_templates", template)["linked"]["notification_templates_success"] = [of_team]
+    find("job_templates", "ship backups")["description"] = "outdated"
+    nodes = simulated.objects["workflow_job_template_nodes"]
+    (check,) = (node for node in nodes.values() if node["identifier"] == "check clients and enable backups")
+    check["extra_data"]["open_service_timeout"] = 600
     done = run(place, applied)
     assert done.returncode == 0, done.stdout
     assert find("credentials", "AWX")["inputs"] == {**saved, "verify_ssl": True}
+    for template in ("report failover", "ship backups"):
+        assert of_team in find("job_templates", template)["linked"]["notification_templates_success"]
+    assert "open_service_timeout" not in str(simulated.objects["workflow_job_template_nodes"])
     only_unexpected_failures_send_their_summary(simulated, applied.prefix)
 
 
@@ -248,6 +263,8 @@ def only_steps_that_wipe_a_host_get_its_name(applied: Awx) -> None:
     by_hand = {"check clients and enable backups", "enable backups if clients are served"}
     assert confirmed == {"plan", "restore", "data loss", "redirect clients", *by_hand}
     assert nodes["plan"]["job_type"] == nodes["data loss"]["job_type"] == "check"
+    failback = applied.objects("workflow_job_template_nodes", workflow_job_template__name=f"{applied.prefix} fail back")
+    assert "confirm that clients are redirected home" in failback
     workflows = applied.objects("workflow_job_templates")
     assert workflows.keys() == {name, f"{applied.prefix} fail back"}
     assert all(one["survey_enabled"] and not one["ask_variables_on_launch"] for one in workflows.values())

@@ -132,7 +132,7 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
     launch = Launch(site, survey, APPROVED, APPROVED)
     assert launch.status == "successful" and first.items() <= survey.items()
     assert {site.cluster_on(host) for host in ("dr1", "spare1", "spare2")} == {site.world.service}
-    for fact in ("old at the disaster", "AWX user launcher", "the name Ada"):
+    for fact in ("old at the disaster", "THIS LOSS IS ACCEPTED by Ada", "AWX user launcher", "the name Ada"):
         assert fact in launch.report
     assert "nothing to do" not in launch.report and "approved by Ada" not in launch.report
 
@@ -165,6 +165,7 @@ def test_a_failover_by_hand_takes_one_launch_and_no_job_fails(recovered: GuideSi
     assert node.address in launch.artefacts["redirect clients"]["kmsops_verdict"]
     assert len(recovered.world.members(recovered.served_by())) == 3 and recovered.back_up("dr1", "afterwards")
     assert "Data loss" in launch.report
+    assert "Clients were served after at most" in launch.report
 
 
 @pytest.mark.slow(reason="plays a workflow of several jobs")

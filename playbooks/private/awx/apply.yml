@@ -229,6 +229,7 @@
         ask_variables_on_launch: "{{ __dsm_awx_item.ask_variables_on_launch }}"
         allow_simultaneous: "{{ __dsm_awx_item.allow_simultaneous }}"
         notification_templates_error: "{{ __dsm_awx.notify[__dsm_awx_item.name] }}"
+        notification_templates_success: "{{ __dsm_awx.notify_success[__dsm_awx_item.name] | default(omit) }}"
       loop: "{{ __dsm_awx.job_templates | rejectattr('same') }}"
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.job_templates or not ansible_check_mode

@@ -5,6 +5,7 @@
   kmsops.fortanix_dsm.show:
     answer: "{{ carry_out_plan.answer }}"
   no_log: false
+  when: __dsm_awaits_approval is not defined
 
 - name: Sign the events of this run
   ansible.builtin.include_role:

@@ -72,6 +72,8 @@ def record_clients_served(drill: Drill, now: float, *, is_complete: bool, proved
         "site": site,
         "own": max(0, seconds - vendor - site),
         "between_runs": max(0, round(waited_until - began) - seconds) if len(runs) > 1 else 0,
+        # The record is older than its first run if an earlier run was killed.
+        "elapsed": max(seconds, round(now - min(began, parse_utc_time(drill["began"])))),
     }
     settled = {f"that {claim}" for claim in proved}
     return {
@@ -88,9 +90,13 @@ def _build_run_entry(run_id: str, began: str, seconds: float, vendor: float, sit
 
 
 def _describe_time_to_serve(times: Drill) -> str:
-    took = format_seconds(times["seconds"]) if times["complete"] else f"at least {format_seconds(times['seconds'])}"
+    took = format_seconds(times["seconds"])
     shares = f"DSM {format_seconds(times['vendor'])}, your commands {format_seconds(times['site'])}"
     shares += f", the playbook {format_seconds(times['own'])}"
+    if not times["complete"]:
+        return (
+            f"Clients were served after at most {format_seconds(times['elapsed'])}, including any wait for approvals "
+            f"and client redirection. The recorded runs took {took} ({shares})."
+        )
     pause = f", plus {format_seconds(times['between_runs'])} between runs" if times["between_runs"] else ""
-    unknown = "" if times["complete"] else " No run has recorded when they were redirected."
-    return f"Clients were served after {took} ({shares}){pause}.{unknown}"
+    return f"Clients were served after {took} ({shares}){pause}."

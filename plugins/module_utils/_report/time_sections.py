@@ -55,6 +55,9 @@ def render_time_to_serve(document: Record) -> Html | None:
     took = format_seconds(served.get("seconds"))
     if served.get("complete") is False:
         took = f"At least {took}"
+        # Records of earlier releases have no upper bound.
+        if elapsed := coerce_number(served.get("elapsed")):
+            took += f", and at most {format_seconds(elapsed)} including the wait for client redirection"
     pause = coerce_number(served.get("between_runs"))
     return render_section(
         "Until clients were served",

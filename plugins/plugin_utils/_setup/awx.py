@@ -17,6 +17,7 @@ from ...module_utils._base.output.playbook_commands import format_prepare_comman
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import site_task_files
+from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS
 from . import awx_notifications, team_host_keys
 
 Data = t.Mapping[str, t.Any]
@@ -70,6 +71,8 @@ class InventoryValues(t.NamedTuple):
     store_groups: t.Sequence[str] = ("dsm_store", "dsm_second_store")
     #: by what each step in ``dsm_open_service_steps`` of the DR node redirects clients
     redirect_kinds: t.Sequence[str] = ()
+    #: the same for a node at home, by variable. ``dsm_home_service_steps`` is empty unless the inventory sets it.
+    home_redirect_kinds: t.Mapping[str, t.Sequence[str]] = {}
 
 
 def to_text(value: t.Any) -> str:
@@ -282,6 +285,7 @@ def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) 
         "quiet_templates": [
             templates[key]["name"] for key, entry in kit["job_templates"].items() if entry.get("quiet")
         ],
+        "report_templates": [templates[workflow["report"]]["name"] for workflow in kit["workflows"]],
         "warnings": _list_host_key_warnings(wish, site),
         "roles_in_organization": _read_role_ids(existing["organizations"], organization),
     }
@@ -293,17 +297,30 @@ def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) 
 
     links = awx_notifications.NotificationLinks(wanted["notification"], existing, found["notified"])
     # A template that does not notify yet has to be written again.
-    finished_jobs = [
-        job
-        for job in existing["job_templates"]
-        if job["name"] in wanted["quiet_templates"] or not links.lacks_own("job_templates", job["name"])
-    ]
+    finished_jobs = [job for job in existing["job_templates"] if not _lacks_notification(job["name"], wanted, links)]
     jobs = _build_job_templates(templates, variables, wanted)
     wanted["job_templates"] = _mark_unchanged(jobs, finished_jobs)
     wanted["schedules"] = _mark_unchanged(_build_schedules(kit, wish, site, templates, wanted), existing["schedules"])
     wanted["notify"] = _plan_notification_links(wanted, links)
+    wanted["notify_success"] = _plan_success_links(wanted, links)
     wanted.update(_list_missing_objects(organization, wanted, existing))
     return wanted
+
+
+def _lacks_notification(template: str, wanted: Data, links: awx_notifications.NotificationLinks) -> bool:
+    """Return whether a job template does not yet send the kit's notification for an event that needs it."""
+    if template in wanted["quiet_templates"]:
+        return False
+    events = ("error", "success") if template in wanted["report_templates"] else ("error",)
+    return any(links.lacks_own("job_templates", template, event) for event in events)
+
+
+def _plan_success_links(wanted: Data, links: awx_notifications.NotificationLinks) -> dict[str, list[str]]:
+    """Return the success notifications by job template. The success notifications of other templates are left alone.
+
+    A workflow's report is always sent, because it lists what operators still have to do.
+    """
+    return {name: links.plan("job_templates", name, event="success") for name in wanted["report_templates"]}
 
 
 def _plan_notification_links(wanted: Data, links: awx_notifications.NotificationLinks) -> dict[str, t.Any]:
@@ -556,15 +573,23 @@ def _build_schedules(
     return schedules
 
 
-def _redirects_by_hand(wish: Data, site: InventoryValues) -> bool:
-    """Whether people take part in redirecting clients. The variables of jobs override the inventory."""
-    of_jobs = site_task_files.list_steps(_read_own_variables(wish).get("dsm_open_service_steps"))
-    return "hand" in ([site_task_files.classify_redirect_step(step) for step in of_jobs] or site.redirect_kinds)
+def _redirects_by_hand(workflow: Data, wish: Data, site: InventoryValues) -> bool:
+    """Return whether a workflow's client redirection has a manual step. Job variables override the inventory."""
+
+    def read_kinds(variable: str, in_inventory: t.Sequence[str]) -> t.Sequence[str]:
+        of_jobs = site_task_files.list_steps(_read_own_variables(wish).get(variable))
+        return [site_task_files.classify_redirect_step(step) for step in of_jobs] or in_inventory
+
+    if not workflow.get("leads_home"):
+        return "hand" in read_kinds(AWAY_STEPS, site.redirect_kinds)
+    home_kinds = read_kinds(HOME_STEPS, site.home_redirect_kinds.get(HOME_STEPS, ()))
+    fallback_kinds = read_kinds(AWAY_STEPS, site.home_redirect_kinds.get(AWAY_STEPS) or site.redirect_kinds)
+    return "hand" in (home_kinds or fallback_kinds)
 
 
 def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: Data) -> dict[str, t.Any]:
     """Return a workflow for ``awx.awx.workflow_job_template``. Each step that can end it has its own report."""
-    by_hand = _redirects_by_hand(wish, site)
+    by_hand = _redirects_by_hand(given, wish, site)
     steps = [step for step in given["steps"] if step.get("by_hand", by_hand) == by_hand]
     nodes = []
 
@@ -588,8 +613,7 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
                 add_node(rescue, success=rescue["goes_on_with"], failure=after)
             else:
                 add_node(rescue, always=after)
-        ended = 'The approval "{}" was not given.' if "approval" in step else 'The step "{}" failed.'
-        add_report(way_out[-1], ended.format(step["step"]), complete=False)
+        add_report(way_out[-1], _describe_early_end(step), complete=False)
     add_report("report", "The workflow is complete.", complete=True)
     return {
         "name": _build_object_name(wish, given["name"]),
@@ -598,6 +622,13 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
         "survey": given["survey"],
         "nodes": nodes,
     }
+
+
+def _describe_early_end(step: Data) -> str:
+    """Return what the report says if the workflow stops at this step."""
+    if "approval" not in step:
+        return f'The step "{step["step"]}" failed.'
+    return f'The approval "{step["step"]}" was not given. {step.get("if_not_given", "")}'.strip()
 
 
 def _build_node(step: Data, wish: Data, site: InventoryValues, templates: Data) -> dict[str, t.Any]:

@@ -25,7 +25,7 @@ UNSIGNED_MAIL = (
 _EVENTS = {
     "projects": ("error",),
     "inventory_sources": ("error",),
-    "job_templates": ("error",),
+    "job_templates": ("error", "success"),
     "workflow_job_templates": ("error", "approvals", "started", "success"),
 }
 
@@ -59,6 +59,7 @@ def _plan_mails(kit: Data, saved: Data) -> Data:
     """Return the messages of the notification, or nothing if they are right."""
     messages = dict(saved)
     messages["error"] = _update_body(messages.get("error"), kit["failure_mail"])
+    messages["success"] = _update_body(messages.get("success"), kit["success_mail"])
     approvals = dict(messages.get("workflow_approval") or {})
     approvals["running"] = _update_body(approvals.get("running"), _format_questions(kit) + kit["question_mail"])
     for status in ("approved", "denied", "timed_out"):
@@ -129,9 +130,9 @@ class NotificationLinks:
         """Return the notifications as they are, for an event that the kit has nothing to say about."""
         return [str(number) for number in self._read(endpoint, names, event)]
 
-    def lacks_own(self, endpoint: str, name: str) -> bool:
-        """Return whether the kit has a notification that the failures of an object do not send yet."""
-        return bool(self._own) and self._own["id"] not in self._read(endpoint, [name], "error")
+    def lacks_own(self, endpoint: str, name: str, event: str = "error") -> bool:
+        """Return whether the kit has a notification that an object does not yet send for this event."""
+        return bool(self._own) and self._own["id"] not in self._read(endpoint, [name], event)
 
     def _read(self, endpoint: str, names: t.Sequence[str], event: str) -> list[int]:
         owner = _find_named(self._existing[endpoint], *names)

@@ -70,10 +70,19 @@ def test_a_later_run_changes_nothing(record: Record) -> None:
     assert served_by(first, RunTime(id="later", seconds=30, vendor=0, site=10), after=9000) == first
 
 
-def test_a_redirection_that_nobody_recorded_makes_it_a_lower_bound(record: Record) -> None:
+def test_a_manual_redirection_gives_an_upper_bound_that_includes_the_wait(record: Record) -> None:
     found = time_to_serve.record_clients_served(record, BEGAN + 400, is_complete=False)
-    assert found["served"]["sentence"].startswith("Clients were served after at least 1 min 40 s")
-    assert "At least 1 min 40 s" in page.render_report_page(found)
+    assert found["served"]["sentence"].startswith("Clients were served after at most 6 min 40 s")
+    assert (found["served"]["seconds"], found["served"]["complete"]) == (100, False)
+    assert "At least 1 min 40 s, and at most 6 min 40 s" in page.render_report_page(found)
+
+    del found["served"]["elapsed"]  # as release 0.6.0 wrote it
+    assert "At least 1 min 40 s</strong>" in page.render_report_page(found)
+
+
+def test_the_upper_bound_includes_a_run_that_was_killed() -> None:
+    second = time_to_serve.record_run_time(restored(), RunTime(id="second", seconds=30, vendor=0, site=0), BEGAN + 730)
+    assert time_to_serve.record_clients_served(second, BEGAN + 900, is_complete=False)["served"]["elapsed"] == 900
 
 
 def test_the_time_until_a_run_finds_clients_served_is_no_time_between_runs(record: Record) -> None:
@@ -81,7 +90,7 @@ def test_the_time_until_a_run_finds_clients_served_is_no_time_between_runs(recor
     for recorded, pause in ((record, 0), (second, 600)):
         served = time_to_serve.record_clients_served(recorded, BEGAN + 3 * 3600, is_complete=False)["served"]
         assert served["between_runs"] == pause
-        assert served["sentence"].endswith("No run has recorded when they were redirected.")
+        assert served["sentence"].startswith("Clients were served after at most 3 h")
 
 
 def test_the_steps_of_an_earlier_release_count_as_a_run() -> None:

@@ -23,7 +23,7 @@ from ..facts.site_facts import (
 )
 from ..observe.host_reports import ReportedEndpoint
 from ..site import RECOVERING, Cluster, Site, Stage
-from .move_wording import describe_unfinished_move
+from .move_wording import describe_unfinished_move, has_equal_sites
 
 _NO_WRITES = "Clients cannot write."
 
@@ -45,8 +45,10 @@ def format_active_cluster(
         " ".join(filter(None, sentences)),
         *map(describe_guest, list_guests(site)),
         *(_describe_other_cluster(cluster, site) for cluster in others),
-        *describe_unfinished_move(site),
     ]
+    move = describe_unfinished_move(site)
+    # The risk of losing write access comes first.
+    lines = [*move, *lines] if has_equal_sites(site) else [*lines, *move]
     return list(filter(None, lines))
 
 

@@ -39,6 +39,13 @@ def describe_unfinished_move(site: Site) -> list[str]:
     return [f"{name} is half done: {nodes}.{danger}"]
 
 
+def has_equal_sites(site: Site) -> bool:
+    """Return whether an unfinished move has left both sites with the same number of members."""
+    if not site.move:
+        return False
+    return split_members_for_move(site.move.hosts, site.production().members, site).are_equal
+
+
 def describe_next_move_command(site: Site) -> str:
     """Return the sentence with the command that goes on with a move, or "" if there is none or no quorum for it."""
     move = site.move

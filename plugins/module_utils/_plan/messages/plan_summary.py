@@ -152,14 +152,15 @@ def _describe_unasked_age(goal: Goal, planned: Plan, site: Site) -> str:
 def _describe_accepted_loss(run: ObservedRun, site: Site) -> str:
     """Return the question of the gate that this run has answered in advance, and who has done that."""
     recovery = site.cluster_on(run.goal.host)
-    if not recovery or not recovery.restored or serves_clients(recovery, site):
+    if not recovery or not recovery.restored:
         return ""
     question = check_data_loss(run.goal, run.goal.host, recovery, site)
     if not question or not question.is_accepted(run.goal.accept):
         return ""
     person = format_person(run.given.accepted_by)
     who = f"by {person}" if person else "in this command"
-    return f"THIS LOSS IS ACCEPTED {who}: {question.why}. Redirecting clients makes it final."
+    accepted = f"THIS LOSS IS ACCEPTED {who}: {question.why}."
+    return accepted if serves_clients(recovery, site) else f"{accepted} Redirecting clients makes it final."
 
 
 # -- the result --------------------------------------------------------------------------------------------------------

@@ -9,7 +9,10 @@
   register: __carry_out_asked
 
 - name: Leave the wait to the approval that follows this job in AWX
-  when: __dsm_approval_follows | default(false) and not __carry_out_step.has_clients
+  when:
+    - __dsm_approval_follows | default(false)
+    - not __carry_out_step.has_clients
+    - not __carry_out_step.is_repeated
   block:
     - name: Show what people have to change
       kmsops.fortanix_dsm.show:
