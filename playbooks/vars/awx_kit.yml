@@ -297,7 +297,7 @@ workflows:
         approval: >-
           Has DNS or the load balancer been changed to the nodes at home? The summary of the step "clients follow" lists the addresses, unless clients
           already use them. Approve as soon as the change is made: while both sites have the same number of nodes, losing either site stops writes.
-          To end that state, the next step removes and wipes one node at the DR site. Denying undoes nothing and leaves the risk in place.
+          If they do, the next step removes and wipes one node at the DR site. Denying undoes nothing and leaves the risk in place.
         if_not_given: A new launch repeats the approvals but not the finished work, so have an approver ready.
       - step: check clients and give home the majority
         by_hand: true

@@ -30,6 +30,7 @@ class Failback:
     def __init__(self, site: GuideSite, answers: Iterable[str], survey: Mapping[str, Any] = SURVEY) -> None:
         self.site = site
         self.summaries: dict[str, str] = {}
+        self.output = ""
         wanted = walker.objects("dr1", "store1", by_hand=True)
         self.status, steps = walker.walk(wanted, self._run, answers, survey, "DSM fail back")
         self.failed = [step.name for step in steps if step.status == "failed"]
@@ -39,8 +40,9 @@ class Failback:
         if job.step in ("status", "readiness", "plan"):
             return walker.JobResult(0)
         played, artefacts = play_job(self.site, job)
-        self.summaries[job.step] = artefacts["kmsops_summary"]
-        print(f"\n-- {job.step}", self.summaries[job.step], sep="\n")
+        self.summaries[job.step] = artefacts["kmsops_summary"].replace("\n  ", " ")
+        self.output += played.output
+        print(f"\n-- {job.step}", artefacts["kmsops_summary"], sep="\n")
         return walker.JobResult(played.code, played.output, artefacts)
 
     def read_next_survey(self) -> Any:
@@ -94,8 +96,11 @@ def test_each_report_states_the_risk_first_and_prints_the_launch_that_continues(
     expired = Failback(away, [APPROVED, APPROVED, TIMED_OUT])
     assert expired.failed == [CONFIRM, f"report: {CONFIRM}"]
 
+    away.variables["open_service_timeout"] = 185
     too_early = Failback(away, [APPROVED] * 3, expired.read_next_survey())
     assert too_early.failed == [CHECK, f"report: {CHECK}"]
+    assert f"({185 // 5} retries left)" in too_early.output
+    assert f"({185 // 5 + 1} retries left)" not in too_early.output
     assert count_members(away) == 6
     for launch in (expired, too_early):
         assert launch.report.startswith(RISK)
@@ -104,4 +109,6 @@ def test_each_report_states_the_risk_first_and_prints_the_launch_that_continues(
     away.world.lead_to(away.world.hosts["dc1-n1"])
     resumed = Failback(away, [APPROVED, APPROVED, APPROVED, DENIED], too_early.read_next_survey())
     assert resumed.failed[0] == "approve the removal"
+    # Clients have already moved, so the sites do not stay equal until the confirmation.
+    assert "3 nodes at home, 2 at the DR site" in resumed.summaries["clients follow"]
     assert count_members(away) == 5

@@ -180,3 +180,20 @@ def test_no_answer_stands_in_for_clients(recovered: Site, answer: str, stopped_a
     launch = Launch(recovered, {"dsm_accepted_by": "Ada"}, APPROVED, APPROVED, answer, by_hand=lambda: None)
     assert launch.read_next_survey(stopped_at, cause)["dsm_accepted_by"] == "Ada"
     assert not launch.ran("cluster_join", "backup_run")
+
+
+@pytest.mark.slow(reason="waits for clients that never come")
+@pytest.mark.parametrize(("of_team", "seconds"), [({}, 600), ({"open_service_timeout": "15m"}, 900)])
+def test_the_timeout_in_the_inventory_wins_over_the_default(
+    recovered: GuideSite, of_team: dict[str, str], seconds: int
+) -> None:
+    recovered.variables.update(of_team, dsm_open_service_steps=[{"tasks": "by_hand"}])
+    played = recovered.play(
+        "fail_over",
+        dsm_confirm="dr1",
+        dsm_open_service=True,
+        dsm_accepted_by="Ada",
+        **{"__dsm_redirection_is_confirmed": True},
+    )
+    retries = max(map(int, re.findall(r"(\d+) retries left", played.output)))
+    assert retries * 5 == seconds
