@@ -215,7 +215,9 @@ workflows:
         by_hand: true
         template: fail_over
         confirms: dsm_confirm
-        variables: {dsm_open_service: true, __dsm_redirection_is_confirmed: true}
+        # Cached DNS answers get ten minutes to expire, unless the team sets open_service_timeout. A step that set that
+        # variable itself would override the team's value.
+        variables: &after_confirmation {dsm_open_service: true, __dsm_redirection_is_confirmed: true, __dsm_default_timeout: 600}
         on_failure:
           - {step: expand if clients are served after the check, template: expand_cluster, variables: {__dsm_only_if_served: true}}
       - step: expand
@@ -302,7 +304,7 @@ workflows:
       - step: check clients and give home the majority
         by_hand: true
         template: fail_back
-        variables: {dsm_open_service: true, __dsm_redirection_is_confirmed: true}
+        variables: *after_confirmation
       - step: approve the removal
         approval: Do clients work at home? The other nodes leave production, are wiped, and stand by as DR nodes.
       - step: the others leave

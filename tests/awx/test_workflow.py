@@ -188,12 +188,8 @@ def test_the_timeout_in_the_inventory_wins_over_the_default(
     recovered: GuideSite, of_team: dict[str, str], seconds: int
 ) -> None:
     recovered.variables.update(of_team, dsm_open_service_steps=[{"tasks": "by_hand"}])
-    played = recovered.play(
-        "fail_over",
-        dsm_confirm="dr1",
-        dsm_open_service=True,
-        dsm_accepted_by="Ada",
-        **{"__dsm_redirection_is_confirmed": True},
-    )
+    failover, _failback = walker.objects("dr1", "store1", by_hand=True)["workflows"]
+    (check,) = (node for node in failover["nodes"] if node["identifier"] == "check clients and enable backups")
+    played = recovered.play("fail_over", dsm_accepted_by="Ada", **check["extra_data"])
     retries = max(map(int, re.findall(r"(\d+) retries left", played.output)))
     assert retries * 5 == seconds

@@ -29,7 +29,5 @@ carry_out_push_address: "{{ __dsm_options.carry_out_push_address | default(hostv
 carry_out_push_port: "{{ __dsm_options.carry_out_push_port | default(hostvars[inventory_hostname].ansible_port) | default(22, true) }}"
 carry_out_push_user: "{{ __dsm_options.carry_out_push_user | default('', true) }}"
 carry_out_port: "{{ __dsm_options.carry_out_port | default(443) }}"
-# After an approval in AWX has confirmed a manual DNS change, cached answers get ten minutes to expire.
-carry_out_timeout: >-
-  {{ __dsm_options.carry_out_timeout | default(__dsm_move_timeout) | default(600 if __dsm_redirection_is_confirmed is defined else 120) }}
+carry_out_timeout: "{{ __dsm_options.carry_out_timeout | default(__dsm_move_timeout) | default(__dsm_default_timeout) | default(120) }}"
 carry_out_report_host: "{{ __dsm_options.carry_out_report_host | default('dsm_control_host' | kmsops.fortanix_dsm._setting, true) }}"

@@ -62,7 +62,8 @@ def test_a_role_has_the_metadata_and_the_headers_that_ansible_expects(role: Path
 
 def is_default(specified: Any, written: Any) -> bool:
     """Whether a default is as specified. In role ``carry_out``, it comes after the option of the calling role."""
-    after_option = re.fullmatch(r"\{\{ __dsm_options\.\w+ \| default\((.*?)(, true)?\) \}\}", str(written))
+    public = re.sub(r" \| default\(__dsm_\w+\)", "", str(written))  # Our own playbooks may pass another default.
+    after_option = re.fullmatch(r"\{\{ __dsm_options\.\w+ \| default\((.*?)(, true)?\) \}\}", public)
     return bool(specified == (yaml.safe_load(after_option[1]) if after_option else written))
 
 
