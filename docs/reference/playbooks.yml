@@ -115,7 +115,7 @@ sections:
         [AWX](../options/awx.md).
       changes:
         AWX: Creates or updates projects, an inventory, credentials, job templates, workflows and schedules.
-      variables: [AWX, dsm_open_service_steps]
+      variables: [AWX, dsm_open_service_steps, dsm_home_service_steps]
 
   Keep backups:
     ship_backups:

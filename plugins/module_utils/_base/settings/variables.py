@@ -935,7 +935,7 @@ SUBJECTS = {
             "dict",
             None,
             HIDDEN,
-            "Where AWX reports failures and pending approvals: `type`, and the fields that AWX has for it.",
+            "Where AWX sends failures, approvals and workflow reports: `type`, and the fields that AWX has for it.",
         ),
         Variable("dsm_awx_approval_timeout", DURATION, 14400, OPEN, "Time after which an approval in AWX expires."),
     ),

@@ -414,9 +414,16 @@ def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
         **_build_approval_arguments(run, step),
         "moving": followed,
         "is_repeated": bool(move and move.redirected),
-        "has_clients": run.goal.kind == "open" and is_seen_to_serve(step.host, run.site),
+        "has_clients": _clients_have_arrived(run, step),
         "for_tasks": node_lists.build_redirection_nodes(run, step),
     }
+
+
+def _clients_have_arrived(run: ObservedRun, step: Step) -> bool:
+    """Return whether clients already use the target of a redirection. A load balancer hides that during a move."""
+    if run.goal.kind == "move":
+        return not run.site.is_balanced and bool(run.site.service) and run.site.service <= step.nodes
+    return run.goal.kind == "open" and is_seen_to_serve(step.host, run.site)
 
 
 def _build_first_backup_arguments(run: ObservedRun, _step: Step) -> Data:
