@@ -64,7 +64,7 @@ answers:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import build_local_api_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import build_local_api_spec
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.appliance_survey import (
     ApplianceSurvey,
 )

@@ -281,7 +281,7 @@ def configure_backups(context: module.ModuleContext) -> module.ModuleOutcome:
         applied=bool(apply),
         inherited=inherited,
         accepted=[reason.as_dict() for reason in accepted],
-        settings=config_yaml.hash_other_blocks(old, now, backup_config_rules.SECRET),
+        settings=config_yaml.hash_other_blocks(old, now, config_yaml.SECRET),
     )
 
 

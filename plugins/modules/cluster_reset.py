@@ -153,7 +153,7 @@ tried:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader, local_node
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reset
 
 
@@ -169,7 +169,7 @@ def main() -> None:
         **module.build_confirm_role_spec(),
         **module.build_accept_spec(),
         **local_node.build_state_paths_spec(),
-        **cluster_reader.build_local_api_spec(),
+        **local_node.build_local_api_spec(),
         **module.build_appliance_spec(),
     )
     module.run_module(spec, reset.reset_node)

@@ -83,7 +83,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, topology
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, local_node, topology
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import replication
 
@@ -188,7 +188,7 @@ def main() -> None:
     )
     spec.update(module.build_accept_spec())
     spec.update(module.build_appliance_spec())
-    spec.update(_cluster.build_local_api_spec())
+    spec.update(local_node.build_local_api_spec())
     needs_node = [("condition", name, ["node"]) for name in ("member_ready", "node_absent", "node_object")]
     module.run_module(spec, wait_for_condition, required_if=needs_node)
 

@@ -78,9 +78,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import json_documents
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import KINDS, render_report_page
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_signatures import (
-    read_report_name,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.report_names import read_report_name
 
 
 def argument_spec() -> dict[str, t.Any]:

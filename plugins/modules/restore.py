@@ -306,6 +306,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     restore,
     restore_rules,
     restore_secrets,
+    restore_states,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import copy_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import DatabaseKeeper
@@ -318,7 +319,7 @@ ARGUMENT_SPEC = {
     **module.build_accept_spec(),
     **module.build_appliance_spec(),
     **isolation_check.build_isolation_spec(),
-    **cluster_reader.build_local_api_spec(),
+    **local_node.build_local_api_spec(),
     "candidates": {
         "type": "list",
         "elements": "dict",
@@ -375,7 +376,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     journal = restore.RestoreJournal(params["state_dir"])
     entry = journal.find_entry(fingerprint)
     ids = [candidate.id for candidate in candidates]
-    if not reasons and entry is not None and entry["state"] == restore_rules.RESTORED and entry["candidate"] in ids:
+    if not reasons and entry is not None and entry["state"] == restore_states.RESTORED and entry["candidate"] in ids:
         return _build_outcome(
             journal, entry["candidate"], entry["candidate"], seconds=0.0, version=entry.get("version")
         )
@@ -423,7 +424,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
             restore.run_restore_steps(steps, journal, context.operations, params["timeout"], secrets)
         restore.await_service(api, params["health_timeout"], fingerprint or "")
     version = cluster_reader.read_dsm_version(api)[0]
-    journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
+    journal.note(state=restore_states.RESTORED, version=version, key_opens=None)
     return _build_outcome(
         journal, None, chosen.id, seconds=round(time.monotonic() - started, 3), version=version, **extra
     )

@@ -15,13 +15,13 @@ from model.answers import described, reaches
 from model.world import Backup, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_result import (
+    build_backup_result,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
     FileEntry,
     Manifest,
     SealedKeyCopy,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
-    build_backup_result,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan

@@ -32,7 +32,6 @@ from .local_node import (
     select_paths_with_files,
 )
 from .parsers import kubectl, nodetool, pod_roles
-from .topology import list_weak_spots
 
 _EXEC_SECONDS = 30.0
 _Read = t.TypeVar("_Read")
@@ -306,38 +305,6 @@ def build_local_api_client(params: t.Mapping[str, t.Any], addresses: t.Sequence[
     address = params.get("api_address") or (addresses[0] if addresses else "127.0.0.1")
     endpoint = ApiEndpoint(address, params["api_port"], params.get("api_host"))
     return ApiClient(endpoint, params.get("ca_path"), 10.0, params.get("ca_pem"))
-
-
-def build_local_api_spec() -> dict[str, t.Any]:
-    """Return the options for the address and the CA of this host's DSM API."""
-    return {
-        "api_address": {"type": "str"},
-        "api_port": {"type": "int", "default": 443},
-        "api_host": {"type": "str"},
-        "ca_path": {"type": "path"},
-        "ca_pem": {"type": "str"},
-    }
-
-
-def build_cluster_result(cluster: ClusterReading) -> dict[str, t.Any]:
-    """Return a dictionary of the cluster for module results, with its quorum and weak spots.
-
-    ``version``, ``server_mode`` and ``health`` are left empty, because only the DSM API knows them.
-    """
-    nodes = [dict(member.as_dict(), up=member.up(cluster.ring_known)) for member in cluster.members]
-    return {
-        "uid": cluster.uid,
-        "fingerprint": cluster.fingerprint,
-        "version": None,
-        "generation": cluster.generation,
-        "server_mode": None,
-        "nodes": nodes,
-        "ring_known": cluster.ring_known,
-        "quorum": cluster.count_quorum().as_dict(),
-        "state": cluster.count_quorum().state()[0],
-        "health": {},
-        "thin_spots": list_weak_spots(cluster),
-    }
 
 
 def read_dsm_version(api: ApiClient) -> tuple[str | None, str | None]:

@@ -272,3 +272,14 @@ def _read_text(path: str) -> str | None:
             return text_encoding.decode_text(handle.read())
     except (FileNotFoundError, NotADirectoryError, IsADirectoryError):
         return None
+
+
+def build_local_api_spec() -> dict[str, t.Any]:
+    """Return the options for the address and the CA of this host's DSM API."""
+    return {
+        "api_address": {"type": "str"},
+        "api_port": {"type": "int", "default": 443},
+        "api_host": {"type": "str"},
+        "ca_path": {"type": "path"},
+        "ca_pem": {"type": "str"},
+    }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the labels of data centres, and finds the weak spots of a cluster. Pure."""
+"""Plans the labels of data centres, and describes a cluster with its weak spots. Pure."""
 
 from __future__ import annotations
 
@@ -227,3 +227,24 @@ def _check_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str
     for app in MEMBER_APPS:
         if not member.has_ready_pod(app):
             yield "POD_NOT_READY", f"{member.name} has no {app} pod that is ready."
+
+
+def build_cluster_result(cluster: ClusterReading) -> dict[str, t.Any]:
+    """Return a dictionary of the cluster for module results, with its quorum and weak spots.
+
+    ``version``, ``server_mode`` and ``health`` are left empty, because only the DSM API knows them.
+    """
+    nodes = [dict(member.as_dict(), up=member.up(cluster.ring_known)) for member in cluster.members]
+    return {
+        "uid": cluster.uid,
+        "fingerprint": cluster.fingerprint,
+        "version": None,
+        "generation": cluster.generation,
+        "server_mode": None,
+        "nodes": nodes,
+        "ring_known": cluster.ring_known,
+        "quorum": cluster.count_quorum().as_dict(),
+        "state": cluster.count_quorum().state()[0],
+        "health": {},
+        "thin_spots": list_weak_spots(cluster),
+    }

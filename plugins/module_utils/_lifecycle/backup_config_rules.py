@@ -12,6 +12,7 @@ from typing import Any, Iterable, Iterator, Mapping, Sequence
 from .._base import names
 from .._base.parsers import cron
 from .._base.reasons import Reason, Reasons
+from .._cluster.config.config_yaml import SECRET
 from .._cluster.parsers import versions
 
 #: Option -> key in config.yaml, from the article "Backup for Audit Log".
@@ -23,7 +24,6 @@ HIDDEN_NEW = "(hidden, new)"
 
 _PLAIN = ("cron_schedule", "backup_mode", "exclude_auditlog")
 _SCP = ("server_ip", "authmode", "username", "password", "path")
-SECRET = re.compile(r"pass|secret|token|credential|private|api_?key|access_?key|account_?key|(^|_)(key|pin|sas)$", re.I)
 #: The keys whose values are shown, each with those below it. The vendor's other keys may be secrets under any name.
 _SHOWN: Mapping[str, Any] = {**dict.fromkeys(_PLAIN), "scp": dict.fromkeys(key for key in _SCP if key != "password")}
 #: The parts of a value that may be secret: the login in an address, the query of a URL, and parameters

@@ -12,7 +12,7 @@ from .._base import errors, module
 from .._base.names import normalise_name, normalise_names
 from .._base.process import site_commands
 from .._base.reasons import Reason
-from .._cluster import cluster_reader, peer_results
+from .._cluster import cluster_reader, peer_results, topology
 from .._cluster.cluster_model import (
     ClusterReading,
     Member,
@@ -117,7 +117,7 @@ def remove_node(context: module.ModuleContext) -> module.ModuleOutcome:
     if target is None and cluster.ring_known:
         reasons = cluster_reader.check_unknown_node_name(cluster, params["node"], former)
         accepted = errors.refuse_unless_accepted(reasons, params["accept"], "No node was removed.")
-        described = cluster_reader.build_cluster_result(cluster)
+        described = topology.build_cluster_result(cluster)
         shown = [reason.as_dict() for reason in accepted]
         return module.ModuleOutcome(False, before, before, state="absent", node=None, cluster=described, accepted=shown)
     if target is None:
@@ -142,6 +142,6 @@ def remove_node(context: module.ModuleContext) -> module.ModuleOutcome:
         after,
         state="removed",
         node=target.as_dict(),
-        cluster=cluster_reader.build_cluster_result(cluster),
+        cluster=topology.build_cluster_result(cluster),
         accepted=[reason.as_dict() for reason in accepted],
     )

@@ -15,7 +15,7 @@ from .._cluster.cluster_model import NodeIdentity, Pod
 from .._cluster.peer_results import require_peer_results
 from . import vendor_command
 from .copies.pre_reset_copy import DatabaseKeeper
-from .guards import membership_guards
+from .guards import reset_guards
 from .guards.common import ResetCase
 
 
@@ -61,7 +61,7 @@ def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIden
     """Return the accepted reasons against the reset. Raises Refused if there are others."""
     params = context.params
     reasons = context.check_confirmed_host(host)
-    reasons += membership_guards.check_reset(params["because"], case)
+    reasons += reset_guards.check_reset(params["because"], case)
     reasons += site_commands.check_argv_characters(params["extra_args"])
     reasons += vendor_command.check_conflicting_operations(context, "reset")
     return errors.refuse_unless_accepted(

@@ -23,8 +23,8 @@ from .._base.process.runner import DetachedOperations, fill_argv_template
 from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split_by_acceptance
 from .._base.settings import appliance
 from .._cluster.database import kept_copies
-from .._store.backups.manifest import FileEntry, compute_tree_digest
-from . import restore_rules, restore_secrets
+from .._store.backups.manifest_entries import FileEntry, compute_tree_digest
+from . import restore_rules, restore_secrets, restore_states
 from .restore_rules import ARTICLE, RestoreCandidate
 
 _UNSAFE = re.compile(r"[^a-z0-9_.-]+")
@@ -194,7 +194,7 @@ class RestoreJournal:
             steps=list(steps),
             step=None,
             done=0,
-            state=restore_rules.RUNNING,
+            state=restore_states.RUNNING,
             started_at=format_utc_time(time.time()),
         )
 
@@ -241,7 +241,7 @@ def run_restore_steps(
             # The step may have been started before it had this key_error.
             refused = result.has_sign or bool(key_error and re.search(key_error, result.output_tail))
             journal.note(
-                state=restore_rules.FAILED,
+                state=restore_states.FAILED,
                 failed_at=format_utc_time(time.time()),
                 rc=result.rc,
                 key_opens=False if refused else None,
@@ -263,7 +263,7 @@ def run_restore_steps(
                 journal=journal.path,
             )
         journal.note(done=number + 1)
-    journal.note(state=restore_rules.DONE, step=None)
+    journal.note(state=restore_states.DONE, step=None)
 
 
 class MasterKeyError(DsmError):

@@ -21,13 +21,10 @@ from .._cluster.log_records import (
 from .._cluster.peer_results import PeerResults
 from .._store.backups.decryptability import DecryptionEvidence, DecryptionObstacle, judge_decryptability
 from .._store.backups.node_compatibility import classify_pair, describe_release_mismatch, read_recorded_sealing_facts
+from .restore_states import DONE, FAILED, RESTORED
 
 #: Inventory roles of hosts that may hold a restored cluster.
 ROLES = ("dr", "rollback")
-RUNNING = "running"
-FAILED = "failed"
-DONE = "steps_done"
-RESTORED = "restored"
 
 ARTICLE = (
     "Fortanix DSM Backup and Restore (SGX: Using SCP, AWS S3 or Azure Blob; Non-SGX), or"

@@ -11,9 +11,10 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base.reasons import TYPED_LENGTH
+from .facts.backup_requests import NEWEST, BackupChoice
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .messages.remedies import Remedy
-from .site import NONE, UNKNOWN_CLUSTER, Backup, Cluster, Purpose, Site
+from .site import NONE, UNKNOWN_CLUSTER, Cluster, Purpose, Site
 
 #: What people risk who accept a reason
 Risk = t.Literal["lost", "older", "time"]
@@ -30,32 +31,6 @@ ACCEPTED_BY_NAME = {
     "dsm_fence_attested": ("IS_IT_OFF",),
     "dsm_attested_by": ("NOT_ATTESTED", "RETIRED_MEMBER", "CLIENTS_ELSEWHERE"),
 }
-
-
-class BackupChoice(t.NamedTuple):
-    """Which backups may be restored. By default, any."""
-
-    too_late: frozenset[int] = frozenset()  # backups that may have corrupted data
-    before_time: str = ""  # the last good time in UTC, as people gave it
-    content: str = ""  # of the backup that people named, or its ID if the store lacks it
-    tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
-
-    @property
-    def is_given(self) -> bool:
-        """Whether people asked for anything but the newest backup."""
-        return bool(self.too_late or self.before_time or self.content)
-
-    def allows(self, backup: Backup) -> bool:
-        """Return whether a backup is what people asked for."""
-        if self.content:
-            return backup.content == self.content
-        # One that a plan still has to take has no name yet.
-        if self.before_time and backup.is_last and not backup.name:
-            return False
-        return backup.number not in self.too_late
-
-
-NEWEST = BackupChoice()
 
 
 class Goal(t.NamedTuple):

@@ -13,7 +13,7 @@ import typing as t
 from .._base.errors import DsmError
 from .._base.filesystem.disk import make_directory, read_bytes, write_to_store
 from .._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, parse_json_object
-from .._store.backups.node_compatibility import build_backup_result
+from .._store.backups.backup_result import build_backup_result
 from .._store.store import ClusterStore
 
 

@@ -13,8 +13,8 @@ import typing as t
 
 from .._base.parsers.json_documents import format_utc_time, parse_utc_time
 from .._base.releases import COLLECTION_VERSION
+from .._report.drill_kinds import is_rehearsal, is_restored_unchecked
 from .._report.formatting import format_seconds, format_time
-from .._report.heading import is_rehearsal, is_restored_unchecked
 from .._store.backups.freshness import compute_age, is_in_the_future
 from .._store.ledger.events import Event
 from .recovery_time import compare_with_target

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from .._base.settings.variables import THREE_DAYS
 from .charts import draw_icon, draw_target_bar
+from .drill_kinds import is_rehearsal, is_restored_unchecked
 from .formatting import (
     Record,
     coerce_number,
@@ -47,23 +48,6 @@ _NO_DSM = {
 def is_drill(document: Record) -> bool:
     """Return whether the report is about a drill and not about readiness."""
     return document.get("kind") == "drill"
-
-
-def is_rehearsal(drill: Record) -> bool:
-    """Return whether a drill is a rehearsal, and no real recovery. Unless a person chose its ID, that tells."""
-    name = coerce_text(drill.get("id"))
-    if name.startswith(("drill", "recovery-")):
-        return name.startswith("drill")
-    return drill.get("scenario") == "rehearsal"
-
-
-def is_restored_unchecked(drill: Record) -> bool:
-    """Return whether a real recovery has ended with a good restore, because a person has vouched for its keys."""
-    last = (coerce_records(drill.get("steps")) or [{}])[-1]
-    # A check of the keys that was accepted counts as a step that has ended well, and proves nothing.
-    has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"
-    is_only_unproved = has_ended_well and drill.get("result") == "failed" and not drill.get("differences")
-    return is_only_unproved and not is_rehearsal(drill)
 
 
 def was_isolated(drill: Record) -> bool:

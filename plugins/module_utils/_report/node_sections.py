@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from .charts import draw_icon
+from .drill_kinds import is_rehearsal
 from .formatting import (
     Record,
     coerce_record,
@@ -17,7 +18,7 @@ from .formatting import (
     format_size,
     render_time,
 )
-from .heading import is_rehearsal, was_isolated
+from .heading import was_isolated
 from .html_parts import render_list_section, render_omitted_count, render_section, render_state_item, render_table
 from .markup import Html, join_html, render_tag, render_wrappable_name
 

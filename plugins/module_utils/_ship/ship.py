@@ -33,10 +33,10 @@ from .._cluster.parsers import versions
 from .._sftp.endpoint import build_source_changed_error
 from .._store.archives import archive_check, sidecar_files
 from .._store.backups import backup_time, suspects
+from .._store.backups.backup_result import build_backup_result
 from .._store.backups.backup_time import MAX_SKEW
 from .._store.backups.freshness import find_scheduled_start, parse_backup_schedule
 from .._store.backups.manifest import FileEntry, Manifest, SealedKeyCopy
-from .._store.backups.node_compatibility import build_backup_result
 from .._store.document_formats import convert_to_reasons
 from .._store.ledger import events
 from .._store.lock_queue import lock_in_turn

@@ -14,8 +14,8 @@ import typing as t
 from .._base.output import tables
 from .._base.parsers.json_documents import DocumentProblem
 from . import packed_catalogue
+from .backups.backup_result import build_backup_result
 from .backups.backup_status import BackupEntry
-from .backups.node_compatibility import build_backup_result
 from .bundles import check_required_bundles, read_bundle_states
 from .site_lag import list_site_statuses
 from .store import ClusterStore, read_store_identities

@@ -16,7 +16,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peer_
     PeerResults,
     PlannedStep,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import (
+    membership_guards,
+    reset_guards,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import ENOUGH, ReplicaLayout
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
@@ -135,9 +138,9 @@ def test_the_module_alone_refuses_a_removal_while_another_member_is_down(product
     assert by_module - by_planner == ({"OTHER_NODE_DOWN"} if another_is_down else set())
 
 
-def reset_case(host: str, membership: str, observations: PeerResults) -> membership_guards.ResetCase:
+def reset_case(host: str, membership: str, observations: PeerResults) -> reset_guards.ResetCase:
     """Return what the module finds on a host with the data of production."""
-    return membership_guards.ResetCase(
+    return reset_guards.ResetCase(
         subject=cluster_model.NodeIdentity(host, ()),
         host_role="dr",
         membership=membership,
@@ -160,18 +163,18 @@ def test_both_allow_the_wipe_of_a_node_that_has_left(production: Production) -> 
     case = reset_case(OUTSIDER, "leftover", production.observations(step))
 
     assert planner_refuses(Goal("prepare", OUTSIDER), step, site) == set()
-    assert membership_guards.check_reset("planned", case) == []
+    assert reset_guards.check_reset("planned", case) == []
     # Without a plan, the module wants a majority of the members to confirm the removal.
     is_confirmed = more_than_half(len(production.up), len(production.members))
-    assert (membership_guards.check_reset("removed", case) == []) is is_confirmed
-    assert membership_guards.check_reset("planned", dataclasses.replace(case, fingerprint="o" * 64))
+    assert (reset_guards.check_reset("removed", case) == []) is is_confirmed
+    assert reset_guards.check_reset("planned", dataclasses.replace(case, fingerprint="o" * 64))
 
 
 @MANY
 @given(productions(), st.sampled_from(["planned", "removed", "own_trial", "retired"]))
 def test_both_refuse_the_wipe_of_a_member(production: Production, because: str) -> None:
     site = production.site(Node(MEMBER, MEMBER, cluster=PRODUCTION))
-    reasons = membership_guards.check_reset(because, reset_case(MEMBER, "member", production.observations()))
+    reasons = reset_guards.check_reset(because, reset_case(MEMBER, "member", production.observations()))
 
     assert planner_refuses(Goal("prepare", MEMBER), Step(RESET, MEMBER, cluster=PRODUCTION), site)
     assert any(reason.hard for reason in reasons)

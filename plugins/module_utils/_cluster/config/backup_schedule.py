@@ -10,7 +10,7 @@ import time
 import typing as t
 from datetime import datetime, timedelta, timezone
 
-from ..._base.errors import DsmError, Refused, refuse_unless_accepted
+from ..._base.errors import Refused, refuse_unless_accepted
 from ..._base.module import ModuleContext
 from ..._base.parsers import cron
 from ..._base.parsers.json_documents import format_utc_time
@@ -20,16 +20,6 @@ from . import config_yaml
 from .config_file import ConfigFile
 
 POLL_SECONDS = 2.0
-
-
-def read_backup_config_state(config: str, state_dir: str) -> dict[str, bool] | None:
-    """Return whether a ``config.yaml`` has a backup destination, and was applied. None if it cannot be read."""
-    file = ConfigFile(config, state_dir)
-    try:
-        has_destination = bool(config_yaml.read_block(file.read(), "backup"))
-        return {"configured": has_destination, "applied": not file.pending_since(), "inherited": file.is_inherited()}
-    except (DsmError, ValueError, OSError):
-        return None
 
 
 def require_next_backup_time(params: dict[str, t.Any]) -> datetime:

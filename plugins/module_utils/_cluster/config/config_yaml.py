@@ -19,6 +19,8 @@ from typing import Any, Container, Mapping, NamedTuple
 
 from ..._base.filesystem import text_encoding
 
+#: Matches the keys whose values may be secrets.
+SECRET = re.compile(r"pass|secret|token|credential|private|api_?key|access_?key|account_?key|(^|_)(key|pin|sas)$", re.I)
 #: The most levels of keys below a top-level key
 _DEEPEST = 32
 _TOP_KEY = re.compile(

@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The facts about a reset, and the checks that the guards of a reset and of a new cluster share. Pure."""
+"""The facts about a reset, and the checks that the guards of resets, removals and new clusters share. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 from dataclasses import dataclass
 
+from ..._base.names import may_be_same_node
 from ..._base.reasons import Reason, Reasons
 from ..._cluster.cluster_model import NodeIdentity
 from ..._cluster.peer_results import PeerResults
@@ -68,3 +69,8 @@ def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
         f"the inventory declares this host as {role}; this is only done to {', '.join(allowed)} hosts.",
         "Check the inventory groups of this host. Do not change them just to avoid this refusal.",
     )
+
+
+def is_planned(step: str, node: str, observations: PeerResults) -> bool:
+    """Whether this step on this node comes next in the last plan of this run."""
+    return observations.planned.name == step and may_be_same_node(observations.planned.node, node)

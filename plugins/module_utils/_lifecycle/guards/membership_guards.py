@@ -2,10 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a module checks on its host before it joins, removes or resets a node, or creates a cluster. Pure.
+"""What a module checks on its host before it joins or removes a node, or creates a cluster. Pure.
 
-Playbooks of this collection reset ``because: planned``, so that the rules of ``_plan`` decide. The other causes are in
-:mod:`unplanned_resets`. Every function returns all reasons at once; an empty list means yes.
+Every function returns all reasons at once; an empty list allows the change. :mod:`reset_guards` checks a reset.
 """
 
 from __future__ import annotations
@@ -24,8 +23,7 @@ from ..._cluster.own_membership import MEMBER, UNKNOWN
 from ..._cluster.parsers import versions
 from ..._cluster.parsers.kubeadm import TOKEN
 from ..._cluster.peer_results import PeerResults
-from . import unplanned_resets
-from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, ResetCase, build_unknown_membership_reason, check_host_role
+from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, build_unknown_membership_reason, check_host_role, is_planned
 
 #: etcd changes its members only while a majority of them works: https://etcd.io/docs/latest/op-guide/runtime-configuration
 IF_NODETOOL_FAILS = (
@@ -37,42 +35,6 @@ NO_REMOVAL_WITHOUT_QUORUM = (
     "Start other nodes first: they rejoin on reboot. If they are permanently lost, leave the read-only data centre "
     "serving, and fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, section 8)."
 )
-
-
-# -- reset (safety rule "never reset a member") ------------------------------------------------------------------------
-
-
-def check_reset(because: str, case: ResetCase) -> list[Reason]:
-    """Return the reasons against resetting this host for the given cause."""
-    table = {
-        "planned": _check_planned_reset,
-        "removed": unplanned_resets.check_removed_node,
-        "own_trial": unplanned_resets.check_unapproved_cluster,
-        "retired": unplanned_resets.check_retired_node,
-    }
-    if because not in table:
-        message = f"{because!r} is not a valid reason for a reset."
-        return Reasons.of("CAUSE_UNKNOWN", message, f"Use one of {', '.join(table)}.")
-    return table[because](case)
-
-
-def _is_planned(step: str, node: str, observations: PeerResults) -> bool:
-    """Whether this step on this node comes next in the last plan of this run."""
-    return observations.planned.name == step and may_be_same_node(observations.planned.node, node)
-
-
-def _check_planned_reset(case: ResetCase) -> list[Reason]:
-    """Return a reason unless the plan wipes this cluster next. Another run may have put another one here since.
-
-    That also holds if the plan has found no cluster here, or one whose fingerprint could not be read.
-    """
-    if not _is_planned("reset", case.subject.name, case.observations):
-        message = "the last plan in this run does not wipe this host next."
-        return Reasons.of("NOT_PLANNED", message, "Run module plan in this play, and carry out its first step.")
-    if case.fingerprint and case.fingerprint != case.observations.planned.cluster:
-        message = "the cluster on this host is not the one that was planned to be wiped."
-        return Reasons.of("OTHER_CLUSTER", message, "Run the playbook again, which plans anew.")
-    return []
 
 
 # -- removal -----------------------------------------------------------------------------------------------------------
@@ -93,7 +55,7 @@ def check_removal(
     size = len(cluster.members)
     target_is_up = target.up(cluster.ring_known)
     # The node that leaves only counts for the quorum of its own removal if the planner has chosen this step.
-    target_votes = target_is_up and _is_planned("remove", target.name, observations)
+    target_votes = target_is_up and is_planned("remove", target.name, observations)
     if target.answers_to(here.names):
         reasons.add("SELF_REMOVAL", f"{target.name} is this host itself.", "Run this on another member.")
     if not others:

@@ -10,7 +10,7 @@ import typing as t
 
 from ..._base.filesystem import text_encoding
 from ..._cluster.config import config_addresses, config_yaml
-from ..backup_config_rules import SECRET
+from ..._cluster.config.config_yaml import SECRET
 from ..derived_config import BACKUP_BLOCKS
 
 

@@ -133,7 +133,7 @@ def _list_setting_names(block: t.Mapping[str, t.Any], above: str = "") -> t.Iter
         if not _SETTING.fullmatch(key):
             continue
         yield above + key
-        if isinstance(value, dict) and not backup_config_rules.SECRET.search(key):
+        if isinstance(value, dict) and not config_yaml.SECRET.search(key):
             yield from _list_setting_names(value, f"{above}{key}.")
 
 

@@ -15,12 +15,12 @@ from ..._base import module
 from ..._base.errors import DsmError
 from ..._base.filesystem.disk import read_free_space
 from ..._base.process.runner import Runner
-from ..._cluster import appliance_mismatch, local_node
+from ..._cluster import appliance_mismatch, local_node, topology
 from ..._cluster import cluster_reader as _cluster
 from ..._cluster.cluster_model import NodeIdentity
 from ..._cluster.config import (
-    backup_schedule,
     config_addresses,
+    config_yaml,
 )
 from ..._cluster.config.config_file import ConfigFile
 from ..._cluster.database import kept_copies
@@ -50,7 +50,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
         unfit = []
         if cluster is not None:
             unfit = appliance_mismatch.check_pod_settings(cluster, context.appliance)
-            described = _cluster.build_cluster_result(reader.with_replication(cluster, host.name))
+            described = topology.build_cluster_result(reader.with_replication(cluster, host.name))
         if cluster is not None and described is not None and health is not None and version is not None:
             described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
             described["version"], described["server_mode"] = version.result()
@@ -119,9 +119,9 @@ def _read_config_results(context: module.ModuleContext, config: str, membership:
     """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
     state_dir = os.path.dirname(local_node.CREATION_MARKER)
     for_recovery = context.appliance.config_of_recovery
-    found = backup_schedule.read_backup_config_state(config, state_dir)
+    found = _read_backup_config_state(config, state_dir)
     if found is None and for_recovery and membership == NONE:
-        found = backup_schedule.read_backup_config_state(for_recovery, state_dir)
+        found = _read_backup_config_state(for_recovery, state_dir)
     path = for_recovery or config
     text = _read_config_text(path)
     create_config = {
@@ -160,7 +160,7 @@ def _read_release_from_command(runner: Runner, argv: list[str] | None) -> str | 
 def build_node_state_spec() -> dict[str, t.Any]:
     """Return the options of module ``cluster_info``."""
     spec = dict(module.build_kubeconfig_spec(60.0), **local_node.build_state_paths_spec())
-    spec.update(_cluster.build_local_api_spec())
+    spec.update(local_node.build_local_api_spec())
     spec.update(module.build_appliance_spec())
     spec.update(
         config_path={"type": "path"},
@@ -169,3 +169,13 @@ def build_node_state_spec() -> dict[str, t.Any]:
         version_argv={"type": "list", "elements": "str"},
     )
     return spec
+
+
+def _read_backup_config_state(config: str, state_dir: str) -> dict[str, bool] | None:
+    """Return whether a ``config.yaml`` has a backup destination, and was applied. None if it cannot be read."""
+    file = ConfigFile(config, state_dir)
+    try:
+        has_destination = bool(config_yaml.read_block(file.read(), "backup"))
+        return {"configured": has_destination, "applied": not file.pending_since(), "inherited": file.is_inherited()}
+    except (DsmError, ValueError, OSError):
+        return None

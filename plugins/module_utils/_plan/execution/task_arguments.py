@@ -26,7 +26,7 @@ from ..observe.host_reports import (
     read_restore_journal,
 )
 from ..plan_types import Goal, Step, StepKind
-from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Stage
+from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Site, Stage
 from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import REMOVE
 from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
@@ -172,9 +172,22 @@ def _build_member_record_arguments(run: ObservedRun, step: Step) -> Data:
     return {"observed": observed}
 
 
+def _build_wanted_move(goal: Goal, site: Site) -> Move:
+    """Return the move that a run is about to begin."""
+    nodes = [site.nodes[host] for host in goal.hosts]
+    known_before = site.move.machines if site.move else frozenset()
+    return Move(
+        hosts=goal.hosts,
+        target=goal.move_to,
+        leaving=find_move_sides(goal, site).leaving,
+        dead=goal.dead_nodes,
+        machines=known_before.union(node.seal_target for node in nodes if node.reports_release),
+    )
+
+
 def _build_move_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the event that says that a move begins, or that it is over."""
-    return {"moving": _build_move_event(run, move_record.build_wanted_move(run.goal, run.site) if step.nodes else None)}
+    return {"moving": _build_move_event(run, _build_wanted_move(run.goal, run.site) if step.nodes else None)}
 
 
 def _build_move_event(run: ObservedRun, move: Move | None) -> Data:

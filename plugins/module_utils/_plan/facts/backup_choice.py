@@ -23,8 +23,8 @@ from ..._store.backups.decryptability import (
     DecryptionVerdict,
     judge_decryptability,
 )
-from ..plan_types import NEWEST, BackupChoice
 from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
+from .backup_requests import NEWEST, BackupChoice
 from .unknown_releases import NOT_SEEN, SeenReleases, select_backups_around_upgrade
 
 #: What only records say. They can be wrong, so that a person may try such a backup.

@@ -15,13 +15,38 @@ from ..._base.errors import Refused, refuse_unless_accepted
 from ..._base.reasons import Reason, Reasons
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result
-from ..plan_types import NEWEST, BackupChoice
 from ..site import Backup, Site
 
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
 _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
 #: How to write a time. An example would be valid, and select the wrong backups if somebody pasted it.
 TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
+
+
+class BackupChoice(t.NamedTuple):
+    """Which backups may be restored. By default, any."""
+
+    too_late: frozenset[int] = frozenset()  # backups that may have corrupted data
+    before_time: str = ""  # the last good time in UTC, as people gave it
+    content: str = ""  # of the backup that people named, or its ID if the store lacks it
+    tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
+
+    @property
+    def is_given(self) -> bool:
+        """Whether people asked for anything but the newest backup."""
+        return bool(self.too_late or self.before_time or self.content)
+
+    def allows(self, backup: Backup) -> bool:
+        """Return whether a backup is what people asked for."""
+        if self.content:
+            return backup.content == self.content
+        # One that a plan still has to take has no name yet.
+        if self.before_time and backup.is_last and not backup.name:
+            return False
+        return backup.number not in self.too_late
+
+
+NEWEST = BackupChoice()
 
 
 def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:

@@ -8,22 +8,7 @@ from __future__ import annotations
 
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import MoveRecord
-from ..plan_types import Goal
-from ..site import Move, SealTarget, Site
-from .goal_facts import find_move_sides
-
-
-def build_wanted_move(goal: Goal, site: Site) -> Move:
-    """Return the move that a run is about to begin."""
-    nodes = [site.nodes[host] for host in goal.hosts]
-    known_before = site.move.machines if site.move else frozenset()
-    return Move(
-        hosts=goal.hosts,
-        target=goal.move_to,
-        leaving=find_move_sides(goal, site).leaving,
-        dead=goal.dead_nodes,
-        machines=known_before.union(node.seal_target for node in nodes if node.reports_release),
-    )
+from ..site import Move, SealTarget
 
 
 def build_move_record(move: Move | None) -> MoveRecord:

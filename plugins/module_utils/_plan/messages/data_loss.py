@@ -20,8 +20,9 @@ from ..facts.backup_choice import (
     list_skipped_backups,
     should_decrypt,
 )
+from ..facts.backup_requests import BackupChoice
 from ..facts.newer_data import find_data_loss
-from ..plan_types import BackupChoice, Goal
+from ..plan_types import Goal
 from ..site import Backup, Cluster, Node, Site
 from .loss_wording import describe_unread_places
 

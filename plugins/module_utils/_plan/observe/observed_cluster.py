@@ -13,7 +13,7 @@ from ..._base.names import normalise_names
 from ..._base.reasons import Reason
 from ..._cluster.event_log import EventLog
 from ..._cluster.quorum import is_majority
-from ..._lifecycle import restore_rules
+from ..._lifecycle import restore_states
 from ..._lifecycle.guards.member_responses import is_healthy_member, list_changing_nodes
 from ..._store.backups import backup_time
 from ..._store.backups.backup_time import BackupTime
@@ -311,9 +311,9 @@ class ObservedCluster:
             return _RestoreProgress(restored=recorded)
         state = self._journal.get("state")
         # The run that restored it may have stopped waiting before DSM had started.
-        if state == restore_rules.RESTORED or (state == restore_rules.DONE and self._view):
+        if state == restore_states.RESTORED or (state == restore_states.DONE and self._view):
             return _RestoreProgress(restored=self._journal["candidate"])
-        if state == restore_rules.FAILED:
+        if state == restore_states.FAILED:
             return _RestoreProgress(has_failed=True)
         if self._journal:
             return _RestoreProgress(restoring=self._journal["candidate"])

@@ -17,6 +17,7 @@ from ..._base.reasons import Reason, read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import FoldedLog
 from ..._store.backups.backup_time import BackupTime
+from ..._store.rehearsal_progress import RunningRehearsal
 from ..facts import move_record
 from ..facts.backup_requests import index_backup_digests, parse_zoned_time
 from ..site import (
@@ -30,7 +31,6 @@ from ..site import (
     Node,
     NotedLimit,
     ProductionGeneration,
-    RunningRehearsal,
     Site,
     Stage,
     Store,

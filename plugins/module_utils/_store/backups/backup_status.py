@@ -20,9 +20,10 @@ from ..ledger.events import list_manifest_contradictions
 from ..ledger.ledger_state import STRAY, EventLogState
 from ..retention.pins import NO_NOTES, BackupNotes
 from . import backup_time
+from .backup_result import read_sealing_facts
 from .backup_time import BackupArrival, BackupPosition, BackupTime
 from .manifest import Manifest
-from .node_compatibility import BackupNodePair, list_node_pairs, read_recorded_sealing_facts, read_sealing_facts
+from .node_compatibility import BackupNodePair, list_node_pairs, read_recorded_sealing_facts
 from .suspects import is_audit_log
 
 #: Codes of backups that are never changed: from another cluster, or from a newer release.

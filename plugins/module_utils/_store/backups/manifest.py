@@ -15,7 +15,7 @@ import functools
 import hashlib
 import re
 from dataclasses import dataclass, field
-from typing import Any, Iterable, Mapping
+from typing import Any, Mapping
 
 from ..._base.parsers.json_documents import DocumentProblem
 from ..archives.sidecar_files import is_sidecar
@@ -29,6 +29,9 @@ from ..document_formats import (
     build_choice_rule,
     require_conditions,
 )
+from .manifest_entries import FileEntry as FileEntry
+from .manifest_entries import SealedKeyCopy as SealedKeyCopy
+from .manifest_entries import compute_tree_digest as compute_tree_digest
 
 BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
 CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)
@@ -66,28 +69,6 @@ _FORM = {
 # Only suspect backups have these keys. Releases that do not know them count them as failed, and so do not rely on them.
 _OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str}
 _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
-
-
-@dataclass(frozen=True)
-class FileEntry:
-    """One stored file: path relative to ``data/``, size in bytes, source's mtime (s since the epoch), SHA-256 (hex)."""
-
-    path: str
-    size: int
-    mtime: int
-    sha256: str
-
-
-@dataclass(frozen=True)
-class SealedKeyCopy:
-    """A node whose sealed copy of the master key was in the database; ``joined_at`` (UTC), ``member`` at the
-    snapshot."""
-
-    node: str
-    platform_id: str
-    version: str
-    joined_at: str | None
-    member: bool
 
 
 #: Thousands of manifests name the same few.
@@ -148,14 +129,6 @@ class Manifest:
         if self.begins:
             value["begins"] = self.begins
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
-
-
-def compute_tree_digest(files: Iterable[FileEntry]) -> str:
-    """SHA-256 over lines ``<sha256>  <path>\\n`` sorted by path: the output of ``sha256sum`` for the same tree."""
-    total = hashlib.sha256()
-    for entry in sorted(files, key=lambda item: item.path.encode("utf-8")):
-        total.update(f"{entry.sha256}  {entry.path}\n".encode())
-    return total.hexdigest()
 
 
 def check_relative_path(path: str) -> str | None:

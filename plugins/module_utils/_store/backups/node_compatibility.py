@@ -2,19 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Says for each node whether it can decrypt a backup, and why, by the manifest or the record of that backup. Pure."""
+"""Determines for each node whether it can decrypt a backup, and why. Pure."""
 
 from __future__ import annotations
 
-from typing import Any, Container, Iterator, NamedTuple, Sequence
+from typing import Any, Container, Iterator, NamedTuple
 
 from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
 from ..._cluster.log_records import BackupRecord
 from ..._cluster.parsers import versions
-from .backup_time import read_file_times
 from .decryptability import DecryptionEvidence, DecryptionObstacle, judge_decryptability
-from .manifest import Manifest, SealedKeyCopy
+from .manifest_entries import SealedKeyCopy
 
 #: Codes of findings that refute a recorded copy of the master key. The others are doubts.
 _REFUTING = ("PLATFORM", "VERSION", "OLDER_THAN_JOIN")
@@ -44,16 +43,6 @@ class BackupNodePair(NamedTuple):
 
     def as_dict(self) -> dict[str, Any]:
         return {"node": self.node, "kind": self.kind, "reasons": [reason._asdict() for reason in self.reasons]}
-
-
-def read_sealing_facts(manifest: Manifest) -> SealingFacts:
-    """Return the facts from a manifest."""
-    written = read_file_times([(file.path, file.mtime) for file in manifest.files], manifest.source.get("clock_skew"))
-    oldest = int(written.earliest) if written else None
-    attested = manifest.snapshot_source == "attested"
-    return SealingFacts(
-        manifest.id, manifest.snapshot_started, oldest, manifest.sealed_for, manifest.version or "", attested
-    )
 
 
 def read_recorded_sealing_facts(backup_id: str, backup: BackupRecord) -> SealingFacts:
@@ -160,15 +149,3 @@ def _check_join_time(copy: SealingFacts, node: str, joined: str | None) -> Itera
             yield DocumentProblem(
                 "OLDER_THAN_JOIN", f"the snapshot of {copy.id} started {started}, {node} joined {joined}"
             )
-
-
-def build_backup_result(manifest: Manifest, pairs: Sequence[BackupNodePair] = ()) -> dict[str, Any]:
-    """Return a backup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
-    archive = manifest.archive
-    return {
-        **manifest.as_dict(),
-        "sha256": archive.sha256 if archive else manifest.digest,
-        "archive": archive.path if archive else None,
-        "file_count": len(manifest.files),
-        "pairs": [pair.as_dict() for pair in pairs or list_node_pairs(read_sealing_facts(manifest))],
-    }

@@ -32,13 +32,12 @@ from ..._base.process.runner import Runner
 from ..store import ClusterStore, list_directory
 from .events import parse_event_lines
 from .log_lines import open_log, read_lines
+from .report_names import read_report_name
 
 #: Namespace of the signatures, which makes them invalid for other purposes (ssh-keygen(1), ``-n``).
 NAMESPACE = "kmsops-evidence"
 #: Prefix of the run ids of timers on the store, which have no key.
 TIMER = "timer-"
-#: What a page says about itself: whether a run signs it, and its name in the statement. The file may be renamed.
-_REPORT = re.compile(rb'<meta name="(?:un)?signed-report" content="([^"]+)">')
 #: Words in an error of ssh-keygen -> code, what is wrong with the key, and what to do
 _KEY_PROBLEMS = (
     ("incorrect passphrase", "EVIDENCE_KEY_LOCKED", "has a passphrase, which cannot be entered in a scheduled run",
@@ -94,12 +93,6 @@ def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Seque
             for first, last in statement.get("written") or ():
                 signed.update(range(first, last + 1))
     return len(signed)
-
-
-def read_report_name(content: bytes, path: str) -> str:
-    """Return the name of a report in a statement: the one that the page gives itself, for other files the file name."""
-    found = _REPORT.search(content)
-    return found[1].decode("utf-8", "replace") if found else os.path.basename(path)
 
 
 def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:

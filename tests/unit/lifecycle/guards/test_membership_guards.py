@@ -17,7 +17,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
     peer_results,
     quorum,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import (
+    membership_guards,
+    reset_guards,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 
 Party, HostReport, Observations = peer_results.NodeIdentity, peer_results.HostReport, peer_results.PeerResults
@@ -91,8 +94,8 @@ def test_own_membership_over_the_whole_table(present, answer, status):
 )
 def test_a_planned_reset_wipes_only_the_cluster_that_the_plan_has_seen(step, found, expected):
     observations = peer_results.read_peer_results({"witnesses": {}, "planned": step})
-    case = membership_guards.ResetCase(DR, "dr", "member", "", found, None, False, (), (), None, observations)
-    assert codes(membership_guards.check_reset("planned", case), hard=True) == expected
+    case = reset_guards.ResetCase(DR, "dr", "member", "", found, None, False, (), (), None, observations)
+    assert codes(reset_guards.check_reset("planned", case), hard=True) == expected
 
 
 # -- reset because removed ---------------------------------------------------------------------------------------------
@@ -114,7 +117,7 @@ def removed(**changes):
         "observations": Observations((report(N1), report(N2)), record(N1, N2, N3)),
     }
     case.update(changes)
-    return membership_guards.check_reset("removed", membership_guards.ResetCase(**case))
+    return reset_guards.check_reset("removed", reset_guards.ResetCase(**case))
 
 
 @pytest.mark.parametrize(
@@ -253,7 +256,7 @@ def test_a_minority_never_suffices_and_a_majority_always_does(size, data):
 )
 def test_a_node_that_any_member_lists_is_never_reset(observations, standing, role, because):
     parties = [party for party in (N1, N2, N3) if party.name in observations]
-    case = membership_guards.ResetCase(
+    case = reset_guards.ResetCase(
         subject=DR,
         host_role=role,
         membership=standing,
@@ -268,12 +271,12 @@ def test_a_node_that_any_member_lists_is_never_reset(observations, standing, rol
             tuple(report(party, listed=(N1, N2, N3, DR)) for party in parties), record(N1, N2, N3)
         ),
     )
-    assert codes(membership_guards.check_reset(because, case), hard=True) != []
+    assert codes(reset_guards.check_reset(because, case), hard=True) != []
 
 
 @pytest.mark.parametrize("because", ["", "please", "member", None])
 def test_there_is_no_fourth_cause(because):
-    assert codes(membership_guards.check_reset(because, None)) == ["CAUSE_UNKNOWN"]
+    assert codes(reset_guards.check_reset(because, None)) == ["CAUSE_UNKNOWN"]
 
 
 # -- reset because own_trial -------------------------------------------------------------------------------------------
@@ -298,7 +301,7 @@ def own_trial(**changes):
         "observations": Observations(),
     }
     case.update(changes)
-    return membership_guards.check_reset("own_trial", membership_guards.ResetCase(**case))
+    return reset_guards.check_reset("own_trial", reset_guards.ResetCase(**case))
 
 
 @pytest.mark.parametrize(
@@ -401,7 +404,7 @@ def retired(**changes):
         changed = dict(ledger, **ledger_changes) if ledger_changes else None
         case["observations"] = dataclasses.replace(case["observations"], ledger=changed)
     case.update(changes)
-    return membership_guards.check_reset("retired", membership_guards.ResetCase(**case))
+    return reset_guards.check_reset("retired", reset_guards.ResetCase(**case))
 
 
 def test_a_retired_host_may_be_reset():

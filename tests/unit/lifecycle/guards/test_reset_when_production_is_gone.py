@@ -7,7 +7,9 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peer_results
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import membership_guards
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import (
+    reset_guards,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 
 PRODUCTION, RECOVERY = "a" * 64, "e" * 64
@@ -65,7 +67,7 @@ def reset(because, events, witnesses=None, health=None, **more):
         "observations": observations,
         **more,
     }
-    reasons = membership_guards.check_reset(because, membership_guards.ResetCase(**given))
+    reasons = reset_guards.check_reset(because, reset_guards.ResetCase(**given))
     return {reason.code: reason.hard for reason in reasons}
 
 

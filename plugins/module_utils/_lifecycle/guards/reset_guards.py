@@ -1,0 +1,43 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a module checks on its host before it resets the node (safety rule "never reset a member"). Pure.
+
+Playbooks of this collection reset ``because: planned``, so that the rules of ``_plan`` decide. The other causes are in
+:mod:`unplanned_resets`. Every function returns all reasons at once; an empty list allows the reset.
+"""
+
+from __future__ import annotations
+
+from ..._base.reasons import Reason, Reasons
+from . import unplanned_resets
+from .common import ResetCase, is_planned
+
+
+def check_reset(because: str, case: ResetCase) -> list[Reason]:
+    """Return the reasons against resetting this host for the given cause."""
+    table = {
+        "planned": _check_planned_reset,
+        "removed": unplanned_resets.check_removed_node,
+        "own_trial": unplanned_resets.check_unapproved_cluster,
+        "retired": unplanned_resets.check_retired_node,
+    }
+    if because not in table:
+        message = f"{because!r} is not a valid reason for a reset."
+        return Reasons.of("CAUSE_UNKNOWN", message, f"Use one of {', '.join(table)}.")
+    return table[because](case)
+
+
+def _check_planned_reset(case: ResetCase) -> list[Reason]:
+    """Return a reason unless the plan wipes this cluster next. Another run may have put another one here since.
+
+    That also holds if the plan has found no cluster here, or one whose fingerprint could not be read.
+    """
+    if not is_planned("reset", case.subject.name, case.observations):
+        message = "the last plan in this run does not wipe this host next."
+        return Reasons.of("NOT_PLANNED", message, "Run module plan in this play, and carry out its first step.")
+    if case.fingerprint and case.fingerprint != case.observations.planned.cluster:
+        message = "the cluster on this host is not the one that was planned to be wiped."
+        return Reasons.of("OTHER_CLUSTER", message, "Run the playbook again, which plans anew.")
+    return []

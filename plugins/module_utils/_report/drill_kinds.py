@@ -1,0 +1,26 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Distinguishes the record of a rehearsal from the record of a real recovery. Pure."""
+
+from __future__ import annotations
+
+from .formatting import Record, coerce_records, coerce_text
+
+
+def is_rehearsal(drill: Record) -> bool:
+    """Return whether a drill is a rehearsal, and no real recovery. Unless a person chose its ID, that tells."""
+    name = coerce_text(drill.get("id"))
+    if name.startswith(("drill", "recovery-")):
+        return name.startswith("drill")
+    return drill.get("scenario") == "rehearsal"
+
+
+def is_restored_unchecked(drill: Record) -> bool:
+    """Return whether a real recovery has ended with a good restore, because a person has vouched for its keys."""
+    last = (coerce_records(drill.get("steps")) or [{}])[-1]
+    # A check of the keys that was accepted counts as a step that has ended well, and proves nothing.
+    has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"
+    is_only_unproved = has_ended_well and drill.get("result") == "failed" and not drill.get("differences")
+    return is_only_unproved and not is_rehearsal(drill)

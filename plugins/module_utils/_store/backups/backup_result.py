@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Describes a stored backup from its manifest, including which nodes can decrypt it. Pure."""
+
+from __future__ import annotations
+
+from typing import Any, Sequence
+
+from .backup_time import read_file_times
+from .manifest import Manifest
+from .node_compatibility import BackupNodePair, SealingFacts, list_node_pairs
+
+
+def read_sealing_facts(manifest: Manifest) -> SealingFacts:
+    """Return the facts from a manifest."""
+    written = read_file_times([(file.path, file.mtime) for file in manifest.files], manifest.source.get("clock_skew"))
+    oldest = int(written.earliest) if written else None
+    attested = manifest.snapshot_source == "attested"
+    return SealingFacts(
+        manifest.id, manifest.snapshot_started, oldest, manifest.sealed_for, manifest.version or "", attested
+    )
+
+
+def build_backup_result(manifest: Manifest, pairs: Sequence[BackupNodePair] = ()) -> dict[str, Any]:
+    """Return a backup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
+    archive = manifest.archive
+    return {
+        **manifest.as_dict(),
+        "sha256": archive.sha256 if archive else manifest.digest,
+        "archive": archive.path if archive else None,
+        "file_count": len(manifest.files),
+        "pairs": [pair.as_dict() for pair in pairs or list_node_pairs(read_sealing_facts(manifest))],
+    }

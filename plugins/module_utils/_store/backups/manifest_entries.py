@@ -1,0 +1,44 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The entries of a manifest: stored files and sealed copies of the master key. Pure.
+
+DSM nodes need these types for a restore, but never parse a manifest.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from typing import Iterable
+
+
+@dataclass(frozen=True)
+class FileEntry:
+    """One stored file: path relative to ``data/``, size in bytes, source's mtime (s since the epoch), SHA-256 (hex)."""
+
+    path: str
+    size: int
+    mtime: int
+    sha256: str
+
+
+@dataclass(frozen=True)
+class SealedKeyCopy:
+    """A node whose sealed copy of the master key was in the database; ``joined_at`` (UTC), ``member`` at the
+    snapshot."""
+
+    node: str
+    platform_id: str
+    version: str
+    joined_at: str | None
+    member: bool
+
+
+def compute_tree_digest(files: Iterable[FileEntry]) -> str:
+    """SHA-256 over lines ``<sha256>  <path>\\n`` sorted by path: the output of ``sha256sum`` for the same tree."""
+    total = hashlib.sha256()
+    for entry in sorted(files, key=lambda item: item.path.encode("utf-8")):
+        total.update(f"{entry.sha256}  {entry.path}\n".encode())
+    return total.hexdigest()

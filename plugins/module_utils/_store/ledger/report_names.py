@@ -1,0 +1,19 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The name under which a signed statement lists a report. Pure."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+
+#: What a page says about itself: whether a run signs it, and its name in the statement. The file may be renamed.
+_REPORT = re.compile(rb'<meta name="(?:un)?signed-report" content="([^"]+)">')
+
+
+def read_report_name(content: bytes, path: str) -> str:
+    """Return the name of a report in a statement: the one that the page gives itself, for other files the file name."""
+    found = _REPORT.search(content)
+    return found[1].decode("utf-8", "replace") if found else posixpath.basename(path)

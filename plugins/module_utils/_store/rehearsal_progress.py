@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""A rehearsal in progress, as its record in the backup store describes it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class RunningRehearsal(t.NamedTuple):
+    """A rehearsal whose record has not ended, and whose step is not overdue."""
+
+    record: str  # its ID
+    step: str  # as the record calls it, empty before the first one
+    due: str  # when that step is overdue (UTC)
+
+    def fits_node(self, *, is_empty: bool, has_rehearsal: bool) -> bool:
+        """Return whether its node is as the record says. Otherwise the record is that of a run that is over."""
+        needs_cluster = self.step in ("restore", "start", "prove", "compare")
+        return has_rehearsal or (is_empty and not needs_cluster)
