@@ -75,12 +75,12 @@ def test_a_run_that_only_uses_our_module_is_unaffected(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("threshold", [0, 1_000_000])
-def test_a_threshold_that_already_collects_less_often_is_kept(threshold: int) -> None:
-    with (
-        mock.patch.object(os, "register_at_fork"),
-        mock.patch.object(gc, "get_threshold", return_value=(threshold, 10, 10)),
-        mock.patch.object(gc, "set_threshold") as set_threshold,
-    ):
-        _garbage_collection.tune_garbage_collection.__wrapped__()
+def test_a_threshold_that_already_collects_less_often_is_kept(threshold: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    collector = mock.Mock(spec=gc)
+    collector.get_threshold.return_value = (threshold, 10, 10)
+    monkeypatch.setattr(_garbage_collection, "gc", collector)
+    monkeypatch.setattr(_garbage_collection, "os", mock.Mock(spec=os))
 
-    set_threshold.assert_not_called()
+    _garbage_collection.tune_garbage_collection.__wrapped__()
+
+    collector.set_threshold.assert_not_called()
