@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import atexit
 import contextlib
 import gc
 import ipaddress
@@ -330,6 +331,8 @@ def run_module(
     """
     # Collect garbage rarely: with 10,000 backups in memory, searching them for cycles takes a fifth of the time.
     gc.set_threshold(200_000)
+    # Skip the final collection, which takes a tenth of a short call. Modules must close their files explicitly.
+    atexit.register(gc.freeze)
     ansible_module_kwargs.setdefault("supports_check_mode", True)
     module = RefusingModule(argument_spec=argument_spec, **ansible_module_kwargs)
     params = dict(module.params)

@@ -14,8 +14,8 @@ import typing as t
 
 from .._base.parsers.json_documents import format_utc_time
 from .._cluster.parsers import versions
+from .._report.drill_kinds import is_rehearsal
 from .._report.formatting import format_time
-from .._report.heading import is_rehearsal
 from . import delivery_tries, redirection
 from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, ReadinessInput, Result, StandbyHost
 

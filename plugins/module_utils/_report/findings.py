@@ -12,6 +12,7 @@ import typing as t
 from .._base.output import playbook_commands
 from .._base.output.command_lines import COMMAND
 from .charts import draw_icon
+from .drill_kinds import is_rehearsal
 from .formatting import (
     Record,
     coerce_record,
@@ -23,7 +24,7 @@ from .formatting import (
     parse_timestamp,
     render_time,
 )
-from .heading import describe_drill_kind, is_drill, is_rehearsal, read_verdict, was_isolated
+from .heading import describe_drill_kind, is_drill, read_verdict, was_isolated
 from .html_parts import render_list_section, render_omitted_count, render_section, render_state_item, render_table
 from .markup import Child, Html, join_html, render_tag, render_wrappable_name
 
