@@ -252,6 +252,7 @@ TABLE = [
     Row("SERVICE_LEADS_HERE", HARD, "p3 only", REPLACE, with_production(down="p3", service="p3")),
     Row("QUORUM_LOST", HARD, "without p3", REPLACE, with_production(down="p2 p3")),
     Row("BELOW_MINIMUM", DELAY, "2 members are left", REPLACE, with_production("p1 p3")),
+    Row("NOT_SERVING", HARD, "cannot replace p3", REPLACE, with_production("p1 p2 p3 p4 n1", down="n1")),
     Row("COPIES_UNKNOWN", DATA_LOSS, "does not tell", REPLACE, running()),
     Row(
         "TOO_FEW_COPIES",
@@ -358,7 +359,7 @@ TABLE = [
     ),
     Row("STORE_UNREADABLE", OLDER_DATA, "may have a newer backup", OPEN, lost(recovery(), store=None)),
     Row("NEWER_RECOVERY", OLDER_DATA, "newer data", OPEN, lost(recovery(), recovery("n1", "second", restored="b2"))),
-    Row("NEWER_RECOVERY", OLDER_DATA, "the same backup", OPEN, lost(recovery(), recovery("n1", "second"))),
+    Row("NEWER_RECOVERY", OLDER_DATA, "may have written", OPEN, lost(recovery(), recovery("n1", "second"))),
     Row(
         "COMMAND_NAMES_OTHER_HOST",
         HARD,

@@ -184,6 +184,10 @@ def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     is_known = _has_tried_to_write(run, planned) and not _wipes_after_a_long_step(run, planned)
     if is_known or "service" in run.given.tried or not run.given.has_api_key:
         return False
+    if run.goal.kind == "move":
+        # Even a move that redirects no clients must see that they use production. An address that looks like a load
+        # balancer may still lead to the former production, or to nothing.
+        return run.site.is_balanced and run.site.production_with_quorum() is not None
     cluster = run.site.cluster_on(_choose_canary_host(run, planned))
     gives_up_a_production = (
         cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
@@ -191,9 +195,6 @@ def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     is_about_clients = run.goal.traits.accepts_cluster or gives_up_a_production
     if not is_about_clients and not any(_has_step(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
         return False
-    if run.goal.kind == "move":
-        # A load balancer may still lead to the former production.
-        return run.site.is_balanced and run.site.production_with_quorum() is not None
     # Production needs no proof, unless clients are led to it or away from it.
     if not cluster or (run.site.is_production(cluster) and not is_about_clients):
         return False

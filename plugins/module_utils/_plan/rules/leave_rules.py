@@ -46,6 +46,19 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
 
 
+def replacement_is_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A member is not replaced by another member that is down."""
+    replacement = site.nodes.get(goal.host)
+    if goal.kind != "replace" or not replacement:
+        return
+    cluster = site.clusters[step.cluster]
+    # A node that was wiped, or whose join is unfinished, is listed as down until a later step has joined it.
+    has_joined = replacement.cluster == cluster.name and not cluster.is_joined_by(replacement)
+    if has_joined and replacement.name in cluster.members - cluster.up:
+        why = f"{goal.host} cannot replace {step.node}, because DSM is down on {goal.host}"
+        yield Refusal("NOT_SERVING", goal.host, why, Remedy(RemedyAction.CHECK_PODS, goal.host))
+
+
 def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """More than half of the copies that each keyspace names live afterwards, even if nothing adapts that number."""
     cluster = site.clusters[step.cluster]

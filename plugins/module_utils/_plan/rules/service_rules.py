@@ -15,7 +15,7 @@ from ..facts.newer_data import check_data_loss
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, join_names, name_origin
-from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Cluster, Site, Stage
+from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, RECOVERING, Cluster, Site, Stage
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import advise_on_unusable_store
 
@@ -205,40 +205,45 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     cluster = site.cluster_on(step.host)
     if not cluster:
         return
-    for host in site.nodes:
-        other = site.cluster_on(host)
-        if not other or other.stage is not Stage.RESTORED or not other.has_quorum or other.restored == cluster.restored:
+    for host, other in _list_other_running_recoveries(cluster, site):
+        # A restore that has failed or was interrupted may have loaded all the data of its backup.
+        content = other.content or other.noted_origin.content
+        if not content or content == cluster.restored:
             continue
         # A recovery that was made for this production is older than it, unless both stem from the one before.
-        is_alternative = goal.traits.is_failover and _has_backup_of_another(other, cluster, site)
+        backup = site.find_backup_with(content)
+        is_alternative = goal.traits.is_failover and backup is not None and backup.cluster != cluster.name
         if other.replaces >= cluster.generation and not is_alternative:
             continue
-        store_has_both = bool(site.find_backup_with(cluster.restored) and site.find_backup_with(other.restored))
+        store_has_both = bool(site.find_backup_with(cluster.restored) and backup)
         is_unknown = bool(cluster.restored) and not store_has_both
-        if is_unknown or is_newer_backup(other.restored, cluster.restored, site):
-            why = f"the recovery on {host} {'may have' if is_unknown else 'has'} newer data"
+        if is_unknown or is_newer_backup(content, cluster.restored, site):
+            is_certain = other.stage is Stage.RESTORED and not is_unknown
+            why = f"the recovery on {host} {'has' if is_certain else 'may have'} newer data"
             yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
 
 
 def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Each other recovery with the same backup is seen to be isolated. Otherwise clients may have written there."""
+    """Every other recovery is seen to be isolated. Otherwise it may hold client writes that are in no backup."""
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or serves_clients(cluster, site):
         return
-    for host, node in site.nodes.items():
-        other = site.cluster_on(host)
-        if not other or other == cluster or other.stage is not Stage.RESTORED or not other.has_quorum:
-            continue
-        is_seen_isolated = node.name in site.seen_isolated - site.reached_by_store
-        if other.restored == cluster.restored and (other.was_opened or not is_seen_isolated):
-            why = f"the recovery on {host} has the same backup, and clients can have written there"
+    for host, other in _list_other_running_recoveries(cluster, site):
+        is_seen_isolated = site.nodes[host].name in site.seen_isolated - site.reached_by_store
+        if other.was_opened or not is_seen_isolated:
+            why = f"{host} has another recovery, and clients may have written to it"
             yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
 
 
-def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> bool:
-    """Return whether a recovery is known to have a backup that this cluster did not make."""
-    backup = site.find_backup_with(recovery.restored)
-    return backup is not None and backup.cluster != cluster.name
+def _list_other_running_recoveries(cluster: Cluster, site: Site) -> t.Iterator[tuple[str, Cluster]]:
+    """Yield each host of another recovery that has a quorum and is not production, together with that recovery.
+
+    Unfinished restores count as well, because an operator may have completed them manually.
+    """
+    for host in site.nodes:
+        other = site.cluster_on(host)
+        if other and other != cluster and other.stage in RECOVERING and other.has_quorum:
+            yield host, other
 
 
 #: The rules of every step that may let clients in. They may be waiting for nothing but the end of an isolation.

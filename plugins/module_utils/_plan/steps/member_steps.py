@@ -131,6 +131,7 @@ REMOVE = StepKind(
         leave_rules.clients_keep_a_node,
         leave_rules.majority_stays,
         leave_rules.enough_stay,
+        leave_rules.replacement_is_up,
         leave_rules.copies_stay,
     ),
     needs=(),

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from plan_sites import HARD, Refused, cases, names, production, site, verdict, words
+from plan_sites import HARD, Refused, cases, names, production, site, verdict, with_host, words
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
     Keyspace,
@@ -33,6 +33,29 @@ def against_removing_p1(rule, cluster, service=""):
 )
 def test_the_only_node_behind_the_service_name_stays(service, expected):
     assert verdict(against_removing_p1(leave_rules.clients_keep_a_node, production(), service)) == expected
+
+
+REPLACE_P1 = Goal("replace", "p2", broken_node="p1")
+P2_IS_DOWN = site(production(FIVE, down="p2"))
+
+
+@cases(
+    "goal seen is_refused",
+    {
+        "it is down": (REPLACE_P1, P2_IS_DOWN, True),
+        "both are down": (REPLACE_P1, site(production(FIVE, down="p1 p2")), True),
+        "it is up": (REPLACE_P1, site(production(FIVE, down="p1")), False),
+        "it was wiped": (REPLACE_P1, with_host(P2_IS_DOWN, "p2", cluster=""), False),
+        "its join is unfinished": (REPLACE_P1, with_host(P2_IS_DOWN, "p2", is_joining=True), False),
+        "it was removed earlier": (REPLACE_P1, with_host(site(production(FIVE)), "p2", name="former"), False),
+        "it is unreachable": (Goal("replace", "n9", broken_node="p1"), P2_IS_DOWN, False),
+        "another goal": (Goal("prepare", "p2"), P2_IS_DOWN, False),
+    },
+)
+def test_a_member_that_is_down_replaces_no_other(goal, seen, is_refused):
+    refusals = list(leave_rules.replacement_is_up(goal, Step(REMOVE, node="p1", cluster="prod"), seen))
+    assert verdict(refusals) == [Refused("NOT_SERVING", "p2", HARD, RemedyAction.CHECK_PODS, "p2")] * is_refused
+    assert ("p2 cannot replace p1" in words(refusals)) is is_refused
 
 
 def quorum_lost(start):

@@ -15,7 +15,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.re
 KEPT = {
     "reset": "is_the_right_host serves_nobody a_person_allows_it last_writes_are_saved can_be_spared_for_a_rehearsal "
     "a_token_names_the_recovery is_no_work_of_another_run leaves_nothing_behind",
-    "remove": "clients_keep_a_node majority_stays enough_stay copies_stay",
+    "remove": "clients_keep_a_node majority_stays enough_stay replacement_is_up copies_stay",
     "isolate": "is_the_right_host commands_are_for_the_host can_be_spared_for_a_rehearsal",
     "lift_isolation": "commands_are_for_the_host service_name_is_free_while_isolated nobody_else_serves "
     "has_present_data no_backup_is_newer no_recovery_is_newer",
