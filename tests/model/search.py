@@ -7,10 +7,12 @@ from __future__ import annotations
 import random
 import sys
 import time
+import traceback
 from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from functools import lru_cache
+from pathlib import Path
 from unittest import mock
 
 from model.answers import observe
@@ -29,6 +31,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 
 Story = tuple[str, ...]
+#: The rule that a story breaks if it raises an exception in the model or in the planner
+CRASH = "crash"
 #: How often people repeat a command. Each backup that does not decrypt can take two runs.
 TRIES = 6
 #: How many random orders of the backups one search tries
@@ -81,6 +85,36 @@ REPAIRS = (
     "store mounted; store returns; store has room; delivery host returns; store reads both delivery hosts; "
     "inventory complete; power back at B; what failed is repaired"
 )
+
+
+def describe_crash(error: Exception) -> Finding:
+    """Return the finding for an exception, with the line that raised it."""
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    return Finding(CRASH, f"{type(error).__name__}: {error} in {Path(frame.filename).name}:{frame.lineno}")
+
+
+def try_run(world: World, command: Command) -> Outcome:
+    """Run a command. An exception becomes a finding, so that the search continues and can report the story."""
+    try:
+        return run(world, command)
+    except Exception as error:
+        return Outcome(world, "failed", findings=(describe_crash(error),))
+
+
+def try_tell(world: World, text: str) -> Told:
+    """Play one step of a story. An exception becomes a finding, and leaves the world unchanged."""
+    try:
+        return tell(world, text)
+    except Exception as error:
+        return Told(world, Outcome(world, "failed", findings=(describe_crash(error),)))
+
+
+def try_going_on(world: World) -> list[Finding]:
+    """Return the findings of :func:`go_on`, or its exception as a finding."""
+    try:
+        return list(go_on(world))
+    except Exception as error:
+        return [describe_crash(error)]
 
 
 def go_on(world: World) -> Iterator[Finding]:
@@ -228,8 +262,9 @@ def _others(world: World, name: str) -> frozenset[str]:
 def ways(world: World) -> Iterator[tuple[str, Told]]:
     """Everything that can happen next, with its result."""
     for event in EVENTS:
-        if after := happen(world, event):
-            yield event, Told(after)
+        told = try_tell(world, event)
+        if told.world:
+            yield event, told
     for name in COMMANDS:
         for store in world.stores:
             yield from _variants(world, Command(name, store=store))
@@ -237,13 +272,13 @@ def ways(world: World) -> Iterator[tuple[str, Told]]:
 
 def _variants(world: World, command: Command) -> Iterator[tuple[str, Told]]:
     """A command as it is, cut after each of its steps, and again with its soft reasons accepted."""
-    outcome = run(world, command)
+    outcome = try_run(world, command)
     yield str(command), Told(outcome.world, outcome)
     if outcome.refusals and all(one.risk for one in outcome.refusals):
         tokens = {one.token for one in outcome.refusals}
         yield from _variants(outcome.world, command._replace(accept=command.accept | tokens))
     for cut in range(1, len(outcome.steps)):
-        ended = run(world, command._replace(after=cut))
+        ended = try_run(world, command._replace(after=cut))
         yield str(command._replace(after=cut)), Told(ended.world, ended)
 
 
@@ -273,7 +308,7 @@ class Search:
         findings = list(told.outcome.findings) if told.outcome else []
         if told.world and hash(told.world) not in self.seen:
             self.seen.add(hash(told.world))
-            findings += go_on(told.world)
+            findings += try_going_on(told.world)
         for one in findings:
             if one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
                 self.found[one.kind] = one, story
@@ -305,14 +340,14 @@ class Search:
         self.until = time.monotonic() + seconds
         points: dict[World, Story] = {}
         for line in (*DOCUMENTED, *LATER):
-            points.update(_played(line.split("; ")) if self.going() else ())
+            points.update(self._played(line.split("; ")) if self.going() else ())
         cases = [((*story, event), world) for world, story in points.items() for event in EVENTS]
         for story in points.values():
-            cases += [((*cut, DISASTERS[0]), world) for world, cut in (_cut_off(story) if self.going() else ())]
+            cases += [((*cut, DISASTERS[0]), world) for world, cut in (self._cut_off(story) if self.going() else ())]
         cases.sort(key=lambda case: (case[0][-1] not in DISASTERS and bool(case[1].used()), len(case[0])))
         for story, world in cases:
-            if self.going() and (after := happen(world, story[-1])):
-                self.check(story, Told(after))
+            if self.going() and (told := try_tell(world, story[-1])).world:
+                self.check(story, told)
 
     def report(self, seconds: float) -> Iterator[str]:
         """Return each finding with a line that replays it, made shorter for as long as there is time."""
@@ -321,7 +356,7 @@ class Search:
             story = found
             for number in reversed(range(len(story))):
                 shorter = story[:number] + story[number + 1 :]
-                if self.going() and breaks(shorter, finding):
+                if shorter and self.going() and breaks(shorter, finding):
                     story = shorter
             yield f'{finding}\n    --replay "{"; ".join(story)}"'
 
@@ -334,7 +369,7 @@ class Search:
             longest = len(story) + RANDOM_STEPS
             while len(story) < longest and self.going():
                 text = self.random.choice(events if self.random.random() < 0.5 else names)
-                typed, told = self._typed(world, text) if text in COMMANDS else (text, tell(world, text))
+                typed, told = self._typed(world, text) if text in COMMANDS else (text, try_tell(world, text))
                 if told.world is None:
                     continue
                 story = (*story, typed)
@@ -349,7 +384,7 @@ class Search:
             with mock.patch.dict(vars(RESET), rules=tuple(rule for rule in RESET.rules if rule is not gone)):
                 _forget()
                 self.long_stories(seconds / len(RESET.rules))
-            lost = [(one, story) for one, story in self.found.values() if one.rule == LOST_KEY]
+            lost = [(one, story) for one, story in self.found.values() if one.rule in (LOST_KEY, CRASH)]
             for one, story in lost:
                 found.setdefault(one.kind, (one._replace(sentence=f"{one.sentence} without {gone.__name__}"), story))
         _forget()
@@ -362,7 +397,7 @@ class Search:
             with choosing_at_random(salt):
                 self.long_stories(seconds / CHOICES)
             for one, story in self.found.values():
-                if one.rule in (OLD_DATA, TOO_OLD):
+                if one.rule in (OLD_DATA, TOO_OLD, CRASH):
                     found.setdefault(one.kind, (one._replace(sentence=f"{one.sentence}, with --choice {salt}"), story))
         self.found = found
 
@@ -375,7 +410,9 @@ class Search:
             traits = [name for name in TRAITS if self.random.random() < TRAIT_SHARE]
             hidden = self.random.sample([*HIDING, "delivery host dies"], self.random.randrange(1, 5))
             later = [text for text in BEFORE_A_BLIND_FAILOVER if self.random.random() < 0.7]
-            *_earlier, (world, story) = _played((*traits, "write", *beginning_of_it, *later, *hidden, DISASTERS[0]))
+            *_earlier, (world, story) = self._played(
+                (*traits, "write", *beginning_of_it, *later, *hidden, DISASTERS[0])
+            )
             for store in world.stores:
                 asked = self._open_unasked(world, story, Command(self.random.choice(OPENINGS), store=store))
                 self._open_unasked(*asked, Command(OPENINGS[0], store=store))
@@ -383,10 +420,10 @@ class Search:
     def _open_unasked(self, world: World, story: Story, command: Command) -> tuple[World, Story]:
         """Repeat a failover, and accept all but the question of the gate."""
         for _try in range(TRIES):
-            outcome, story = run(world, command), (*story, str(command))
+            outcome, story = try_run(world, command), (*story, str(command))
             self.stories += 1
             for one in outcome.findings:
-                if one.rule == TOO_OLD:
+                if one.rule in (TOO_OLD, CRASH):
                     self.found.setdefault(one.kind, (one, story))
             tokens = {one.token for one in outcome.refusals if one.risk and one.code != "NEWER_BACKUP"}
             if not tokens:
@@ -404,7 +441,7 @@ class Search:
             steps[-1] += f" cut after {self.random.choice(CUTS)}"
         world, story = beginning(), Story()
         for text in (*traits, *steps):
-            told = tell(world, text)
+            told = try_tell(world, text)
             if told.world and self.going():
                 world, story = told.world, (*story, text)
                 self.check(story, told)
@@ -413,41 +450,47 @@ class Search:
     def _typed(self, world: World, name: str) -> tuple[str, Told]:
         """A command as people run it: mostly they accept what can be accepted, and sometimes the run is cut off."""
         command = Command(name, store=self.random.choice(list(world.stores)))
-        outcome = run(world, command)
+        outcome = try_run(world, command)
         while outcome.refusals and all(one.risk for one in outcome.refusals) and self.random.random() < 0.7:
             command = command._replace(accept=command.accept | {one.token for one in outcome.refusals})
-            outcome = run(world, command)
+            outcome = try_run(world, command)
         if len(outcome.steps) > 1 and self.random.random() < CUT_SHARE:
             meanwhile = self.random.choice(["", *EVENTS, *COMMANDS])
             command = command._replace(after=self.random.randrange(len(outcome.steps)), meanwhile=meanwhile)
-            outcome = run(world, command)
+            outcome = try_run(world, command)
         return str(command), Told(outcome.world, outcome)
 
-
-def _played(steps: Iterable[str]) -> Iterator[tuple[World, Story]]:
-    """Play those of the steps that can happen. Yields the world and the story after each."""
-    world, story = beginning(), Story()
-    for text in steps:
-        if after := tell(world, text).world:
-            world, story = after, (*story, text)
+    def _played(self, steps: Iterable[str]) -> Iterator[tuple[World, Story]]:
+        """Play those of the steps that can happen. Yields the world and the story after each. Only crashes count."""
+        world, story = beginning(), Story()
+        for text in steps:
+            told = try_tell(world, text)
+            if not told.world:
+                continue
+            world, story = told.world, (*story, text)
+            for one in told.outcome.findings if told.outcome else ():
+                if one.rule == CRASH:
+                    self.found.setdefault(one.kind, (one, story))
             yield world, story
 
-
-def _cut_off(story: Story) -> Iterator[tuple[World, Story]]:
-    """Play a story with its last run cut off after each of its first steps."""
-    *before, last = story
-    for cut in () if last in EVENTS else CUTS:
-        *_earlier, ended = _played((*before, f"{last} cut after {cut}"))
-        yield ended
+    def _cut_off(self, story: Story) -> Iterator[tuple[World, Story]]:
+        """Play a story with its last run cut off after each of its first steps."""
+        *before, last = story
+        for cut in () if last in EVENTS else CUTS:
+            *_earlier, ended = self._played((*before, f"{last} cut after {cut}"))
+            yield ended
 
 
 def breaks(story: Story, finding: Finding) -> bool:
     """Whether the last step of a story has a finding of the same kind, and every step is possible."""
     told = Told(beginning())
     for text in story:
-        told = tell(told.world, text) if told.world else told
+        told = try_tell(told.world, text) if told.world else told
     if told.world is None:
         return False
-    is_later = finding.then or finding.rule == "dead end"
-    findings = go_on(told.world) if is_later else told.outcome.findings if told.outcome else ()
+    findings = list(told.outcome.findings) if told.outcome else []
+    if finding.then or finding.rule == "dead end":
+        findings = try_going_on(told.world)
+    elif finding.rule == CRASH:
+        findings += try_going_on(told.world)
     return any(one.kind == finding.kind for one in findings)

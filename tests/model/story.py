@@ -189,6 +189,7 @@ class _Run:
         self._accepted: set[tuple[str, str]] = set()  # harm, and what it is about
         self._stores = world.stores
         self._disturbed = False
+        self._inventory = world.inventory  # as it is on disk, which may change during the run
         self._is_led_back = False  # others have pointed the load balancer elsewhere since, which no run sees
 
     def _note_limits(self) -> None:
@@ -219,6 +220,7 @@ class _Run:
             self._findings += untrue(self._asked, self._before, world, command.store, command.accept)
         elif ended.result != "cut" and not self._disturbed and not ended.why:
             self._findings += half_done(self._goal, self._before, world)
+        world = world._replace(inventory=self._inventory)
         return ended._replace(world=world, steps=self._goal.done, findings=tuple(self._findings))
 
     def _carry_out(self) -> Outcome:
@@ -278,7 +280,10 @@ class _Run:
         was_declared = self._goal.kind == "declare" and self._goal.did(ACCEPT)
         self._is_led_back = has_moved and (was_redirected_unseen or was_declared)
         # What others did is not the fault of this run.
-        self._before = self._tasks.world = told.world or self._tasks.world
+        world = told.world or self._tasks.world
+        # Ansible reads the inventory once, so a run keeps a host that is deleted there. An address can still change.
+        self._inventory = world.inventory
+        self._before = self._tasks.world = world._replace(inventory=self._tasks.world.inventory | world.inventory)
         self._disturbed = True
 
     def _step(self, planned: Plan, facts: ObservedRun) -> Outcome | None:

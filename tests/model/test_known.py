@@ -33,6 +33,7 @@ from model.world import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import next_observation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, replica_count
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
@@ -290,6 +291,23 @@ def lacks_by_the_settings(self: replica_count.ReplicaLayout, node: str) -> bool:
     return any(not one.named.get(self.datacenters[node]) for one in self.keyspaces)
 
 
+def only_before_a_redirection(run: Any, planned: Plan) -> bool:
+    """A move did not look for its clients unless it was going to redirect them."""
+    redirects = any(step.kind.name == "redirect" for step in (*planned.steps, *planned.later))
+    return (redirects or run.goal.kind != "move") and looks_for_clients(run, planned)
+
+
+def only_finished_restores() -> Old:
+    """A recovery whose restore had not succeeded was assumed to have no data."""
+    return instead("RECOVERING", {site.Stage.RESTORED}, service_rules)
+
+
+def only_with_the_same_backup(cluster: site.Cluster, site: Site) -> Iterator[tuple[str, site.Cluster]]:
+    return ((host, other) for host, other in other_recoveries(cluster, site) if other.restored == cluster.restored)
+
+
+looks_for_clients = next_observation._clients_have_to_be_found
+other_recoveries = service_rules._list_other_running_recoveries
 shipped, member = shipping.shipped, member_goals.plan_membership
 added_to, is_disposable = observed_service.ObservedServiceName.added_to, wipe_rules._is_disposable
 
@@ -302,6 +320,9 @@ SAVED = "write; backup of a1; ship"
 MOVED_HOME = "move to a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3"
 
 BY_HAND = f"prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; what failed is repaired; clients write to d1"
+
+LED_BACK_AND_LOST = "power back at A; clients led to a1; power lost at A"
+WENT_BACK_IN_TIME = "power lost at A; open d1 before 2 accepting IS_IT_OFF:c1"
 
 LEFT_AS_IT_IS = "this DSM leaves replication as it is; prepare d1"
 AWAY = "move to d1,d2,s1"
@@ -795,6 +816,51 @@ KNOWN = (
         instead("can_serve_again", never),
         "refused WRITES_MISSING",
     ),
+    Known(
+        "a move succeeds while clients reach nothing",
+        f"prepare d1; {WENT_BACK_IN_TIME}; {LED_BACK_AND_LOST}; inventory without A; lead to d1,d2,s1",
+        instead("_clients_have_to_be_found", only_before_a_redirection),
+        "refused CLIENTS_ELSEWHERE",
+    ),
+    Known(
+        "a move that only adds nodes succeeds while a silent load balancer points to the lost site",
+        f"{BALANCER}; prepare d1; {LOST}; {LED_BACK_AND_LOST}; {NO_BALANCER}; move to d1,d2,s1",
+        instead("_clients_have_to_be_found", only_before_a_redirection),
+        "refused CLIENTS_ELSEWHERE",
+    ),
+    Known(
+        "a member is removed although its replacement is down",
+        f"prepare d1; ship; {LOST}; expand s1 with d1; expand d2 with d1; production upgraded; A burns; "
+        "power back at A; upgrade A; move to a1,a2,a3,d2,s1; database of d2 restarts; replace a3 by d2",
+        without(leave_rules.replacement_is_up),
+        "refused NOT_SERVING:d2",
+    ),
+    Known(
+        "a dead member is removed although its replacement is down",
+        "move to a1,a2,a3,d2,s1; a3 dies; database of d2 restarts; replace a3 by d2",
+        without(leave_rules.replacement_is_up),
+        "refused NOT_SERVING:d2",
+    ),
+    Known(
+        "clients are led past a newer recovery whose restore command failed at its end",
+        f"{BOTH}; {SAVED}; {WENT_BACK_IN_TIME}; {LED_BACK_AND_LOST}; {RESTORE_FAILS}; fail_over d2; "
+        f"{OPEN},NEWER_BACKUP",
+        only_finished_restores(),
+        "refused NEWER_RECOVERY:d2",
+    ),
+    Known(
+        "clients have written to a recovery whose restore had failed, and are led to another one",
+        f"prepare d2; {BY_HAND}; {LED_BACK_AND_LOST}; open d2 accepting IS_IT_OFF:c1",
+        only_finished_restores(),
+        "refused NEWER_RECOVERY:d1",
+    ),
+    Known(
+        "clients have written to a recovery from an older backup, and are led to another one",
+        f"{BOTH}; fail_over d1; backup of a1; ship; power lost at A; clients write to d1; {LED_BACK_AND_LOST}; "
+        "open d2 accepting IS_IT_OFF:c1",
+        instead("_list_other_running_recoveries", only_with_the_same_backup),
+        "refused NEWER_RECOVERY:d1",
+    ),
 )
 
 
@@ -1149,6 +1215,14 @@ def test_a_recovery_whose_isolation_nobody_sees_may_have_been_written_to() -> No
     used = f"the store reaches no API; {BOTH}; power lost at A; fail_over d1; clients write to d1"
     line = f"{used}; power back at A; clients led to a1; power lost at A; open d2 accepting IS_IT_OFF:c1"
     assert wrong(Known("", line, [], "refused NEWER_RECOVERY")) == []
+
+
+@pytest.mark.parametrize("step", ["isolate", "create", "restore", "accept", "redirect"])
+def test_a_run_keeps_a_host_that_is_deleted_from_the_inventory_meanwhile(step: str) -> None:
+    lost = tell(tell(beginning(), "prepare d1").world, "power lost at A").world
+    outcome = tell(lost, f"{OPEN} after {step}: inventory without d1 and s1").outcome
+    assert (outcome.result, outcome.findings) == ("done", ())
+    assert "d1" not in outcome.world.inventory
 
 
 def test_stories_are_cut_after_a_step_that_they_name() -> None:
