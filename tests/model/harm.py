@@ -165,8 +165,7 @@ def harmful(
     if host and is_wiped:
         yield from _unasked(goal, host, before, accepted)
         yield from _unnamed(host, before, before.stores[store], accepted)
-    # A restore puts nothing aside, so that a token gives up what it overwrites.
-    if is_wiped or (step.kind.name == "restore" and (TOKEN, here) not in accepted):
+    if is_wiped or step.kind.name == "restore":
         yield from _lost_keys(step, before, after)
     deletes = (
         step.kind.name in ("reset", "remove", "prune") and not {(DATA_LOSS, here), (DATA_LOSS, step.subject)} & accepted

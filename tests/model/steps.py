@@ -31,7 +31,10 @@ from model.world import (
     delivered,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.copy_rules import needs_a_copy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.copy_rules import (
+    needs_a_copy,
+    needs_copy_before_restore,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import (
     choose_canary_address,
 )
@@ -198,6 +201,8 @@ class Tasks:
 
     def _run_restore_commands(self, backup: Backup, journal: Table[Any]) -> None:
         host = self._host()
+        if needs_copy_before_restore({**(host.marker or {}), "opened": host.opened}, self.tried.this_run.process):
+            self._change_host(kept=host.kept | self._here().data)
         self._change_cluster(written=frozenset())
         if not backup.opens_on(host):
             says_so = {} if WORDLESS in self.world.traits else {"state": "failed", "key_opens": False}

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from unittest import mock
 
 import pytest
-from model import events, shipping, story
+from model import events, shipping, steps, story
 from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.protection import unprotected
@@ -861,6 +861,25 @@ KNOWN = (
         instead("_list_other_running_recoveries", only_with_the_same_backup),
         "refused NEWER_RECOVERY:d1",
     ),
+    Known(
+        "a failed restore is wiped although its backup has been damaged since",
+        f"prepare d1; {SAVED}; {RESTORE_FAILS}; fail_over d1; A burns; newest backup damaged; {OPEN}",
+        instead("_check_backup_is_intact", lambda *_unused: ()),
+        "refused ONLY_COPY:d1",
+    ),
+    Known(
+        "a rehearsal is wiped although it has the last copy of a damaged backup",
+        f"prepare d1; {SAVED}; rehearse d1 cut after restore; A burns; newest backup damaged; {OPEN}",
+        instead("_check_backup_is_intact", lambda *_unused: ()),
+        "refused ONLY_COPY:d1",
+    ),
+    Known(
+        "a restore overwrites a manual restore that the canary cannot detect",
+        f"prepare d1; {SAVED}; fail_over d1 cut after create; d1 restored by hand; API key rotated; A burns; "
+        "newest backup damaged; fail_over d1 accepting CANARY_NOT_PROVED",
+        instead("needs_copy_before_restore", never, steps),
+        "done",
+    ),
 )
 
 
@@ -1064,6 +1083,11 @@ GROWN_AT_HOME = (
                 "prepare d1; power lost at A; fail_over d1; store not mounted; open d1 before 2 accepting "
                 "IS_IT_OFF:unknown; power back at A; inventory without d1 and s1; replace a3 by d2"
             ),
+            "done",
+        ),
+        # The newest backup is damaged during the run, so the one before it is restored.
+        (
+            f"prepare d1; {SAVED}; power lost at A; fail_over d1; start_over d1 after reset: newest backup damaged",
             "done",
         ),
         # A second run makes both sites equal just before a backup.

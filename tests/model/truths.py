@@ -99,10 +99,13 @@ def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> B
         one.spoiled for one in after.clusters.values()
     )
     sure = {one.number for one in known if host.seal_target.is_in(one.sealed_for | one.opened_on)}
+    # A backup can be damaged during the run.
+    damaged = {one.number for one in after.stores[store].backups if one.damaged}
+    unusable = damaged | goal.choice.too_late
     found = (
         one
         for one in reversed(before.stores[store].backups)
-        if one.opens_on(host) and one.data - before.given_up > data and one.number not in goal.choice.too_late
+        if one.opens_on(host) and one.data - before.given_up > data and one.number not in unusable
     )
     return next((one for one in found if not tried or one.number in sure), None)
 

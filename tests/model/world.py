@@ -83,7 +83,7 @@ class Host(NamedTuple):
     staged_backup: Backup | None = None
     destination: str = "A"  # the site of the delivery host in its config.yaml
     inherited: bool = False  # it has joined a cluster since that file was applied
-    kept: Writes = frozenset()  # in the copies that were put aside before its wipes
+    kept: Writes = frozenset()  # in the copies that were put aside before its wipes and restores
     recovery_config: tuple[int, str] | None = None  # the edition and the virtual address of its file for a recovery
 
     @property

@@ -142,6 +142,7 @@ def silent_runner(variable: str, runs: str) -> tuple[SilentCommandHost]:
 CLOSED_VAULT = Reason("VARIABLE_UNREADABLE", "it is in a closed vault", OPEN_THE_VAULT)
 (OTHER_HOST,) = reported("COMMAND_NAMES_OTHER_HOST")
 (LEADS_AWAY,) = node_regions.check_redirection_home("n1", {"n1": ["lead-to-d1"], "d1": ["lead-to-d1"]})
+DAMAGED_AND_GOOD = [backup(1, verified=False), backup(2)]
 TWO_BACKUPS = [backup(1), backup(2)]
 FIRST_PRODUCTION = ProductionGeneration(1, "old", names("o1 o2 o3"))
 UNLISTED = with_production(quorum=False, kubectl_problem=Reason("CLUSTER_UNAVAILABLE", "kubectl fails", "renew"))
@@ -501,6 +502,7 @@ TABLE = [
     Row("NOT_ATTESTED", DATA_LOSS, "may have written", ABORT, running(recovery())),
     Row("PRODUCTION_SILENT", HARD, "has its data", ABORT, lost(recovery())),
     Row("ONLY_COPY", DATA_LOSS, "nowhere else", ABORT, running(recovery(), isolated="d1", backups=[])),
+    Row("ONLY_COPY", DATA_LOSS, "is damaged", FAIL_OVER, lost(rehearsal(), backups=DAMAGED_AND_GOOD)),
     Row(
         "OTHER_BACKUP_RESTORED",
         DATA_LOSS,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import YOUR_NAME
+from ..._base.output.playbook_commands import YOUR_NAME, format_command
 from ..._base.output.rerun_offers import build_offer
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import can_be_restored_again, decrypts_no_backup, has_another_backup
@@ -21,7 +21,7 @@ from ..facts.goal_facts import (
     is_given_up,
     is_said_not_to_decrypt,
 )
-from ..facts.site_facts import has_last_backup, list_nodes_clients_reach, list_writers_without_login
+from ..facts.site_facts import has_last_backup, list_nodes_clients_reach, list_writers_without_login, production_works
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, join_names
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Cluster, Node, Site, Stage
@@ -93,7 +93,10 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     """The host has nothing of value, or a person has said that it may go."""
     cluster = site.cluster_on(step.host)
     node = site.nodes[step.host]
-    if not cluster or _is_disposable(goal, cluster, node, site):
+    if not cluster:
+        return
+    if _is_disposable(goal, cluster, node, site):
+        yield from _check_backup_is_intact(step.host, cluster, site)
         return
     if cluster.stage in RECOVERING or is_given_up(goal, cluster, site):
         yield from _check_recovery_wipe(goal, step.host, cluster, site)
@@ -121,6 +124,25 @@ def _is_disposable(goal: Goal, cluster: Cluster, node: Node, site: Site) -> bool
         has_no_data = cluster.stage in NOT_RESTORED or is_said_not_to_decrypt(goal, cluster)
         return has_no_data and (goal.traits.is_failover or goal.kind == "abort")
     return site.is_production(cluster) and node.name not in cluster.members
+
+
+def _check_backup_is_intact(host: str, cluster: Cluster, site: Site) -> t.Iterator[Refusal]:
+    """Yield a refusal if a rehearsal or a failed restore may hold the last copy of its backup's data.
+
+    The stored backup may have been damaged since an earlier run restored it.
+    """
+    if cluster.stage not in (Stage.REHEARSAL, Stage.FAILED) or cluster.is_own or cluster.is_called_off:
+        return
+    backup = site.find_backup_with(cluster.content or cluster.noted_origin.content)
+    if not site.store or not backup or backup.verified:
+        return
+    production_has_the_data = backup.cluster == site.production().cluster and production_works(site)
+    if production_has_the_data:
+        return
+    state = "is damaged" if backup.is_damaged else "has not been verified"
+    why = f"the cluster on {host} may have the only copy of its data, because backup {backup.name} {state}"
+    remedy = build_remedy(f"keep that cluster until the store has a good backup: {format_command('verify_backups')}")
+    yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 
 
 def _refuse_member_wipe(host: str, production: Cluster, site: Site) -> Refusal:

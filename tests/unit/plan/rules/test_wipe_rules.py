@@ -415,6 +415,34 @@ def test_without_production_a_recovery_stays_unless_it_can_be_restored_again(bac
     assert verdict(against(a_person_allows_it, START_OVER, seen)) == [*expected, NOT_ATTESTED]
 
 
+DAMAGED = backup(1, verified=False)
+
+
+@cases(
+    "seen says",
+    {
+        "a rehearsal": (site(rehearsal(), backups=[DAMAGED]), "backup-1 is damaged"),
+        "a failed restore": (site(FAILED._replace(noted_origin=backup(1)), backups=[DAMAGED]), "backup-1 is damaged"),
+        "its backup is unread": (site(rehearsal(), backups=[backup(1, verified=None)]), "has not been verified"),
+        "another cluster made it": (
+            site(production(), rehearsal(), backups=[DAMAGED._replace(cluster="old")]),
+            "backup-1 is damaged",
+        ),
+        "its backup is intact": (site(rehearsal(), backups=[backup(1)]), ""),
+        "its backup was pruned": (site(rehearsal(), backups=[backup(2)]), ""),
+        "production has the data": (site(production(), rehearsal(), backups=[DAMAGED]), ""),
+        "this run has created it": (site(rehearsal(is_own=True), backups=[DAMAGED]), ""),
+        "it was cancelled": (site(rehearsal(is_called_off=True), backups=[DAMAGED]), ""),
+        "no restore has begun": (site(empty_recovery(noted_origin=backup(1)), backups=[DAMAGED]), ""),
+        "the store is unreachable": (site(rehearsal(), store=None, staged=(backup(1, verified=None),)), ""),
+    },
+)
+def test_a_leftover_cluster_stays_if_its_backup_is_not_intact(seen, says):
+    refusals = against(a_person_allows_it, FAIL_OVER, seen)
+    assert verdict(refusals) == ([Refused("ONLY_COPY", "d1", DATA_LOSS, IN_WORDS)] if says else [])
+    assert says in words(refusals)
+
+
 def test_the_refusal_warns_if_all_keys_are_at_stake():
     seen = site(recovery(), backups=[backup(1, opens_on="")])
     said = words(against(a_person_allows_it, START_OVER, seen))
