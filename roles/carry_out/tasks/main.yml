@@ -67,7 +67,8 @@
     - not ansible_check_mode
     - >-
       carry_out_confirm in
-      [carry_out_plan.host.node, inventory_hostname, 'dsm_node_name' | kmsops.fortanix_dsm._setting | default(inventory_hostname, true)]
+      [carry_out_plan.host.node, inventory_hostname, inventory_hostname | lower,
+       'dsm_node_name' | kmsops.fortanix_dsm._setting | default(inventory_hostname, true)]
     - __carry_out_checks | selectattr('refuse') | list | length == 0
 
 # Also in a run that is refused: a command that leaves them out is asked the same question.

@@ -83,7 +83,7 @@ def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:
     if given["confirm_required"] and not confirm:
         why = f"this changes {name} irreversibly and was not confirmed"
         yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
-    elif given["confirm_required"] and confirm not in (name, normalise_name(name), host):
+    elif given["confirm_required"] and confirm not in (name, normalise_name(name), host, normalise_name(host)):
         elsewhere = build_offer("also add", dsm_dr_host=confirm)
         why = f"the confirmation names {confirm}, but this host is {name}{'' if name == host else f' ({host})'}"
         remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
