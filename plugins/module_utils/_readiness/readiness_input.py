@@ -52,9 +52,8 @@ def build_readiness_reports(
     else:
         stores = [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
     if not stores:
-        raise Refused(
-            f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {format_prepare_command()}"
-        )
+        remedy = f"If it had backups, mount its disk. Otherwise ship the first backup with {format_prepare_command()}"
+        raise Refused(f"The store {root} is empty.", "STORE_EMPTY", remedy)
     found = []
     now = time.time()
     # Of two clocks the later one counts, so that no backup looks younger than it is.

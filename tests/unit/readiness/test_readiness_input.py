@@ -86,7 +86,7 @@ def test_a_slow_clock_of_the_store_is_told_once_and_makes_no_backup_younger(
 
 
 def test_an_empty_store_is_told_from_one_with_other_clusters(tmp_path: Path) -> None:
-    with pytest.raises(Refused, match="still empty"):
+    with pytest.raises(Refused, match="is empty"):
         readiness_input.build_readiness_reports(str(tmp_path), "", "", [], readiness_input.ReadinessInput())
 
 
