@@ -504,7 +504,7 @@ Inventory and variables:
   BACKUP_TIME_MISSING: The scenario is corrupted data, and no backup from before the corruption is named.
   BACKUP_UNKNOWN: The store does not have the backup that was requested.
   BAD_METRICS: The file for metrics has a path that the node exporter does not read, or cannot be written.
-  CHOICE_IN_INVENTORY: The inventory sets a backup, a disaster time or `dsm_start_over`, which would apply to every failover.
+  CHOICE_IN_INVENTORY: The inventory makes a choice that belongs to a single failover, such as its backup or the disaster time.
   BAD_NOTIFY_ON: The variable `dsm_watch_notify_on` has an unknown kind of report.
   BAD_REFERENCE: An entry of `dsm_watch_references` is not an address with a port.
   BINARY_MISSING: The program of a command does not exist where the command runs.

@@ -50,21 +50,24 @@ def test_a_role_option_in_the_inventory_does_not_choose_what_clients_get(prepare
 
 def test_only_a_choice_of_the_playbook_opens_the_gate(prepared: GuideSite, old_backup: str) -> None:
     prepared.variables["dr_restore_backup"] = old_backup
+    prepared.variables["dsm_accept"] = ["TOO_FEW_SPARES", "NEWER_BACKUP"]
     prepared.lose_production()
     stopped = play_both_roles(prepared)
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
     assert not prepared.served_by()
+    assert "the inventory has NEWER_BACKUP in dsm_accept" in stopped.output
+    assert f"dsm_backup_id={old_backup}" not in stopped.output, "no operator has chosen that backup"
 
-    del prepared.variables["dr_restore_backup"]
+    del prepared.variables["dr_restore_backup"], prepared.variables["dsm_accept"]
     played = play_both_roles(prepared, {"ansible.builtin.set_fact": {"dr_restore_backup": old_backup}})
     assert played.code == 0, played.output
     assert "new key" not in served_keys(prepared)
 
 
 def test_a_backup_id_in_the_inventory_is_served_and_reported(prepared: GuideSite, old_backup: str) -> None:
-    prepared.hostvars["dr1"] = {"dsm_backup_id": old_backup}
+    prepared.hostvars["dr1"] = {"dsm_backup_id": old_backup, "dsm_open_service": True, "dsm_start_over": False}
     checked = prepared.play("check_setup")
-    assert checked.code == 0 and "CHOICE_IN_INVENTORY" in checked.summary, checked.output
+    assert checked.code == 0 and checked.summary.count("CHOICE_IN_INVENTORY") == 2, checked.output
     readiness = prepared.play("report_readiness")
     assert "AT RISK" in readiness.summary.upper(), readiness.output
     assert f"would restore backup {old_backup}" in " ".join(readiness.summary.split())
@@ -88,7 +91,7 @@ def test_a_pruned_backup_in_the_inventory_is_named_and_does_not_stop_the_status(
 
 def test_a_disaster_time_in_the_inventory_does_not_excuse_old_data(prepared: GuideSite) -> None:
     lost_at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
-    prepared.variables["dr_restore_reference_time"] = lost_at
+    prepared.variables.update(dr_restore_reference_time=lost_at, open_service_accept=["NEWER_BACKUP"])
     prepared.lose_production()
     prepared.wait(20 * DAY)
     stopped = prepared.play("fail_over", **OPENING)

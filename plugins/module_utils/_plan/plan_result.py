@@ -110,17 +110,24 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
 
 
 def _build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
-    """Return the goal of a plan. A backup ID that was left in the inventory may have been pruned since."""
+    """Return the goal of a plan, in which choices that were left in the inventory have only their limited effect."""
+    request = inventory_choices.find_backup_request(seen.inventory_choices, params["backup"])
     try:
-        return plan_options.build_goal(params, seen, site)
+        goal = plan_options.build_goal(params, seen, site)
     except Refused as error:
-        choice = inventory_choices.find_backup_request(seen.inventory_choices, params["backup"])
-        if error.code != "BACKUP_UNKNOWN" or choice is None:
+        was_pruned_since = error.code == "BACKUP_UNKNOWN"
+        if request is None or not was_pruned_since:
             raise
-        if params["goal"] == "status":
-            # The status must still work in a disaster. Its readiness verdict reports the choice.
-            return plan_options.build_goal({**params, "backup": "latest"}, seen, site)
-        raise inventory_choices.explain_unknown_backup(error, choice) from None
+        if params["goal"] != "status":
+            raise inventory_choices.explain_unknown_backup(error, request) from None
+        # The status must still work in a disaster. Its readiness verdict reports the choice.
+        goal = plan_options.build_goal({**params, "backup": "latest"}, seen, site)
+
+    if not goal.traits.is_failover:
+        return goal
+    if request is not None and request.name != inventory_choices.BACKUP:
+        goal = goal._replace(choice=goal.choice._replace(is_recorded=False))
+    return goal._replace(accept=inventory_choices.drop_inventory_overrides(goal.accept, seen.inventory_choices))
 
 
 def _name_other_store_group(seen: PlannerInput) -> str:

@@ -19,11 +19,21 @@ import jinja2
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-from ...module_utils._plan.facts.inventory_choices import BACKUP, RESTORE_OPTIONS, START_OVER, InventoryChoice
+from ...module_utils._base.reasons import parse_accepted_codes
+from ...module_utils._plan.facts.inventory_choices import (
+    BACKUP,
+    OPEN_SERVICE,
+    OVERRIDES,
+    RESTORE_OPTIONS,
+    START_OVER,
+    InventoryChoice,
+    list_lasting_loss_overrides,
+)
 from . import host_variables
 from .setting_lookup import look_up_setting, reads_undefined
 
-NAMES = (*RESTORE_OPTIONS, *RESTORE_OPTIONS.values())
+_OVERRIDE_NAMES = (OVERRIDES, "dr_restore_accept", "open_service_accept")
+NAMES = (*RESTORE_OPTIONS, *RESTORE_OPTIONS.values(), OPEN_SERVICE, *_OVERRIDE_NAMES)
 _OFF = ("", "0", "false", "no", "off", "n", "f")
 
 
@@ -45,6 +55,21 @@ def list_inventory_choices(hostvars: t.Any, host: str) -> list[InventoryChoice]:
             value = origins.inventory.get(name, "")
             if is_choice(variable, value):
                 choices.append(InventoryChoice(name, variable, value))
+    if is_choice(OPEN_SERVICE, origins.inventory.get(OPEN_SERVICE, "")):
+        choices.append(InventoryChoice(OPEN_SERVICE, OPEN_SERVICE, "true"))
+    return choices + _list_inventory_overrides(origins)
+
+
+def _list_inventory_overrides(origins: _Origins) -> list[InventoryChoice]:
+    """Return the inventory's overrides that would allow older data, unless ``-e`` overrides the same refusal."""
+    typed_codes: set[str] = set()
+    for name in _OVERRIDE_NAMES:
+        typed_codes.update(token.partition(":")[0] for token in parse_accepted_codes(origins.typed.get(name)))
+    choices = []
+    for name in _OVERRIDE_NAMES:
+        for token in list_lasting_loss_overrides(origins.inventory.get(name, "")):
+            if token.partition(":")[0] not in typed_codes:
+                choices.append(InventoryChoice(name, OVERRIDES, token))
     return choices
 
 
@@ -53,7 +78,7 @@ def is_choice(variable: str, value: str) -> bool:
     text = value.strip().lower()
     if variable == BACKUP:
         return text not in ("", "latest")
-    if variable == START_OVER:
+    if variable in (START_OVER, OPEN_SERVICE):
         return text not in _OFF
     return bool(text)
 
@@ -115,6 +140,10 @@ def _read_texts(variables: t.Any) -> dict[str, str]:
     texts = {}
     for name in NAMES:
         with contextlib.suppress(*host_variables.FAILURES):
-            if name in variables:
-                texts[name] = str(host_variables.evaluate_value(variables[name]) or "").strip()
+            if name not in variables:
+                continue
+            value = host_variables.evaluate_value(variables[name])
+            if name in _OVERRIDE_NAMES and isinstance(value, list):
+                value = ",".join(map(str, value))
+            texts[name] = str(value or "").strip()
     return texts

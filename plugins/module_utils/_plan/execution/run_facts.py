@@ -136,7 +136,7 @@ class ObservedRun:
 
     def _requested_backup(self) -> str:
         """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
-        if not self.goal.traits.is_failover:
+        if not self.goal.traits.is_failover or not self.goal.choice.is_recorded:
             return ""
         if named := self.site.find_backup_with(self.goal.choice.content):
             return named.name

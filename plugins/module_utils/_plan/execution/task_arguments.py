@@ -11,7 +11,7 @@ import typing as t
 from ..._base.settings.appliance import ASSUMED
 from ..client_gate import list_newer_backups
 from ..facts import last_copies, move_record
-from ..facts.backup_requests import index_backup_digests
+from ..facts.backup_requests import NEWEST, index_backup_digests
 from ..facts.client_facts import is_seen_to_serve, never_had_clients
 from ..facts.goal_facts import find_move_sides, is_said_not_to_decrypt
 from ..facts.newer_data import check_rehearsal_fallback
@@ -347,6 +347,8 @@ def _build_choice_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
             "newest_known": journal.get("newest_known"),
         }
     newer = list_newer_backups(cluster._replace(restored=backup.content), run.site)
+    if not choice.is_recorded:
+        choice = NEWEST
     return {
         "chosen": bool(choice.before_time) or choice.content == backup.content,
         "before": choice.before_time,

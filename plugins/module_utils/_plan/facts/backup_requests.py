@@ -30,6 +30,8 @@ class BackupChoice(t.NamedTuple):
     before_time: str = ""  # the last good time in UTC, as people gave it
     content: str = ""  # of the backup that people named, or its ID if the store lacks it
     tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
+    #: False for a role option in the inventory, which later runs must not present as the decision of an operator
+    is_recorded: bool = True
 
     @property
     def is_given(self) -> bool:

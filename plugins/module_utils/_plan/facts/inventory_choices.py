@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.errors import Refused
-from ..._base.reasons import Reason
+from ..._base.reasons import Reason, parse_accepted_codes, split_token_date
 from ..observe.host_reports import Result
 from ..site import Backup, Site
 from .backup_choice import choose_best_backup
@@ -19,6 +19,10 @@ CODE = "CHOICE_IN_INVENTORY"
 BACKUP = "dsm_backup_id"
 DISASTER_TIME = "dsm_disaster_at"
 START_OVER = "dsm_start_over"
+OPEN_SERVICE = "dsm_open_service"
+OVERRIDES = "dsm_accept"
+#: Overriding these refusals gives clients older data.
+_OLDER_DATA_CODES = ("NEWER_BACKUP", "NEWER_RECOVERY")
 #: The option of role ``dr_restore`` for each variable
 RESTORE_OPTIONS = {
     BACKUP: "dr_restore_backup",
@@ -29,7 +33,7 @@ _USE_NEWEST = f"To restore the newest backup, add -e {BACKUP}=latest"
 
 
 class InventoryChoice(t.NamedTuple):
-    """An inventory variable that chooses a backup, gives a disaster time, or starts a recovery over."""
+    """An inventory variable that makes a decision which belongs to a single failover, such as its backup."""
 
     name: str  # as the inventory has it: the variable itself, or its role option
     variable: str
@@ -38,11 +42,14 @@ class InventoryChoice(t.NamedTuple):
     @property
     def setting(self) -> str:
         """The clause with which messages begin."""
+        if self.variable == OVERRIDES:
+            return f"the inventory has {self.value} in {self.name}"
         return f"the inventory sets {self.name} to {self.value}"
 
     @property
     def remedy(self) -> str:
-        return f"Remove {self.name} from the inventory, and pass it with -e when you need it"
+        line = self.value if self.variable == OVERRIDES else self.name
+        return f"Remove {line} from the inventory, and pass it with -e when you need it"
 
     @property
     def effect(self) -> str:
@@ -53,6 +60,10 @@ class InventoryChoice(t.NamedTuple):
             return "a rehearsal, or a failover without dsm_open_service, restores that backup instead of the newest"
         if self.variable == DISASTER_TIME:
             return "reports measure the data loss up to that time"
+        if self.variable == OPEN_SERVICE:
+            return "a failover does not stop after the restore, but continues to redirect clients"
+        if self.variable == OVERRIDES:
+            return "a failover will ignore that override and ask before clients get older data"
         return "every failover run tries to wipe the restored cluster first"
 
     def as_reason(self) -> Reason:
@@ -75,13 +86,28 @@ def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice], requested_ba
 
 
 def _describe_for_failover(choice: InventoryChoice, requested_backup: str) -> str:
-    if choice.variable == START_OVER:
+    if choice.variable in (START_OVER, OPEN_SERVICE):
         return f"{choice.setting}, so {choice.effect}"
     if choice.variable == DISASTER_TIME:
         return f"{choice.setting}, so {choice.effect}. The data loss check does not allow older data because of it"
     if find_backup_request([choice], requested_backup):
         return f"the backup was chosen by the inventory, not by this command: {choice.name} is {choice.value}"
     return f"{choice.setting}, which this run ignores"
+
+
+def list_lasting_loss_overrides(accepted: str) -> list[str]:
+    """Return the overrides that would allow older data in every failover, because they have no date."""
+    lasting = []
+    for token in parse_accepted_codes(accepted):
+        _without_date, day = split_token_date(token)
+        if not day and token.partition(":")[0] in _OLDER_DATA_CODES:
+            lasting.append(token)
+    return lasting
+
+
+def drop_inventory_overrides(accepted: t.Iterable[str], choices: t.Iterable[InventoryChoice]) -> frozenset[str]:
+    """Return the overrides of a failover, without those by which the inventory would allow older data."""
+    return frozenset(accepted).difference(choice.value for choice in choices if choice.variable == OVERRIDES)
 
 
 def find_backup_request(choices: t.Iterable[InventoryChoice], requested_backup: str) -> InventoryChoice | None:
