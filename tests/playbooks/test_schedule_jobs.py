@@ -13,6 +13,7 @@ from playbook_site import Site
 def test_jobs_keep_what_describes_the_site_and_no_secret_or_waiver(site: Site) -> None:
     site.variables.update(dsm_mail_to="oncall@example.com", dsm_max_age="30d", dsm_rehearsal_host="dr1")
     (site.top / "our site.yml").write_text("dsm_accept: LARGE_EXPIRY\nvault_other: hunter2\n")
+    site.variables.update(dsm_heartbeat_url="{{ vault_url }}", vault_url="https://monitor.example.com/hunter2")
     typed = "dsm_store_group=dsm_store dsm_api_key=hunter2 dsm_confirm=dr1 dsm_source_clean_older_than=1d"
     played = site.play("schedule_jobs", "-e", "@our site.yml", "-e", typed, "--diff")
     assert played.code == 0, played.output
@@ -23,6 +24,7 @@ def test_jobs_keep_what_describes_the_site_and_no_secret_or_waiver(site: Site) -
     assert jobs["prune_backups"] in played.output and "hunter2" not in played.output
     omitted = "-e dsm_api_key, -e dsm_confirm, -e dsm_source_clean_older_than"
     assert f"Jobs run without {omitted}" in played.summary
+    assert "A heartbeat is configured." in played.summary
 
 
 def test_it_refuses_in_awx(site: Site) -> None:

@@ -9,10 +9,10 @@ from __future__ import annotations
 import math
 import re
 import typing as t
-from datetime import date, timedelta
 
 from ...module_utils._base.parsers import cron, durations
 from ...module_utils._base.settings.variables import THREE_DAYS
+from .cron_gaps import measure_longest_gap
 
 TARGET, HISTORY = "dsm_target_data_loss", "dsm_keep_history"
 #: The schedule that ``discover`` proposes where DSM makes no backups yet
@@ -22,8 +22,6 @@ _HEADING = "# For the scheduled jobs. What deletes is yours to uncomment."
 _HOUR = 3600
 #: Rare backups tend to be large, so this share of the time between two is allowed for making and shipping one.
 _SHIPPING_SHARE = 1 / 12
-#: Any nine years have each distance that a schedule can have, also that between two leap days.
-_FIRST_DAY, _DAYS = date(2024, 1, 1), 9 * 365
 
 
 class _Proposal(t.NamedTuple):
@@ -119,11 +117,4 @@ def _measure_longest_gap(schedule: object) -> float | None:
         return None
     if parsed.every:
         return parsed.every.total_seconds()
-    days = [number for number in range(_DAYS) if parsed.fires_on(_FIRST_DAY + timedelta(days=number))]
-    times = sorted(hour * _HOUR + minute * 60 for hour in parsed.hours for minute in parsed.minutes)
-    first_of_next_day = times[0] + _find_largest_step(days) * durations.DAY
-    return _find_largest_step([*times, first_of_next_day])
-
-
-def _find_largest_step(ascending: t.Sequence[int]) -> int:
-    return max(later - earlier for earlier, later in zip(ascending, ascending[1:]))
+    return measure_longest_gap([parsed])

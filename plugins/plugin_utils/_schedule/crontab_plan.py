@@ -15,6 +15,7 @@ from . import crontab_text
 from .crontab_text import COLLECTION, CronJob
 from .job_block import JobBlock, ScriptCall, list_script_calls
 from .job_command import JobCommand
+from .line_checks import find_defect, warn_if_rare
 from .site_identity import SiteIdentity
 from .site_jobs import SiteJobs
 
@@ -27,6 +28,7 @@ class CrontabPlan:
 
     def __init__(self, crontab: str, site: SiteJobs, command: JobCommand, times: t.Mapping[str, str]) -> None:
         self._site = site
+        self._times = times
         self._identity = SiteIdentity(site, command)
         self._blocks = crontab_text.read_blocks(crontab)
         own_blocks = self._identity.find_blocks(crontab)
@@ -86,10 +88,23 @@ class CrontabPlan:
                 f"Your own lines replace the managed jobs, and are untried: {_name_jobs(self._replacements)}. "
                 "To restore the managed jobs, delete your lines with crontab -e, and rerun this playbook."
             )
-        remaining = [job for job in self._user_jobs_inside + self._user_jobs_outside if job not in self._replacements]
-        if additional := [job for job in remaining if self._identity.owns_job(job)]:
+        user_jobs = self._user_jobs_inside + self._user_jobs_outside
+        own = [job for job in user_jobs if self._identity.owns_job(job)]
+        working = [job for job in own if not find_defect(job, self.script)]
+        for playbook, times in self._times.items():
+            if playbook in replaced:
+                yield from warn_if_rare(
+                    playbook, times, [job for job in working if job.playbook == playbook], self._site
+                )
+        for job in own:
+            if defect := find_defect(job, self.script):
+                yield (
+                    f"WARNING: Your line for {_name_jobs([job])} does not replace the managed job, because {defect}. "
+                    "Correct or delete the line with crontab -e."
+                )
+        if additional := [job for job in working if job not in self._replacements]:
             yield f"Your own lines add these runs, and do not replace a managed job: {_name_jobs(additional)}."
-        if others := [job for job in remaining if job not in additional]:
+        if others := [job for job in user_jobs if job not in own]:
             yield (
                 f"These jobs use another inventory or other options: {_name_jobs(others)}. "
                 "If they are for this cluster, delete their lines with crontab -e."
@@ -117,7 +132,8 @@ class CrontabPlan:
         """
         active = {playbook for playbook, call in self._block.managed.items() if not call.comment}
         candidates = [job for job in self._user_jobs_inside if job.playbook not in active] + self._user_jobs_outside
-        return [job for job in candidates if self._identity.owns_job(job) and not job.is_extra]
+        regular = [job for job in candidates if self._identity.owns_job(job) and not job.is_extra]
+        return [job for job in regular if not find_defect(job, self.script)]
 
     def _pair_managed_calls(self) -> t.Iterator[tuple[ScriptCall, ScriptCall]]:
         """Yield each active managed line of the current block, with the line that this run would write for it."""

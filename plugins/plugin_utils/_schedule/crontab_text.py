@@ -22,6 +22,11 @@ _SETTING = re.compile(r"""\s*(\w+)\s*=\s*["']?(.*?)["']?\s*""")
 _JOB = re.compile(r"\s*(?P<times>@\w+|[\d*]\S*(?:\s+\S+){4})\s+(?P<command>.*)")
 _PLAYBOOK = re.compile(r"kmsops[./]fortanix_dsm(?:\.|/playbooks/)(\w+)")
 _JOB_SCRIPT = re.compile(r".*/\.kmsops/jobs/[\w.-]+/run")
+#: The words after which the shell expects a program, or a file to read
+_BEFORE_PROGRAM = (";", "&&", "|", "(", "exec", ".", "source")
+_ASSIGNMENT = re.compile(r"\w+=")
+#: An absolute path in which the shell has nothing left to expand
+_LITERAL_PATH = re.compile(r"/[^$`*?\[{]*")
 _GROUP_VARIABLE = re.compile(r"\b(dsm_\w+_group|dsm_cluster_id)\W+([\w.-]+)")
 
 
@@ -44,6 +49,9 @@ class CronJob(t.NamedTuple):
     target: JobTarget
     #: whether the line adds a run to the regular schedule, and so cannot replace it
     is_extra: bool
+    #: the absolute paths of the programs that lead to the playbook
+    programs: tuple[str, ...]
+    has_carriage_return: bool
 
 
 def format_cron_line(times: str, argv: t.Sequence[str]) -> str:
@@ -110,12 +118,15 @@ def list_jobs(text: str, home: str, script_directory: str) -> list[CronJob]:
         if setting := _SETTING.fullmatch(line):
             environment[setting[1]] = setting[2]
         elif job := _JOB.fullmatch(line):
-            words = [_expand_variables(word, environment) for word in _split_command(job["command"])]
+            words = [_expand_variables(word, environment) for word in split_command(job["command"])]
             uses_script = any(map(_JOB_SCRIPT.fullmatch, words))
             target = read_job_target(words, environment, script_directory if uses_script else environment["HOME"])
             times, command = " ".join(job["times"].split()), " ".join(words)
             is_extra = is_extra_run(f"{times} {command}")
-            jobs += [CronJob(playbook, times, target, is_extra) for playbook in _PLAYBOOK.findall(command)]
+            for position, word in enumerate(words):
+                for playbook in _PLAYBOOK.findall(word):
+                    programs = _list_programs(words[:position])
+                    jobs.append(CronJob(playbook, times, target, is_extra, programs, line.endswith("\r")))
     return jobs
 
 
@@ -148,7 +159,19 @@ def _list_values(words: t.Sequence[str], *options: str) -> list[str]:
     return [value for value in (*separate, *joined) if value]
 
 
-def _split_command(command: str) -> list[str]:
+def _list_programs(words: t.Sequence[str]) -> tuple[str, ...]:
+    """Return the absolute paths of the programs among these words. Lock files and logs need not exist."""
+    words = [word for word in words if not _ASSIGNMENT.match(word)]
+    programs = []
+    for previous, word in zip([";", *words], words):
+        starts_ansible = word.endswith("/ansible-playbook") or _JOB_SCRIPT.fullmatch(word)
+        if _LITERAL_PATH.fullmatch(word) and (starts_ansible or previous in _BEFORE_PROGRAM):
+            programs.append(word)
+    return tuple(programs)
+
+
+def split_command(command: str) -> list[str]:
+    """Return the words of a command in a crontab."""
     lexer = shlex.shlex(command.replace("\\%", "%"), posix=True, punctuation_chars=True)
     lexer.whitespace_split = True
     try:
@@ -156,7 +179,7 @@ def _split_command(command: str) -> list[str]:
     except ValueError:
         return command.split()
     # The argument of sh -c or flock -c is a command again.
-    nested = [_split_command(word) if "ansible-playbook " in word else [word] for word in words]
+    nested = [split_command(word) if "ansible-playbook " in word else [word] for word in words]
     return [word for part in nested for word in part]
 
 

@@ -20,6 +20,7 @@ from pathlib import Path
 from .job_command import JobCommand
 
 _TEMPLATE = Path(__file__).with_name("job_script.sh.in")
+_COMMAND = re.compile(r'(?ms)^ +cd (.*?) "\$@"$')
 
 
 class Mailer(t.NamedTuple):
@@ -44,6 +45,15 @@ class Mailer(t.NamedTuple):
             "Content-Transfer-Encoding: 8bit",
         )
         return "\n".join(lines)
+
+
+def list_command_words(script: str) -> list[str]:
+    """Return the words with which an existing script starts Ansible: its directory, environment and program."""
+    found = _COMMAND.search(script)
+    try:
+        return shlex.split(found[1]) if found else []
+    except ValueError:
+        return []
 
 
 def format_job_script(site: str, folder: Path, command: JobCommand, mailer: Mailer) -> str:

@@ -16,10 +16,12 @@ from ...module_utils._base.errors import Refused, refuse_unless_accepted
 from ...module_utils._base.reasons import Reason
 from . import account
 from .crontab_plan import CrontabPlan
+from .crontab_text import split_command
 from .job_command import JobCommand
-from .job_script import Mailer, format_job_script
+from .job_script import Mailer, format_job_script, list_command_words
 from .job_times import choose_job_times
 from .job_trial import try_job
+from .kept_links import keep_links
 from .password_expiry import list_expiry_warnings
 from .site_jobs import SiteJobs, check_recipients
 
@@ -50,6 +52,7 @@ class Scheduler:
             *try_job(self._command, self._site.hosts),
         ]
         has_trial_failed = bool(refuse_unless_accepted(reasons, accept, _NOT_SCHEDULED))
+        self._command = keep_links(self._command, self._read_existing_words())
         plan = self._plan_crontab()
         if not is_check:
             self._send_test_mail()
@@ -74,6 +77,14 @@ class Scheduler:
     def _plan_crontab(self) -> CrontabPlan:
         times = choose_job_times(self._site.backups, account.read_cron_clock())
         return CrontabPlan(account.read_crontab(), self._site, self._command, times)
+
+    def _read_existing_words(self) -> list[str]:
+        """Return the words of the existing jobs. The script of a block that the user has deleted does not count."""
+        plan = self._plan_crontab()
+        words = []
+        for line in plan.old_managed_lines.split("\n"):
+            words += split_command(line.partition("/bin/sh ")[2])
+        return [*words, *list_command_words(_read_script(plan.script))] if words else []
 
     def _check_controller(self) -> t.Iterator[Reason]:
         for program, package in _PACKAGES.items():
@@ -107,6 +118,7 @@ class Scheduler:
         listed = f"these jobs for {self._site.name}, in the controller's time:" if jobs else "no job of this playbook."
         lines = [f"{crontab} {listed}", *(f"  {job:<17} {times}" for job, times in jobs.items())]
         lines += [f"Not scheduled: {job} needs {what} in the inventory." for job, what in self._site.forbidden.items()]
+        lines.append(self._site.heartbeat.value.format(store=self._site.hosts[0]))
         trial = "failed, and you have accepted that" if has_trial_failed else "passed"
         mail = "" if is_check else f" Check that its mail to {', '.join(self._site.recipients)} arrives."
         return [*lines, f"The test in cron's environment has {trial}.{mail}"]

@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import enum
 import re
 import typing as t
 
@@ -17,13 +18,25 @@ from ...module_utils._base.output.pasteable_commands import RunInvocation, is_de
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.parsers import cron, durations
 from ...module_utils._base.reasons import Reason
+from ...module_utils._base.settings.variables import THREE_DAYS
 from .._inventory.safe_settings import HOURLY
 from .._settings.setting_lookup import Settings
+from .._settings.value_checks import check_variable_value
 
 _LIMITS = ("dsm_max_age", "dsm_max_copies", "dsm_source_clean_older_than")
 _REHEARSAL = ("dsm_rehearsal_allowed", "dsm_rehearsal_host")
+_HEARTBEAT_URL = "dsm_heartbeat_url"
 #: An address or a local account, which sendmail cannot take for an option, a file or a program
 _RECIPIENT = re.compile(r"\w[\w.+%='&-]*(@[\w.-]+)?")
+
+
+class Heartbeat(enum.Enum):
+    """Whether the scheduled ``report_readiness`` has a URL to request. Each value is a sentence for the summary."""
+
+    CONFIGURED = "A heartbeat is configured."
+    NOT_SET = "No heartbeat is configured: dsm_heartbeat_url is not set for {store}."
+    UNUSABLE = "No heartbeat will be sent: dsm_heartbeat_url is unreadable, or is not an HTTP or HTTPS URL."
+    TYPED = "Jobs send a heartbeat only if the inventory sets dsm_heartbeat_url for {store}; -e does not count."
 
 
 class SiteJobs(t.NamedTuple):
@@ -39,6 +52,9 @@ class SiteJobs(t.NamedTuple):
     forbidden: dict[str, str]
     #: what tells it from another cluster with the same name in the same inventory
     distinction: tuple[str, ...] = ()
+    #: in seconds
+    target_data_loss: float = THREE_DAYS
+    heartbeat: Heartbeat = Heartbeat.NOT_SET
 
 
 def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJobs:
@@ -68,6 +84,8 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
         recipients=list(names.parse_name_list(mail_to)),
         forbidden=_find_forbidden_jobs(settings, store, run),
         distinction=(str(settings.value_of_play("dsm_store_group")), str(settings.value_of_play("dsm_nodes_group"))),
+        target_data_loss=durations.parse_duration(settings.value_for(store, "dsm_target_data_loss")) or THREE_DAYS,
+        heartbeat=_read_heartbeat(settings, store, run),
     )
 
 
@@ -81,6 +99,16 @@ def check_recipients(recipients: t.Sequence[str]) -> list[Reason]:
         problem = f"dsm_mail_to has {', '.join(wrong)}, which is no plain mail address"
         return [Reason("VARIABLE_INVALID", problem, naming.text, offers=(naming,))]
     return []
+
+
+def _read_heartbeat(settings: Settings, store: str, run: RunInvocation) -> Heartbeat:
+    """Check the URL as ``report_readiness`` does, which reads it from the store's variables."""
+    if _HEARTBEAT_URL in run.typed:
+        return Heartbeat.TYPED
+    url = settings.read_for_host(store, [_HEARTBEAT_URL]).get(_HEARTBEAT_URL)
+    if settings.check_values(store, [_HEARTBEAT_URL]) or check_variable_value(_HEARTBEAT_URL, url):
+        return Heartbeat.UNUSABLE
+    return Heartbeat.CONFIGURED if url else Heartbeat.NOT_SET
 
 
 def _find_forbidden_jobs(settings: Settings, store: str, run: RunInvocation) -> dict[str, str]:

@@ -17,13 +17,25 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, list_error_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.pasteable_commands import RunInvocation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import parse_cron_schedule
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.summary import BANNER
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import account
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.crontab_text import format_cron_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.job_command import JobCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.job_script import (
+    Mailer,
+    format_job_script,
+    list_command_words,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.kept_links import keep_links
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.scheduler import Scheduler
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.site_jobs import SiteJobs
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.site_jobs import (
+    Heartbeat,
+    SiteJobs,
+    read_site_jobs,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
 SITE = SiteJobs("dsm.example.com", ["store"], parse_cron_schedule("10 * * * *"), ["oncall@example.com"], {})
 SHIP = "kmsops.fortanix_dsm.ship_backups"
@@ -244,6 +256,77 @@ def test_a_periodic_line_below_the_block_replaces_the_job_and_the_removal_is_rep
     assert controller.list_times("ship_backups") == ["*/20 * * * *"]
 
 
+@pytest.mark.parametrize(
+    ("playbook", "times", "heartbeat", "warning"),
+    [
+        ("ship_backups", ["0 12 24 12 *"], False, "366 days apart. The target for data loss (2 h) will be missed"),
+        ("ship_backups", ["0 */2 * * *"], False, "2 h apart"),
+        ("ship_backups", ["*/5 * * * 1-5"], False, "2 days apart"),
+        ("ship_backups", ["0 0 30 2 *"], False, "may never run"),
+        ("ship_backups", ["0 * * * 1-5", "30 * * * 6-7", "@reboot"], False, ""),
+        ("ship_backups", ["@hourly", "0 12 24 12 *"], True, ""),
+        ("report_readiness", ["0 8 * * 7"], False, "7 days apart. A missed target for data loss (2 h)"),
+        ("report_readiness", ["0 */3 * * *", "30 1-23/3 * * *"], True, "hourly heartbeat"),
+        ("report_readiness", ["0 */3 * * *", "30 1-23/3 * * *"], False, ""),
+        ("report_readiness", ["@hourly"], True, ""),
+        ("verify_backups", ["@weekly"], True, ""),
+    ],
+)
+def test_rare_lines_replace_the_job_with_a_warning(
+    controller: Controller, playbook: str, times: list[str], heartbeat: bool, warning: str
+) -> None:
+    command = f"ansible-playbook -i dsm/inventory kmsops.fortanix_dsm.{playbook}"
+    (controller.home / "tab").write_text("".join(f"{fields} {command}\n" for fields in times))
+    state = Heartbeat.CONFIGURED if heartbeat else Heartbeat.NOT_SET
+    cautions = controller.reschedule(target_data_loss=7200, heartbeat=state)
+    assert controller.list_times(playbook) == times
+    assert "replace the managed jobs" in cautions
+    assert ("WARNING" in cautions) == bool(warning)
+    assert warning in cautions
+
+
+def test_no_warning_recommends_a_managed_job_that_runs_no_more_often(controller: Controller) -> None:
+    (controller.home / "tab").write_text(f"@hourly ansible-playbook -i dsm/inventory {SHIP}\n")
+    assert "WARNING" not in controller.reschedule(target_data_loss=3600)
+
+
+def test_a_rare_line_beside_the_managed_job_is_an_extra_run(controller: Controller) -> None:
+    controller.schedule()
+    controller.edit(SHIP_LINE, r"0 12 24 12 * \1\n\g<0>")
+    assert "WARNING" not in controller.reschedule()
+    assert controller.list_times("ship_backups") == ["0 12 24 12 *", "25 * * * *"]
+
+
+@pytest.mark.parametrize(
+    ("command", "defect"),
+    [
+        ("ansible-playbook {}\r", "carriage return"),
+        ("/gone/bin/ansible-playbook {} >/dev/null 2>&1", "/gone/bin/ansible-playbook does not exist"),
+        ("flock /gone/lock sh -c '/gone/ansible-playbook {}'", "/gone/ansible-playbook does not exist"),
+        ("TOKEN=/hunter2 /gone/chronic ansible-playbook {}", "/gone/chronic does not exist"),
+        (". /gone/bin/activate && ansible-playbook {}", "/gone/bin/activate does not exist"),
+        ("/bin/sh /gone/.kmsops/jobs/old/run {}", "/gone/.kmsops/jobs/old/run does not exist"),
+        ("/usr/bin/env flock /gone/lock ansible-playbook {} >/gone/log; /gone/notify", ""),
+        ("/opt/venv-*/bin/ansible-playbook {}", ""),
+    ],
+)
+def test_a_line_that_cannot_work_never_replaces_the_job(controller: Controller, command: str, defect: str) -> None:
+    line = f"5 * * * * {command.format(f'-i dsm/inventory {SHIP}')}\n"
+    (controller.home / "tab").write_text(line)
+    cautions = controller.reschedule()
+    assert ("25 * * * *" in controller.list_times("ship_backups")) == bool(defect)
+    assert controller.read("tab").endswith(line)
+    assert defect in cautions
+    assert "add these runs" not in cautions and "hunter2" not in cautions
+
+
+def test_a_managed_job_returns_if_its_edited_line_cannot_work(controller: Controller) -> None:
+    controller.schedule()
+    controller.edit(SHIP_LINE, r"*/20 * * * * \1\r")
+    assert "carriage return" in controller.reschedule()
+    assert controller.list_times("ship_backups") == ["25 * * * *", "*/20 * * * *"]
+
+
 def test_added_lines_stay_in_the_block_and_out_of_the_diff(controller: Controller) -> None:
     controller.schedule()
     controller.edit(SHIP_LINE, r"55 * * * * \1\n\g<0>\nTOKEN=hunter2\n\n# Müller\r\n7 7 * * * export-audit-log")
@@ -345,6 +428,67 @@ def test_blocks_of_release_0_6_behind_a_link_become_one(controller: Controller, 
     assert not controller.schedule("current/inventory")["changed"]
 
 
+@pytest.mark.parametrize("inventory", ["{}/inventory", "shared/inventory"])
+def test_a_rerun_from_the_real_path_keeps_the_link(controller: Controller, inventory: str) -> None:
+    def schedule_from(directory: str) -> Any:
+        controller.directory = controller.home / directory
+        controller.options = ["-e", f"@{controller.directory}/site.yml"]
+        return controller.schedule(inventory.format(directory))
+
+    deploy(controller, "releases/2")
+    schedule_from("current")
+    result = schedule_from("releases/2")
+    assert not result["changed"] and not result["cautions"]
+    (controller.home / "live").symlink_to("releases/2")
+    schedule_from("live")
+    assert "/current/" not in controller.read("tab"), "a link that the user has typed wins"
+    (controller.home / "live").unlink()
+    schedule_from("releases/2")
+    assert "/releases/2/site.yml" in controller.read("tab"), "the link no longer leads here"
+
+
+def test_a_rerun_from_the_real_path_keeps_the_link_to_ansible_and_its_settings(tmp_path: Path) -> None:
+    def build_command(directory: str, **more: str) -> JobCommand:
+        top = tmp_path / directory
+        environment = {
+            "PATH": f"{top}/venv/bin:/usr/bin:/bin",
+            **{name: f"{top}/{file}" for name, file in more.items()},
+        }
+        return JobCommand(f"{top}/venv/bin/ansible-playbook", [], str(top), environment)
+
+    (tmp_path / "releases/2").mkdir(parents=True)
+    (tmp_path / "current").symlink_to("releases/2")
+    script = format_job_script("site", tmp_path, build_command("current"), Mailer("sendmail", ["oncall"]))
+    kept = keep_links(build_command("releases/2", ANSIBLE_CONFIG="ansible.cfg"), list_command_words(script))
+    assert kept == build_command("current", ANSIBLE_CONFIG="ansible.cfg")
+
+
+URL = "https://monitor.example.com/hunter2"
+
+
+@pytest.mark.parametrize(
+    ("of_store", "typed", "sentence"),
+    [
+        ({"dsm_heartbeat_url": f"{URL}\n"}, {}, "A heartbeat is configured."),
+        ({"vault_dsm_heartbeat_url": URL}, {}, "No heartbeat is configured: dsm_heartbeat_url is not set for store."),
+        ({"dsm_heartbeat_url": "hunter2"}, {}, "No heartbeat will be sent"),
+        ({}, {"dsm_heartbeat_url": URL}, "-e does not count"),
+    ],
+)
+def test_the_summary_reports_the_heartbeat_of_the_store_without_its_url(
+    controller: Controller, of_store: dict[str, str], typed: dict[str, str], sentence: str
+) -> None:
+    hostvars = {"store": {**of_store, **typed}, "node": {"dsm_heartbeat_url": URL, "dsm_target_data_loss": "2h"}}
+    groups = {"dsm_store": ["store"], "dsm_nodes": ["node"]}
+    known = {**hostvars["store"], "inventory_hostname": "store", "hostvars": hostvars, "groups": groups}
+    run = RunInvocation("schedule_jobs")
+    run.note_variables(typed)
+    site = read_site_jobs(Settings(known, lambda value: value), "store", run)
+    assert site.target_data_loss == 7200
+    result = str(controller.schedule(heartbeat=site.heartbeat))
+    assert sentence in result and "hunter2" not in result
+
+
 def test_blocks_of_other_inventories_behind_a_link_stay(controller: Controller) -> None:
     add_block_of_0_6(controller, "releases/1/staging")
     controller.schedule("releases/chosen-on-purpose/inventory")
@@ -406,3 +550,13 @@ def test_an_expiry_date_gives_a_warning(controller: Controller, password: str, o
 def test_an_unknown_expiry_date_is_reported_as_unknown(controller: Controller) -> None:
     controller.install("chage", "echo chage: user dr does not exist in /etc/passwd >&2; exit 1")
     assert "Cannot determine whether the password of dr expires (chage: user" in controller.schedule()["cautions"][0]
+
+
+def test_a_line_may_use_the_script_that_this_run_writes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    controller = Controller(tmp_path / "home")
+    monkeypatch.setattr(account, "find_program", controller.find)
+    controller.schedule()
+    controller.edit(SHIP_LINE, r"*/20 * * * * \1")
+    next(controller.home.rglob("run")).unlink()
+    assert "WARNING" not in controller.reschedule()
+    assert controller.list_times("ship_backups") == ["*/20 * * * *"]
