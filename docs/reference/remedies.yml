@@ -16,6 +16,7 @@ Reasons that you can accept:
   BELOW_MINIMUM: Add nodes first, with `expand_cluster`. In a replacement, name a new node that is no member yet.
   CANARY_NOT_IN_BACKUP: Take a new backup, with `ship_backups -e dsm_backup_now=true`.
   CANARY_NOT_PROVED: Use the API key that was valid when the backup was taken. Or log in at the DR node, check a few keys, and accept this.
+  CHOICE_IN_INVENTORY: Remove [the line](recovery.md#choices-left-in-the-inventory) from the inventory, and pass the value with `-e` when you need it.
   CLIENTS_ELSEWHERE: Find out which cluster clients use. If it is another one, [declare it](safety.md#which-cluster-is-production).
   COMMAND_NAMES_OTHER_HOST: Write `{{ inventory_hostname }}` or `{{ dsm_address }}` in place of the fixed name.
   CONFIG_DIFFERS: Copy the current file over the others, or delete the outdated ones.
@@ -143,6 +144,7 @@ Other refusals and errors:
   FILE_UNUSABLE: Make the file readable, or rename it if its name has a line break.
   FORMER_PRODUCTION_DELIVERS: Check whether that cluster still runs, and give production [a directory of its own](backups.md#whose-backup-is-it).
   HOST_UNREACHABLE: Repair the connection. If that host runs your commands and is lost, name another one in `dsm_control_host`.
+  INCONSISTENT: If the message is about the event log's [checkpoint](event-log.md#the-checkpoint), find out who changed that file, and rerun `verify_backups`.
   INVENTORY_OUTDATED: Run `discover`, or change the groups as the message prints them.
   KEPT_COPY_LOST: Set the key of `dsm_appliance` that the message names. The run has stopped before it wipes another node.
   KEY_ROTATED: Use a DR node that was prepared after the rotation. While production runs, prepare this one again.

@@ -245,18 +245,20 @@ def _read_time_settings(
     seconds = duration_settings.parse_durations(given, task_vars)
     given_time = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
     disaster_at = _format_disaster_time(str(given_time or ""))
-    times = TimeSettings(
+    inventory_times = [_format_disaster_time(choice.value) for choice in choices if choice.variable == _DISASTER]
+    inventory_disaster_at = ""
+    if disaster_at in inventory_times:
+        inventory_disaster_at, disaster_at = disaster_at, ""
+    return TimeSettings(
         rotated_at=str(_find_first_value(_ROTATED, known) or ""),
         now=datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
         max_age=seconds[max_age] or variables.THREE_DAYS,
         target_data_loss=seconds[_LOSS] or variables.THREE_DAYS,
         allows_no_loss=0 in map(parse_duration, settings.list_site_values(_LOSS)),
+        disaster_at=disaster_at,
+        inventory_disaster_at=inventory_disaster_at,
         target_is_typed=_LOSS in typed,
     )
-    inventory_times = [_format_disaster_time(choice.value) for choice in choices if choice.variable == _DISASTER]
-    if disaster_at in inventory_times:
-        return times._replace(inventory_disaster_at=disaster_at)
-    return times._replace(disaster_at=disaster_at)
 
 
 def _list_inventory_choices(host: str, known: t.Mapping[str, Variables], task_vars: Variables) -> list[InventoryChoice]:

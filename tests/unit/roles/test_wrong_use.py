@@ -34,6 +34,7 @@ PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.n
 OPTIONAL = {
     "build_recovery_kit": {"nodes", "dr_nodes", "backup_sources", "second_store"},
     "cluster_status": {"store"},
+    "create_recovery_account": {"nodes"},
     "recover_nodes": {"store"},
     "report_readiness": {"dr_nodes"},
 }

@@ -89,7 +89,7 @@ def test_no_template_computes_with_the_text_of_a_duration() -> None:
     """``'30d' | int`` is 0. A duration is converted, or passed on to something that converts it."""
     names = "|".join([*variables.DURATIONS, *ROLE_DURATIONS])
     receivers = "|".join([*duration_settings.OPTIONS, *ROLE_DURATIONS, "approval_timeout", "timer_spread"])
-    receivers += "|__carry_out_start_timeout"
+    receivers += "|__carry_out_start_timeout|__dsm_move_timeout"
     read = rf"(?:'(?:{names})' \| kmsops.fortanix_dsm._setting|(?<![\w'])(?:{names})\b(?!['\w]))"
     converted = re.compile(rf"{read} \| kmsops.fortanix_dsm._format_duration_setting\b")
     passed_on = re.compile(rf"^ *(?:{receivers}|__backup_ship_patience): (?!.*{read} \| (int|float))")
