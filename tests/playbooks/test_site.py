@@ -29,6 +29,7 @@ from site_playbook import watch
 
 #: What the guide names besides: variables of some sites, those that discover writes, and a group
 OPTIONAL = {
+    "dsm_heartbeat_url",
     "dsm_datacenter",
     "dsm_isolation_allow",
     "dsm_keep_history",

@@ -99,7 +99,7 @@ class CrontabPlan:
         for job in own:
             if defect := find_defect(job, self.script):
                 yield (
-                    f"WARNING: Your line for {_name_jobs([job])} does not replace the managed job, because {defect}. "
+                    f"Warning: Your line for {_name_jobs([job])} does not replace the managed job, because {defect}. "
                     "Correct or delete the line with crontab -e."
                 )
         if additional := [job for job in working if job not in self._replacements]:

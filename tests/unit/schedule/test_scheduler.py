@@ -281,19 +281,19 @@ def test_rare_lines_replace_the_job_with_a_warning(
     cautions = controller.reschedule(target_data_loss=7200, heartbeat=state)
     assert controller.list_times(playbook) == times
     assert "replace the managed jobs" in cautions
-    assert ("WARNING" in cautions) == bool(warning)
+    assert ("Warning:" in cautions) == bool(warning)
     assert warning in cautions
 
 
 def test_no_warning_recommends_a_managed_job_that_runs_no_more_often(controller: Controller) -> None:
     (controller.home / "tab").write_text(f"@hourly ansible-playbook -i dsm/inventory {SHIP}\n")
-    assert "WARNING" not in controller.reschedule(target_data_loss=3600)
+    assert "Warning:" not in controller.reschedule(target_data_loss=3600)
 
 
 def test_a_rare_line_beside_the_managed_job_is_an_extra_run(controller: Controller) -> None:
     controller.schedule()
     controller.edit(SHIP_LINE, r"0 12 24 12 * \1\n\g<0>")
-    assert "WARNING" not in controller.reschedule()
+    assert "Warning:" not in controller.reschedule()
     assert controller.list_times("ship_backups") == ["0 12 24 12 *", "25 * * * *"]
 
 
@@ -558,5 +558,5 @@ def test_a_line_may_use_the_script_that_this_run_writes(tmp_path: Path, monkeypa
     controller.schedule()
     controller.edit(SHIP_LINE, r"*/20 * * * * \1")
     next(controller.home.rglob("run")).unlink()
-    assert "WARNING" not in controller.reschedule()
+    assert "Warning:" not in controller.reschedule()
     assert controller.list_times("ship_backups") == ["*/20 * * * *"]
