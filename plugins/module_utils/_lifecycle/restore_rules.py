@@ -31,8 +31,8 @@ ARTICLE = (
     " Fortanix DSM Restoration Using Script - Automated"
 )
 _AGAIN = (
-    "Reset this host (cluster_reset because: own_trial), create the cluster again, and restore again."
-    " Nothing of production is needed for that."
+    "To wipe this cluster and restore again, rerun fail_over with -e dsm_start_over=true -e dsm_attested_by=YOUR-NAME."
+    " In your own playbook, reset this host (cluster_reset because: own_trial) and create the cluster again."
 )
 NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was given", "Copy one from the store first.")
 #: Kubernetes secrets as YAML or JSON, one or a list of them
