@@ -22,6 +22,7 @@ from ansible.vars.manager import VariableManager
 from ...module_utils._base.reasons import parse_accepted_codes
 from ...module_utils._plan.facts.inventory_choices import (
     BACKUP,
+    FENCE_STATEMENT,
     OPEN_SERVICE,
     OVERRIDES,
     RESTORE_OPTIONS,
@@ -33,7 +34,7 @@ from . import host_variables
 from .setting_lookup import look_up_setting, reads_undefined
 
 _OVERRIDE_NAMES = (OVERRIDES, "dr_restore_accept", "open_service_accept")
-NAMES = (*RESTORE_OPTIONS, *RESTORE_OPTIONS.values(), OPEN_SERVICE, *_OVERRIDE_NAMES)
+NAMES = (*RESTORE_OPTIONS, *RESTORE_OPTIONS.values(), OPEN_SERVICE, FENCE_STATEMENT, *_OVERRIDE_NAMES)
 _OFF = ("", "0", "false", "no", "off", "n", "f")
 
 
@@ -55,13 +56,15 @@ def list_inventory_choices(hostvars: t.Any, host: str) -> list[InventoryChoice]:
             value = origins.inventory.get(name, "")
             if is_choice(variable, value):
                 choices.append(InventoryChoice(name, variable, value))
-    if is_choice(OPEN_SERVICE, origins.inventory.get(OPEN_SERVICE, "")):
-        choices.append(InventoryChoice(OPEN_SERVICE, OPEN_SERVICE, "true"))
+    for name in (OPEN_SERVICE, FENCE_STATEMENT):
+        value = origins.inventory.get(name, "")
+        if is_choice(name, value):
+            choices.append(InventoryChoice(name, name, value))
     return choices + _list_inventory_overrides(origins)
 
 
 def _list_inventory_overrides(origins: _Origins) -> list[InventoryChoice]:
-    """Return the inventory's overrides that would allow older data, unless ``-e`` overrides the same refusal."""
+    """Return the inventory's lasting overrides about data, unless ``-e`` overrides the same refusal."""
     typed_codes: set[str] = set()
     for name in _OVERRIDE_NAMES:
         typed_codes.update(token.partition(":")[0] for token in parse_accepted_codes(origins.typed.get(name)))

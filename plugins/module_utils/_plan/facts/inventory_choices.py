@@ -20,9 +20,10 @@ BACKUP = "dsm_backup_id"
 DISASTER_TIME = "dsm_disaster_at"
 START_OVER = "dsm_start_over"
 OPEN_SERVICE = "dsm_open_service"
+FENCE_STATEMENT = "dsm_fence_attested"
 OVERRIDES = "dsm_accept"
-#: Overriding these refusals gives clients older data.
-_OLDER_DATA_CODES = ("NEWER_BACKUP", "NEWER_RECOVERY")
+#: Overriding these refusals changes which data clients get.
+_DATA_CHOICE_CODES = ("BACKUP_WAS_CHOSEN", "NEWER_BACKUP", "NEWER_RECOVERY")
 #: The option of role ``dr_restore`` for each variable
 RESTORE_OPTIONS = {
     BACKUP: "dr_restore_backup",
@@ -44,6 +45,8 @@ class InventoryChoice(t.NamedTuple):
         """The clause with which messages begin."""
         if self.variable == OVERRIDES:
             return f"the inventory has {self.value} in {self.name}"
+        if self.variable == FENCE_STATEMENT:
+            return f"the inventory sets {self.name}"
         return f"the inventory sets {self.name} to {self.value}"
 
     @property
@@ -62,8 +65,10 @@ class InventoryChoice(t.NamedTuple):
             return "reports measure the data loss up to that time"
         if self.variable == OPEN_SERVICE:
             return "a failover does not stop after the restore, but continues to redirect clients"
+        if self.variable == FENCE_STATEMENT:
+            return "a failover assumes that an unreachable production cluster is powered off"
         if self.variable == OVERRIDES:
-            return "a failover will ignore that override and ask before clients get older data"
+            return "a failover will ignore that override and ask which data clients should get"
         return "every failover run tries to wipe the restored cluster first"
 
     def as_reason(self) -> Reason:
@@ -86,7 +91,7 @@ def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice], requested_ba
 
 
 def _describe_for_failover(choice: InventoryChoice, requested_backup: str) -> str:
-    if choice.variable in (START_OVER, OPEN_SERVICE):
+    if choice.variable in (START_OVER, OPEN_SERVICE, FENCE_STATEMENT):
         return f"{choice.setting}, so {choice.effect}"
     if choice.variable == DISASTER_TIME:
         return f"{choice.setting}, so {choice.effect}. The data loss check does not allow older data because of it"
@@ -96,17 +101,17 @@ def _describe_for_failover(choice: InventoryChoice, requested_backup: str) -> st
 
 
 def list_lasting_loss_overrides(accepted: str) -> list[str]:
-    """Return the overrides that would allow older data in every failover, because they have no date."""
+    """Return the overrides that would decide about the data in every failover, because they have no date."""
     lasting = []
     for token in parse_accepted_codes(accepted):
         _without_date, day = split_token_date(token)
-        if not day and token.partition(":")[0] in _OLDER_DATA_CODES:
+        if not day and token.partition(":")[0] in _DATA_CHOICE_CODES:
             lasting.append(token)
     return lasting
 
 
 def drop_inventory_overrides(accepted: t.Iterable[str], choices: t.Iterable[InventoryChoice]) -> frozenset[str]:
-    """Return the overrides of a failover, without those by which the inventory would allow older data."""
+    """Return the overrides of a failover, without those by which the inventory would decide which data clients get."""
     return frozenset(accepted).difference(choice.value for choice in choices if choice.variable == OVERRIDES)
 
 
