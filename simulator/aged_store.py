@@ -16,11 +16,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     format_utc_time,
     hash_json,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
-    FileEntry,
-    Manifest,
-    dump_manifest,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest, dump_manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import FileEntry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import events, unchanged_verdicts
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_history
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore

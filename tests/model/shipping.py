@@ -18,9 +18,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_result import (
     build_backup_result,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import (
     FileEntry,
-    Manifest,
     SealedKeyCopy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data

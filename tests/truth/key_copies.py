@@ -33,7 +33,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.rea
     ReadinessInput,
     StandbyHost,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import SealedKeyCopy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 

@@ -36,7 +36,8 @@ from .._store.backups import backup_time, suspects
 from .._store.backups.backup_result import build_backup_result
 from .._store.backups.backup_time import MAX_SKEW
 from .._store.backups.freshness import find_scheduled_start, parse_backup_schedule
-from .._store.backups.manifest import FileEntry, Manifest, SealedKeyCopy
+from .._store.backups.manifest import Manifest
+from .._store.backups.manifest_entries import FileEntry, SealedKeyCopy
 from .._store.document_formats import convert_to_reasons
 from .._store.ledger import events
 from .._store.lock_queue import lock_in_turn

@@ -24,7 +24,8 @@ from .._sftp.meter import TransferMeter
 from .._sftp.sftp import FileAttributes, SftpSession
 from .._store.backups.backup_result import build_backup_result
 from .._store.backups.backup_status import list_distinct_backups
-from .._store.backups.manifest import BACKUP_ID, FileEntry, Manifest, compute_tree_digest, dump_manifest
+from .._store.backups.manifest import BACKUP_ID, Manifest, dump_manifest
+from .._store.backups.manifest_entries import FileEntry, compute_tree_digest
 from .._store.options import build_progress_logger
 from .._store.store import ClusterStore
 from . import arguments, staged_names

@@ -29,9 +29,7 @@ from ..document_formats import (
     build_choice_rule,
     require_conditions,
 )
-from .manifest_entries import FileEntry as FileEntry
-from .manifest_entries import SealedKeyCopy as SealedKeyCopy
-from .manifest_entries import compute_tree_digest as compute_tree_digest
+from .manifest_entries import FileEntry, SealedKeyCopy, compute_tree_digest
 
 BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
 CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)

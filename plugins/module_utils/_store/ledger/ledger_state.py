@@ -31,7 +31,8 @@ from ..._cluster.log_records import (
     TrialRecord,
 )
 from ..._cluster.parsers import versions
-from ..backups.manifest import BACKUP_ID, SealedKeyCopy
+from ..backups.manifest import BACKUP_ID
+from ..backups.manifest_entries import SealedKeyCopy
 from ..backups.node_compatibility import classify_pair, read_recorded_sealing_facts
 from ..backups.suspects import IN_DOUBT, is_cleared_with
 from ..retention.free_space import DiskSpace

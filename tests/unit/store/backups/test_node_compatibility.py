@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import SealedKeyCopy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
     SealingFacts,
     classify_pair,

@@ -20,9 +20,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     format_utc_time,
     hash_json,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import (
     FileEntry,
-    Manifest,
     SealedKeyCopy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
