@@ -40,7 +40,7 @@ NONE = frozenset[str]()
 STATES = {
     "fresh": State(
         "site",
-        nothing,
+        Site.create_store_directories,
         PRODUCTION,
         NONE,
         ("record_members join_as_guest back_up ship verify remove reset", *["restore! NO_BACKUP"] * 2),
