@@ -56,7 +56,7 @@ SEARCH_MINUTES ?= 1
 MINUTES ?= 60
 SEED ?= $(shell date -u +%Y%m%d)
 # make test-system plays the same stories every day, so that its result depends on the commit. make nightly tries new ones.
-TEST_SEED := 20261226
+TEST_SEED := 13
 
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/build/collections
