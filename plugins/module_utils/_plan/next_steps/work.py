@@ -1,0 +1,183 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Defines open work: what is wrong with a site, how harmful it is, and the ways to resolve it. Pure.
+
+Texts in these types are only printed. Every decision uses the enumerations, the hosts and the command.
+"""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from ..._base.output.command_lines import AnsibleCommand
+
+
+class Harm(enum.IntEnum):
+    """The consequence of leaving work undone, worst first."""
+
+    TWO_CLUSTERS = enum.auto()
+    NO_SERVICE = enum.auto()
+    KEYS_AT_RISK = enum.auto()
+    NO_BACKUPS = enum.auto()
+    TOO_FEW_NODES = enum.auto()
+    NO_DR_NODE = enum.auto()
+    NO_MARGIN = enum.auto()
+    CHORE = enum.auto()
+
+
+class Kind(enum.IntEnum):
+    """The subject of a work item. Items with the same harm are listed in this order."""
+
+    OWN_CONNECTION = enum.auto()  # the controller may be offline, so nothing else is certain
+    NODE_FAULT = enum.auto()  # a member is running, but something on it is failing
+    REPLACED_CLUSTER = enum.auto()  # hosts of a former production cluster are running
+    UNSAVED_CLUSTER = enum.auto()  # the same, and the backup store lacks that cluster's last backup
+    OPEN_RECOVERY = enum.auto()  # a restored cluster has been neither approved nor cancelled
+    BEGUN_RECOVERY = enum.auto()  # a failover has begun, but has not restored a backup
+    LEFTOVER_RECOVERY = enum.auto()  # a restored cluster is no longer needed
+    OUTAGE = enum.auto()  # production cannot write
+    CLIENTS_ELSEWHERE = enum.auto()  # the service name does not point to production
+    UNFINISHED_FAILOVER = enum.auto()
+    UNFINISHED_REPLACEMENT = enum.auto()
+    EMPTIED_MEMBER = enum.auto()  # a member has lost its data
+    MEMBER_DOWN = enum.auto()
+    UNFINISHED_MOVE = enum.auto()
+    UNFINISHED_PREPARATION = enum.auto()
+    REMOVED_MEMBER = enum.auto()  # a removed member still holds its database
+    STORE_UNUSABLE = enum.auto()
+    BACKUPS_DISABLED = enum.auto()
+    BACKUPS_MISSING = enum.auto()
+    TOO_FEW_NODES = enum.auto()
+    OUTDATED_INVENTORY = enum.auto()
+    NO_DR_NODE = enum.auto()
+    RUNNING_REHEARSAL = enum.auto()
+    LEFTOVER_REHEARSAL = enum.auto()
+    LEFTOVER_ISOLATION = enum.auto()
+    READINESS_FINDING = enum.auto()  # any other finding of the readiness report
+
+
+class When(enum.Enum):
+    """A condition that only the operator can judge."""
+
+    MAY_RETURN = enum.auto()  # the hosts can be started or repaired
+    NO_FAILOVER = enum.auto()  # the same, and no failover has replaced their cluster
+    STAYS_DOWN = enum.auto()  # the hosts will not return in time
+    NO_RUN_ACTIVE = enum.auto()  # no other run is still working on the hosts
+    CLIENTS_USE = enum.auto()  # clients are using the cluster on the hosts
+    KEEP_CLUSTER = enum.auto()  # the operator chooses the cluster on the hosts over the other cluster
+    UNUSED = enum.auto()  # no client has written to the cluster on the hosts
+    UNUSABLE = enum.auto()  # clients cannot use the cluster on the hosts, or its data is corrupt
+    WANTS_EARLIER_DATA = enum.auto()  # the operator still wants the earlier backup that was chosen for the hosts
+    WANTS_FAILBACK = enum.auto()  # the operator wants production to return to the hosts now
+    NOT_TESTED = enum.auto()  # ``test_dr_node`` has not passed on the host
+
+
+class Condition(t.NamedTuple):
+    """A condition, and the hosts that it refers to."""
+
+    when: When
+    hosts: tuple[str, ...] = ()
+
+
+class Action(enum.Enum):
+    """Something that no playbook can do for the operator."""
+
+    START = enum.auto()
+    START_APART = enum.auto()  # start the hosts where no client can reach them
+    POWER_OFF = enum.auto()
+    KEEP_OFF = enum.auto()  # make sure that unreachable hosts really are powered off
+    POINT_DNS = enum.auto()  # point the service name to these hosts only
+    ADD_TO_DNS = enum.auto()
+    INSTALL = enum.auto()  # ``detail`` is the DSM version
+    ADD_HOST = enum.auto()  # provide a new, empty machine; ``detail`` is its inventory group
+    ADD_TO_GROUP = enum.auto()  # ``detail`` is the inventory group
+    LIST_AS_PRODUCTION = enum.auto()  # make these hosts the only ones in ``dsm_nodes``
+    UPDATE_INVENTORY = enum.auto()  # edit the groups, or run ``discover``
+    WAIT = enum.auto()  # ``detail`` is the whole instruction
+    REPAIR = enum.auto()  # ``detail`` is the whole instruction
+
+
+class ManualStep(t.NamedTuple):
+    """A manual action, and the hosts that it applies to."""
+
+    action: Action
+    hosts: tuple[str, ...] = ()
+    detail: str = ""
+    #: The hosts' addresses, in the same order, if the operator needs them
+    addresses: tuple[str, ...] = ()
+
+
+class Blocker(t.NamedTuple):
+    """A reason why a command would be refused even with an override."""
+
+    code: str
+    why: str
+    fix: str = ""
+
+
+class Way(t.NamedTuple):
+    """One way to resolve a work item: if the condition holds, do the manual steps, then run the command."""
+
+    condition: Condition | None = None
+    first: tuple[ManualStep, ...] = ()
+    command: AnsibleCommand | None = None
+    #: What the command does, as an imperative clause in lower case
+    purpose: str = ""
+    #: The data that this way gives up, as a sentence. It is empty if the way gives up none.
+    loss: str = ""
+    #: If set, summaries print this check instead of the steps. Its own summary then prints the steps.
+    preview: AnsibleCommand | None = None
+    blocked: tuple[Blocker, ...] = ()
+
+    @property
+    def needs_hardware(self) -> bool:
+        return any(step.action is Action.ADD_HOST for step in self.first)
+
+    @property
+    def can_run(self) -> bool:
+        """Whether it has a command that is expected to work with the existing machines."""
+        return self.command is not None and not self.blocked and not self.needs_hardware
+
+
+class Work(t.NamedTuple):
+    """An item of open work. The operator takes the first way whose condition holds."""
+
+    kind: Kind
+    harm: Harm
+    hosts: tuple[str, ...] = ()
+    #: Sentences that state the problem
+    findings: tuple[str, ...] = ()
+    ways: tuple[Way, ...] = ()
+    #: Sentences that state what the operator must not do
+    cautions: tuple[str, ...] = ()
+    #: Whether starting production's nodes is harmful or pointless until this item is resolved
+    forbids_start: bool = False
+
+
+class Groups(t.NamedTuple):
+    """The hosts in the inventory's groups."""
+
+    nodes: t.Sequence[str] = ()
+    dr_nodes: t.Sequence[str] = ()
+    spare_nodes: t.Sequence[str] = ()
+    home_nodes: t.Sequence[str] = ()
+    #: The backup store that this run uses, or "" if the inventory has none
+    store: str = ""
+
+
+def sort_by_harm(items: t.Iterable[Work]) -> list[Work]:
+    """Return work items in the only order in which summaries print them."""
+    return sorted(items, key=lambda work: (work.harm, work.kind))
+
+
+def select_next_work(items: t.Sequence[Work]) -> list[Work]:
+    """Return the items up to the first one with a command that can run, so that a blocked item hides no other."""
+    selected = []
+    for work in items:
+        selected.append(work)
+        if any(way.can_run for way in work.ways):
+            break
+    return selected
