@@ -55,27 +55,35 @@ class UnapprovedLoss(t.NamedTuple):
 def find_unapproved_loss(
     recovery: Cluster, node: Node, given_up_since: float | None, site: Site
 ) -> UnapprovedLoss | None:
-    """Return the loss that a person has to accept before clients reach a recovery, or None if the gate is open.
+    """Return the data loss that an operator must accept before clients are admitted, or None if the gate is open.
 
-    :param given_up_since: the time from which this command gives up data by choosing a backup, None if it chooses none
+    :param given_up_since: the time from which this command's backup choice discards data, or None without a choice
     """
     origin = site.find_origin_backup(recovery)
     lost = [backup for backup in list_newer_backups(recovery, site) if not _is_given_up(backup, given_up_since)]
     newer = _weigh_newer_backups(origin, lost, node, site)
     age = find_excessive_age(origin, given_up_since, site)
-    return UnapprovedLoss(origin, newer, age) if newer or age else None
+    if not newer and not age:
+        return None
+    return UnapprovedLoss(origin, newer, age)
 
 
 def read_allowed_loss(restored: Backup, site: Site) -> float:
-    """Return the seconds of data that a failover may give up without a question."""
-    earlier_targets = [] if site.target_is_typed else recall_limits(("target",), restored, site)
+    """Return how many seconds of data a failover may lose without confirmation."""
+    if site.target_is_typed:
+        return site.literal_target
+    # Omitting the option on a rerun must not relax a stricter target from an earlier command.
+    earlier_targets = recall_limits(("target",), restored, site)
     return min([site.literal_target, *earlier_targets])
 
 
 def recall_limits(names: t.Container[LimitName], restored: Backup, site: Site) -> list[float]:
-    """Return what earlier commands have given. One from before the backup was about another disaster."""
-    since = restored.taken.earliest if restored.taken else -math.inf
-    return [limit.value for limit in site.noted_limits if limit.name in names and limit.given_at >= since]
+    """Return the values that earlier commands specified for the named limits."""
+    limits = [limit for limit in site.noted_limits if limit.name in names]
+    if restored.taken:
+        # A limit that was specified before the backup was taken belongs to an earlier disaster.
+        limits = [limit for limit in limits if limit.given_at >= restored.taken.earliest]
+    return [limit.value for limit in limits]
 
 
 def list_named_times(given_up_since: float | None, site: Site) -> list[float]:
@@ -84,95 +92,158 @@ def list_named_times(given_up_since: float | None, site: Site) -> list[float]:
 
 
 def measure_data_age(backup: Backup, named_times: t.Sequence[float], site: Site) -> DataAge | None:
-    """Return the age of a backup at the first of these times, or else now. None: the run has no clock."""
+    """Return a backup's age at the earliest plausible time in ``named_times``, or else its current age.
+
+    Return None if the run has no clock.
+    """
     if site.now is None:
         return None
-    # A time far in the future shows a wrong clock, and hides any age.
-    if not backup.taken or backup.taken.earliest > site.now + DAY:
+    if not backup.taken:
         return DataAge(math.inf)
-    # Production still worked when it made the backup. An earlier time is mistyped, or is that of another disaster.
-    possible = [time for time in named_times if backup.taken.earliest - TIME_TOLERANCE <= time <= site.now]
-    if not possible:
+    is_far_in_the_future = backup.taken.earliest > site.now + DAY
+    if is_far_in_the_future:
+        # One of the clocks is wrong, so the backup could be of any age.
+        return DataAge(math.inf)
+
+    # Production was still running when it took the backup. An earlier time is a typo, or belongs to another disaster.
+    earliest_plausible = backup.taken.earliest - TIME_TOLERANCE
+    plausible_times = [time for time in named_times if earliest_plausible <= time <= site.now]
+    if not plausible_times:
         return DataAge(backup.taken.age(site.now))
-    return DataAge(backup.taken.age(min(possible)), until=min(possible))
+    reference_time = min(plausible_times)
+    return DataAge(backup.taken.age(reference_time), until=reference_time)
 
 
 def find_excessive_age(backup: Backup, given_up_since: float | None, site: Site) -> DataAge | None:
-    """Return the age of a backup if that is beyond the target, or if one of the two is unknown."""
+    """Return a backup's age if it exceeds the RPO target, or if the age or the target is unknown."""
+    is_chosen_by_id = given_up_since == ALL_TIME
+    if is_chosen_by_id:
+        return None
     named_times = list_named_times(given_up_since, site)
     age = measure_data_age(backup, named_times, site)
-    if age is None or given_up_since == ALL_TIME:
+    if age is None:
         return None
-    if any(name in SETTINGS for name, _reason in site.unreadable):
+    has_unreadable_setting = any(name in SETTINGS for name, _reason in site.unreadable)
+    if has_unreadable_setting:
         return age
+
     allowed = read_allowed_loss(backup, site)
     if named_times:
         return age if age.seconds > allowed else None
+    # Without a time, the age is measured now, so it includes the time that the operators took to decide.
     if age.seconds > allowed + TIME_TO_DECIDE:
         return age
+    return _find_excessive_age_at_omitted_times(backup, allowed, site)
+
+
+def _find_excessive_age_at_omitted_times(backup: Backup, allowed: float, site: Site) -> DataAge | None:
+    """Check a backup's age at the times that earlier commands specified, so that omitting one cannot open the gate."""
     omitted_times = recall_limits(("before", "disaster_at"), backup, site)
-    ages_then = filter(None, (measure_data_age(backup, [time], site) for time in sorted(omitted_times, reverse=True)))
-    return next((age_then for age_then in ages_then if age_then.seconds > allowed), None)
+    for time in sorted(omitted_times, reverse=True):
+        age = measure_data_age(backup, [time], site)
+        if age and age.seconds > allowed:
+            return age
+    return None
 
 
 def _is_given_up(backup: Backup, since: float | None) -> bool:
-    """Return whether a choice covers a backup. One without a time may be the newest of all."""
-    return since is not None and (not backup.taken or backup.taken.latest >= since)
+    """Return whether this command's backup choice deliberately discards the data in a backup."""
+    if since is None:
+        return False
+    if not backup.taken:
+        # A backup without a time may be the newest of all.
+        return True
+    return backup.taken.latest >= since
 
 
 def _weigh_newer_backups(origin: Backup, lost: list[Backup], node: Node, site: Site) -> NewerData | None:
-    """Return the question about backups that would be lost, unless none is left to try and the gap is allowed."""
+    """Return the newer data that would be lost, or None if that loss needs no confirmation."""
     if not lost:
         return None
     newest = max(lost, key=lambda backup: (measure_backup_gap(origin, backup), backup.number))
     seconds = measure_backup_gap(origin, newest)
     left_to_try = tuple(backup for backup in lost if _is_left_to_try(backup, node, site))
-    if not left_to_try and seconds <= read_allowed_loss(origin, site):
+    is_unavoidable = not left_to_try
+    is_within_target = seconds <= read_allowed_loss(origin, site)
+    if is_unavoidable and is_within_target:
         return None
     return NewerData(seconds, newest, tuple(lost), left_to_try)
 
 
 def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
-    """Return all backups and deliveries, in whatever state, that may have data that a recovery lacks."""
+    """Return every known backup or delivery, in any state, that may contain data missing from a restored cluster."""
     origin = site.find_origin_backup(recovery)
-    # The order of the store is that of time, and also holds where its clock has jumped.
-    position = {backup.content: index for index, backup in enumerate(site.backups)}
-    generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
-
-    def is_newer(backup: Backup) -> bool:
-        if backup.given and origin.taken:
-            return backup.given.earliest > origin.taken.latest
-        if generation.get(backup.cluster, 0) > generation.get(origin.cluster, math.inf):
-            return True
-        # A recovery goes on making backups if clients have never come, or have gone back.
-        if backup.is_divergent and backup.cluster != origin.cluster:
-            return True
-        if backup.content in position and origin.content in position:
-            return position[backup.content] > position[origin.content]
-        return not backup.taken or not origin.taken or backup.taken.latest > origin.taken.latest
-
-    def is_its_own(backup: Backup) -> bool:
-        # In a shared directory, the store may have taken a delivery of another cluster for one of the recovery.
-        can_have_made_it = recovery.makes_backups or backup.is_last
-        return backup.cluster == recovery.name and can_have_made_it and not backup.is_in_doubt
-
+    positions = {backup.content: index for index, backup in enumerate(site.backups)}
+    generations = {accepted.cluster: accepted.generation for accepted in site.accepted()}
     known = (*site.backups, *site.in_other_store, *(site.unshipped or ()), *recovery.passed_over)
-    return [backup for backup in known if is_newer(backup) and not is_its_own(backup)]
+    foreign = [backup for backup in known if not _is_own_backup(backup, recovery)]
+    return [backup for backup in foreign if _may_be_newer(backup, origin, positions, generations)]
+
+
+def _is_own_backup(backup: Backup, recovery: Cluster) -> bool:
+    """Return whether a restored cluster certainly took a backup itself, and therefore has its data."""
+    if backup.cluster != recovery.name:
+        return False
+    # In a shared directory, the store may have attributed another cluster's delivery to the restored cluster.
+    if backup.is_in_doubt:
+        return False
+    return recovery.makes_backups or backup.is_last
+
+
+def _may_be_newer(backup: Backup, origin: Backup, positions: dict[str, int], generations: dict[str, int]) -> bool:
+    """Return whether a backup may contain data that is missing from the restored backup, ``origin``.
+
+    :param positions: the position of each backup in the store, by checksum
+    :param generations: the generation of each cluster that has been production, by fingerprint
+    """
+    if backup.given and origin.taken:
+        # The backup's cluster never had clients, so its data is as old as the backup that it was restored from.
+        return backup.given.earliest > origin.taken.latest
+
+    is_of_later_production = generations.get(backup.cluster, 0) > generations.get(origin.cluster, math.inf)
+    if is_of_later_production:
+        return True
+
+    # Clients may have stayed on a replaced cluster or returned to it, while its successor kept taking backups.
+    is_of_parallel_cluster = backup.is_divergent and backup.cluster != origin.cluster
+    if is_of_parallel_cluster:
+        return True
+
+    store_has_both = backup.content in positions and origin.content in positions
+    if store_has_both:
+        # The store's order is chronological, and stays correct after a clock has jumped.
+        return positions[backup.content] > positions[origin.content]
+
+    if not backup.taken or not origin.taken:
+        return True
+    return backup.taken.latest > origin.taken.latest
 
 
 def measure_backup_gap(older: Backup, newer: Backup) -> float:
-    """Return the seconds between two backups. They are infinite if a time is missing, or contradicts their order."""
-    if not older.taken or not newer.taken or newer.taken.latest < older.taken.latest:
+    """Return the seconds between two backups, or infinity if a time is missing or contradicts their order."""
+    if not older.taken or not newer.taken:
+        return math.inf
+    times_contradict_order = newer.taken.latest < older.taken.latest
+    if times_contradict_order:
         return math.inf
     return newer.taken.latest - older.taken.earliest
 
 
 def _is_left_to_try(backup: Backup, node: Node, site: Site) -> bool:
-    """Return whether a backup can still be fetched, or may open on this node or on an empty one."""
-    if backup in (site.unshipped or ()):
+    """Return whether a backup can still be fetched, or may decrypt on this node or on an empty node."""
+    is_unshipped = backup in (site.unshipped or ())
+    if is_unshipped:
         return backup.can_be_fetched
-    if backup.is_damaged or node.seal_target.is_in(backup.failed_on):
+    if backup.is_damaged:
         return False
-    empty = [other for other in site.nodes.values() if not other.cluster]
-    with_the_key = [other for other in (node, *empty) if other.seal_target.is_in(backup.may_open_on)]
-    return any(not versions.releases_differ(backup.release, other.release) for other in with_the_key)
+    has_failed_here = node.seal_target.is_in(backup.failed_on)
+    if has_failed_here:
+        return False
+    empty_nodes = [other for other in site.nodes.values() if not other.cluster]
+    return any(_may_decrypt_on(backup, candidate) for candidate in (node, *empty_nodes))
+
+
+def _may_decrypt_on(backup: Backup, node: Node) -> bool:
+    """Return whether a backup may contain a master key copy for a node, and matches the node's DSM version."""
+    may_have_key_copy = node.seal_target.is_in(backup.may_open_on)
+    return may_have_key_copy and not versions.releases_differ(backup.release, node.release)

@@ -50,17 +50,25 @@ def read_restore_choices(context: t.Any, host: str) -> RestoreChoices:
 
 
 def select_standing_choices(now: RestoreChoices, restored: RestoreChoices | None, starts_over: bool) -> dict[str, str]:
-    """Return the choices for role ``open_service``: those of the restore, unless the role is given new ones."""
-    if restored and (starts_over or restored["fingerprint"] != now["fingerprint"]):
-        restored = None
-    standing = {}
+    """Return the choices for role ``open_service``: those made for the restore, unless the role is given new ones.
+
+    :param now: the choices that ``open_service`` sees
+    :param restored: the choices that ``dr_restore`` saw earlier in this command, or None if it has not run
+    """
+    if restored:
+        # A choice applies only to the cluster that was restored with it.
+        is_same_cluster = restored["fingerprint"] == now["fingerprint"]
+        if starts_over or not is_same_cluster:
+            restored = None
+    choices = {}
     for name in now["options"]:
         if value := _select_choice(name, now, restored):
-            standing[name] = value
-    return standing
+            choices[name] = value
+    return choices
 
 
 def _select_choice(name: str, now: RestoreChoices, restored: RestoreChoices | None) -> str:
+    """Return the value of one variable for ``open_service``, or "" if nothing was chosen."""
     current = now["variables"][name]
     if not is_choice(name, current):
         current = now["options"][name]
@@ -71,4 +79,5 @@ def _select_choice(name: str, now: RestoreChoices, restored: RestoreChoices | No
     has_changed_since_restore = is_choice(name, current) and current != restored["variables"][name]
     if has_changed_since_restore:
         return current
+    # The restore preferred its role option to the variable.
     return restored["options"][name] or restored["variables"][name]

@@ -134,21 +134,26 @@ def find_golden_backup(backups: t.Iterable[Backup], node: Node, cluster: str) ->
     for backup in reversed(trusted):
         if target.is_in(backup.failed_on):
             return None
-        if backup.cluster == cluster and target.is_in(backup.sealed_for) and not backup.is_damaged:
+        is_golden = backup.cluster == cluster and target.is_in(backup.sealed_for)
+        if is_golden and not backup.is_damaged:
             return backup
     return None
 
 
 def find_golden_only_evidence(site: Site, node: Node) -> Backup | None:
-    """Return the backup whose failure shows that a node opens golden backups only, or None if nothing shows that."""
+    """Return the backup whose failure suggests that a node can decrypt only golden backups, or None."""
     target = node.seal_target
     attempted = [backup for backup in site.backups if backup.opened_on or backup.failed_on]
-    others = [backup for backup in attempted if not target.is_in(backup.sealed_for)]
-    if any(target.is_in(backup.opened_on) for backup in others):
+    scheduled = [backup for backup in attempted if not target.is_in(backup.sealed_for)]
+    has_decrypted_scheduled_backup = any(target.is_in(backup.opened_on) for backup in scheduled)
+    if has_decrypted_scheduled_backup:
         return None
-    # A backup without a copy of the master key for the node, as after a rotation, shows nothing.
-    expected = [backup for backup in others if target.is_in(backup.may_open_on)]
-    return next((backup for backup in reversed(expected) if target.is_in(backup.failed_on)), None)
+    for backup in reversed(scheduled):
+        # A failure proves nothing if the backup has no master key copy for the node, for example after a rotation.
+        was_expected_to_decrypt = target.is_in(backup.may_open_on)
+        if was_expected_to_decrypt and target.is_in(backup.failed_on):
+            return backup
+    return None
 
 
 # -- which backup is restored? -----------------------------------------------------------------------------------------
@@ -164,29 +169,49 @@ def list_backups_newest_first(site: Site) -> list[Backup]:
 
 
 def choose_best_backup(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int = 0) -> Backup | None:
-    """Return the newest backup that should open on a node.
+    """Return the backup to restore on a node: normally the newest one that should decrypt there.
 
-    If one did not open although it should, it may be from after an upgrade: the next one of the node's own release is
-    tried. If that fails too, this DSM may delete the copies of nodes that leave. Then no scheduled backup opens, so
-    that those come first that surely do.
+    If a backup has unexpectedly failed to decrypt, it may date from after an upgrade, so the next older backup with the
+    node's own DSM version is tried. If that also fails, this DSM may delete the master key copies of nodes that leave.
+    No scheduled backup would then decrypt, so backups that are certain to decrypt take priority.
 
-    :param max_tries: what people allow, 0 if all. The last try goes to a sure backup.
+    :param max_tries: the maximum number of restore attempts, or 0 for no limit. The last attempt is reserved for a
+        backup that is certain to decrypt.
     """
     if not _has_any_copy(site, node):
         return None
     allowed = _list_allowed_backups(site, choice)
-    # A person takes a suspect backup by its ID.
-    trusted = (backup for backup in allowed if not backup.suspect or choice.content)
-    found = (backup for backup in trusted if backup.number not in choice.tried and should_decrypt(backup, node))
+    # A generator, because there can be thousands of backups and the first one is usually chosen.
+    candidates = (backup for backup in allowed if _is_candidate(backup, node, choice))
     failed = _list_failures_since_preparation(allowed, node, choice)
     if not failed:
-        return next(found, None)
+        return next(candidates, None)
+
+    second_tries: set[int] = set()
     is_last_try = 0 < max_tries <= len(choice.tried) + 1
-    has_a_second_try = len(failed) == 1 and not is_last_try
-    older = allowed[allowed.index(failed[0]) :] if has_a_second_try else []
-    # One of another release should not open, so any known release is that of the node.
-    of_own_release = {backup.number for backup in older if backup.release}
-    return max(found, key=lambda backup: backup.number in of_own_release or surely_decrypts(backup, node), default=None)
+    if len(failed) == 1 and not is_last_try:
+        older = allowed[allowed.index(failed[0]) :]
+        # A backup of another DSM version is not a candidate, so any known version is the node's own.
+        second_tries = {backup.number for backup in older if backup.release}
+    return _choose_after_failure(list(candidates), second_tries, node)
+
+
+def _is_candidate(backup: Backup, node: Node, choice: BackupChoice) -> bool:
+    """Return whether this run may try a backup without an override."""
+    is_chosen_by_id = bool(choice.content)
+    if backup.suspect and not is_chosen_by_id:
+        return False
+    if backup.number in choice.tried:
+        return False
+    return should_decrypt(backup, node)
+
+
+def _choose_after_failure(candidates: t.Sequence[Backup], second_tries: t.Container[int], node: Node) -> Backup | None:
+    """Return the newest candidate that deserves the second attempt or is certain to decrypt, or else the newest."""
+    for backup in candidates:
+        if backup.number in second_tries or surely_decrypts(backup, node):
+            return backup
+    return candidates[0] if candidates else None
 
 
 def _has_any_copy(site: Site, node: Node) -> bool:
@@ -196,29 +221,36 @@ def _has_any_copy(site: Site, node: Node) -> bool:
 
 
 def _list_allowed_backups(site: Site, choice: BackupChoice) -> list[Backup]:
-    """Return the backups that people allow, newest first. One that they name counts, whichever cluster made it."""
+    """Return the backups that the operator's choice allows, newest first."""
     if not choice.is_given:
         return list_backups_newest_first(site)
-    backups = site.backups if choice.content else list_backups_newest_first(site)
-    return [backup for backup in backups if choice.allows(backup)]
+    if choice.content:
+        # A backup that is chosen by its ID is allowed even if its cluster never became production.
+        return [backup for backup in site.backups if choice.allows(backup)]
+    return [backup for backup in list_backups_newest_first(site) if choice.allows(backup)]
 
 
 def _list_failures_since_preparation(newest: t.Sequence[Backup], node: Node, choice: BackupChoice) -> list[Backup]:
-    """Return the backups that did not open on a node, back to the last one at which it was a member.
-
-    A damaged backup shows nothing, nor does one without a copy of the master key for the node, as after a rotation.
-    """
-    if not choice.tried and not any(backup.failed_on for backup in newest):
+    """Return the backups that unexpectedly failed to decrypt on a node, back to its latest golden backup."""
+    has_any_failure = bool(choice.tried) or any(backup.failed_on for backup in newest)
+    if not has_any_failure:
         return []
     target = node.seal_target
     failed = []
     for backup in newest:
         has_failed = target.is_in(backup.failed_on) or backup.number in choice.tried
-        if has_failed and _list_sealed_releases(backup.may_open_on, node.machine) and not backup.is_damaged:
+        if has_failed and _is_failure_unexplained(backup, node):
             failed.append(backup)
-        if target.is_in(backup.sealed_for):
+        is_golden = target.is_in(backup.sealed_for)
+        if is_golden:
             break
     return failed
+
+
+def _is_failure_unexplained(backup: Backup, node: Node) -> bool:
+    """Return whether neither damage nor a missing master key copy (after a rotation, say) explains a failure."""
+    may_have_key_copy = bool(_list_sealed_releases(backup.may_open_on, node.machine))
+    return may_have_key_copy and not backup.is_damaged
 
 
 def choose_doubtful_backup(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
@@ -230,15 +262,24 @@ def choose_doubtful_backup(site: Site, node: Node, choice: BackupChoice = NEWEST
     untried = [backup for backup in _list_allowed_backups(site, choice) if backup.number not in choice.tried]
     target = node.seal_target
     untried.sort(key=lambda backup: (bool(backup.suspect), target.is_in(backup.failed_on)))
-    return next((backup for backup in untried if is_worth_a_try(backup._replace(failed_on=NO_TARGETS), node)), None)
+    for backup in untried:
+        without_failures = backup._replace(failed_on=NO_TARGETS)
+        if is_worth_a_try(without_failures, node):
+            return backup
+    return None
 
 
 def may_try_backup(backup: Backup, node: Node, tried: int, limit: int) -> bool:
-    """Return whether a run that has tried this many backups may try another one. With 1, a sure one still follows.
+    """Return whether a run that has already tried ``tried`` backups may try another one.
 
-    :param limit: what people allow, 0 if all
+    :param limit: the maximum number of restore attempts, or 0 for no limit
     """
-    return not limit or tried < limit or (tried == 1 and surely_decrypts(backup, node))
+    if not limit:
+        return True
+    if tried < limit:
+        return True
+    # Even with a limit of 1, a failed attempt may be followed by a backup that is certain to decrypt.
+    return tried == 1 and surely_decrypts(backup, node)
 
 
 def list_skipped_backups(
@@ -266,15 +307,19 @@ def list_skipped_backups(
 
 
 def is_newer_backup(content: str, than: str, site: Site) -> bool:
-    """Return whether the backup with one content is newer than that with another. One that the store lacks may be."""
+    """Return whether the backup with the checksum ``content`` is, or may be, newer than the backup ``than``."""
     if content == than:
         return False
-    if site.store and than in site.store.pruned:
+    other_was_pruned = site.store is not None and than in site.store.pruned
+    if other_was_pruned:
         return True
-    order = [backup.content for backup in list_backups_newest_first(site)]
-    if content not in order:
+    newest_first = [backup.content for backup in list_backups_newest_first(site)]
+    if content not in newest_first:
+        # A backup that this store does not list may be the newest of all.
         return True
-    return than in order and order.index(content) < order.index(than)
+    if than not in newest_first:
+        return False
+    return newest_first.index(content) < newest_first.index(than)
 
 
 def has_another_backup(cluster: Cluster, choice: BackupChoice, site: Site) -> bool:
@@ -283,6 +328,7 @@ def has_another_backup(cluster: Cluster, choice: BackupChoice, site: Site) -> bo
         return not choice.allows(backup)
     if choice.content:
         return cluster.content != choice.content
+    # If the store no longer has the cluster's backup, a requested time cannot be checked against it.
     return choice.is_given and not cluster.content
 
 
@@ -296,7 +342,8 @@ def find_newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Bac
     for delivery in site.unshipped or ():
         if delivery.suspect or not delivery.taken:
             continue
-        if delivery.taken.is_newer_than(newest_time) and delivery.taken.is_before(last_good):
+        is_allowed = delivery.taken.is_before(last_good)
+        if is_allowed and delivery.taken.is_newer_than(newest_time):
             newest, newest_time = delivery, delivery.taken
     return newest
 
@@ -310,8 +357,11 @@ def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
     """Return whether the store has a verified backup that is as new as a recovery, and surely opens on its node."""
     for backup in list_backups_newest_first(site):
         is_good = bool(backup.verified) and not backup.suspect
-        opens = surely_decrypts(backup, node) and is_worth_a_try(backup, node)
-        if is_good and opens and not is_newer_backup(recovery.restored, backup.content, site):
+        decrypts = surely_decrypts(backup, node) and is_worth_a_try(backup, node)
+        if not is_good or not decrypts:
+            continue
+        is_new_enough = not is_newer_backup(recovery.restored, backup.content, site)
+        if is_new_enough:
             return True
     return False
 
@@ -325,33 +375,47 @@ def list_backups_to_keep(site: Site) -> list[Backup]:
 
 
 def list_needed_backups(site: Site, seen: SeenReleases = NOT_SEEN) -> t.Iterator[tuple[Backup, SealTarget | None]]:
-    """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens."""
+    """Yield each backup that must be kept, with the seal target that needs it, or None for the newest backups.
+
+    Each seal target needs the newest backup that may decrypt there, and the newest that is certain to decrypt.
+    """
     known = [backup for backup in list_backups_newest_first(site) if not backup.suspect]
-    # The newest one records who has a copy of the master key, even if it is damaged.
+    # The newest backup records which nodes have a master key copy, so it is kept even if it is damaged.
     for backup in known[:1] + _select_dependable(known):
         yield backup, None
-    targets = NO_TARGETS.union(*{backup.may_open_on for backup in known}, *{backup.sealed_for for backup in known})
-    # Each upgrade adds a target, so few backups should be asked about each.
+    # Each upgrade adds a seal target, so the list that is searched for each target is kept short.
     golden_or_opened = [backup for backup in known if backup.sealed_for or backup.opened_on]
-    for target in sorted(targets):
+    for target in _list_seal_targets(known):
         node = Node(target.machine, target.machine, target.release)
-        # A damaged one counts here, because it may be all that there is.
-        with_copy = (backup for backup in known if target in backup.may_open_on)
-        may_open = [
-            backup
-            for backup in with_copy
-            if set(_judge_decryption(backup, node).against) <= {DecryptionObstacle.DAMAGED}
-        ]
+        with_copy = [backup for backup in known if target in backup.may_open_on]
+        # A damaged backup counts here, because it may be the only one.
+        may_open = [backup for backup in with_copy if _should_decrypt_if_intact(backup, node)]
         sure = (backup for backup in golden_or_opened if surely_decrypts(backup, node))
         needed = _select_per_master_key(may_open) + _select_dependable(sure)
         if target.release:
-            # A backup of an unknown release never takes the place of this one.
-            of_its_release = _select_dependable(backup for backup in may_open if backup.release)
-            needed += of_its_release
-            if of_its_release:
-                needed += select_backups_around_upgrade(known, may_open, of_its_release[0], seen)
+            needed += _select_for_known_release(known, may_open, seen)
         for backup in needed:
             yield backup, target
+
+
+def _list_seal_targets(backups: t.Sequence[Backup]) -> list[SealTarget]:
+    """Return every seal target for which one of the backups may contain a master key copy."""
+    distinct = {backup.may_open_on for backup in backups} | {backup.sealed_for for backup in backups}
+    return sorted(NO_TARGETS.union(*distinct))
+
+
+def _should_decrypt_if_intact(backup: Backup, node: Node) -> bool:
+    """Return whether nothing but damage would prevent a backup from decrypting on a node."""
+    obstacles = set(_judge_decryption(backup, node).against)
+    return obstacles <= {DecryptionObstacle.DAMAGED}
+
+
+def _select_for_known_release(known: list[Backup], may_open: list[Backup], seen: SeenReleases) -> list[Backup]:
+    """Return the backups that a seal target needs because one with an unknown DSM version may not decrypt there."""
+    of_its_release = _select_dependable(backup for backup in may_open if backup.release)
+    if not of_its_release:
+        return []
+    return [*of_its_release, *select_backups_around_upgrade(known, may_open, of_its_release[0], seen)]
 
 
 def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
@@ -373,7 +437,8 @@ def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
         if backup.verified:
             break
     found = list(first_by_verdict.values())
-    return [backup for backup in found if not backup.is_damaged] or found
+    undamaged = [backup for backup in found if not backup.is_damaged]
+    return undamaged or found
 
 
 def predict_stored_backups(

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import datetime
-import itertools
 import re
 import typing as t
 
@@ -42,8 +41,9 @@ class BackupChoice(t.NamedTuple):
         """Return whether a backup is what people asked for."""
         if self.content:
             return backup.content == self.content
-        # One that a plan still has to take has no name yet.
-        if self.before_time and backup.is_last and not backup.name:
+        # A last backup that the plan has yet to take has no ID, and will be later than the requested time.
+        is_only_planned = backup.is_last and not backup.name
+        if self.before_time and is_only_planned:
             return False
         return backup.number not in self.too_late
 
@@ -63,12 +63,15 @@ def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) 
     if moment := _parse_before_time(wanted):
         too_late = _select_backups_since(moment.timestamp(), site.backups)
         return BackupChoice(too_late=too_late, before_time=f"{moment:%Y-%m-%dT%H:%M:%SZ}")
-    if name.lower() in ("", "latest"):
+    if _asks_for_latest(name):
         return NEWEST
     if content := index_backup_digests(catalogue).get(name):
         return BackupChoice(content=content)
-    # If the store is silent, the plan says that.
-    if site.store is None or any(cluster.content == name for cluster in site.clusters.values()):
+    if site.store is None:
+        # The ID cannot be checked. The plan will report that the store is unreachable.
+        return BackupChoice(content=name)
+    is_already_restored = any(cluster.content == name for cluster in site.clusters.values())
+    if is_already_restored:
         return BackupChoice(content=name)
     raise Refused(
         f"The store has no backup {name}.",
@@ -77,10 +80,18 @@ def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) 
     )
 
 
+def _asks_for_latest(wanted: str) -> bool:
+    return wanted.strip().lower() in ("", "latest")
+
+
 def _select_backups_since(moment: float, oldest_first: t.Sequence[Backup]) -> frozenset[int]:
-    """Return the first backup that may have what was written from a moment on, and all that are newer than it."""
-    later = itertools.dropwhile(lambda backup: not backup.taken or backup.taken.is_before(moment), oldest_first)
-    return frozenset(backup.number for backup in later)
+    """Return the numbers of the first backup that may contain writes from ``moment`` on, and of all later backups."""
+    for position, backup in enumerate(oldest_first):
+        is_too_late = backup.taken is not None and not backup.taken.is_before(moment)
+        if is_too_late:
+            # Later backups are excluded by their position, because their times may be missing or wrong.
+            return frozenset(later.number for later in oldest_first[position:])
+    return frozenset()
 
 
 def index_backup_digests(catalogue: t.Iterable[Result]) -> dict[str, str]:
@@ -108,7 +119,7 @@ def check_backup_request(wanted: str) -> list[Reason]:
             f"'{before.group(1).strip()}' is not a time with a time zone, so it is not clear which backups are older",
             f"write the time in UTC, with a Z at its end: -e dsm_backup_id=before:{TIME_FORM}",
         )
-    if before or wanted.strip().lower() in ("", "latest") or BACKUP_ID.match(wanted.strip()):
+    if _asks_for_latest(wanted) or asks_for_older_backup(wanted):
         return []
     return Reasons.of(
         "BACKUP_ID_INVALID",
@@ -134,9 +145,11 @@ def parse_zoned_time(text: str) -> datetime.datetime | None:
     if match is None:
         return None
     day, minute, seconds, zone = match.groups()
-    zone = "+00:00" if zone in "Zz" else f"{zone[:3]}:{zone[-2:]}"
+    # Before Python 3.11, fromisoformat() accepts neither "Z" nor an offset without a colon.
+    offset = "+00:00" if zone in "Zz" else f"{zone[:3]}:{zone[-2:]}"
+    whole_seconds = (seconds or ":00")[:3]
     try:
-        moment = datetime.datetime.fromisoformat(f"{day}T{minute}{(seconds or ':00')[:3]}{zone}")
+        moment = datetime.datetime.fromisoformat(f"{day}T{minute}{whole_seconds}{offset}")
         return moment.astimezone(datetime.timezone.utc)
     except (ValueError, OverflowError):
         return None

@@ -39,11 +39,16 @@ def find_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Unap
 
 
 def read_given_up_time(goal: Goal, recovery: Cluster, site: Site) -> float | None:
-    """Return from when on data is given up. Only a choice in this command counts, and none that a node has noted."""
+    """Return the time from which this command's backup choice discards data, or None without a choice.
+
+    A choice that an earlier command recorded on a node does not count.
+    """
     if goal.choice.before_time:
         return parse_utc_time(goal.choice.before_time)
-    is_named = bool(goal.choice.content) and goal.choice.content == site.find_origin_backup(recovery).content
-    return ALL_TIME if is_named else None
+    if not goal.choice.content:
+        return None
+    names_restored_backup = goal.choice.content == site.find_origin_backup(recovery).content
+    return ALL_TIME if names_restored_backup else None
 
 
 def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal | None:
@@ -53,17 +58,19 @@ def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Ref
 
 
 def build_loss_refusal(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Refusal:
-    """Return a question of the gate. Its token names both ends of the loss, so that it covers no greater one."""
+    """Return the gate's refusal. Its token identifies both ends of the loss, so it cannot override a greater loss."""
     remedy = _choose_loss_remedy(goal, host, recovery, loss, site)
-    # Shipping takes less time than a restore that would have to be repeated.
-    saves_a_restore = (
-        remedy.action is RemedyAction.SHIP_FIRST and recovery.restore_is_planned and len(goal.choice.tried) == 1
-    )
-    named_times = list_named_times(read_given_up_time(goal, recovery, site), site)
-    times = named_times or recall_limits(("before", "disaster_at"), loss.restored, site)
+    # Shipping first takes less time than a restore that would have to be repeated.
+    is_first_restore = recovery.restore_is_planned and len(goal.choice.tried) == 1
+    saves_a_restore = is_first_restore and remedy.action is RemedyAction.SHIP_FIRST
+
+    times = list_named_times(read_given_up_time(goal, recovery, site), site)
+    if not times:
+        times = recall_limits(("before", "disaster_at"), loss.restored, site)
+    subject = _name_in_token(loss.newer.newest) if loss.newer else "age"
     return Refusal(
         code="NEWER_BACKUP",
-        about=_name_in_token(loss.newer.newest) if loss.newer else "age",
+        about=subject,
         why=describe_loss(host, recovery, loss, site),
         remedy=remedy,
         risk=OLDER_DATA,
@@ -86,6 +93,7 @@ def check_restart_from_own_backup(goal: Goal, recovery: Cluster, site: Site) -> 
     if not newer:
         return None
     node = site.nodes[goal.host]
+    # max() returns the first of equal candidates, so the list is reversed to prefer the newest.
     better = max(reversed(newer), key=lambda backup: (should_decrypt(backup, node), not backup.suspect))
     keep_own = ". Or keep the data of the recovery, and accept this"
     if better in site.backups:
@@ -98,34 +106,60 @@ def check_restart_from_own_backup(goal: Goal, recovery: Cluster, site: Site) -> 
 
 
 def _can_replace(backup: Backup, goal: Goal, recovery: Cluster) -> bool:
-    """Return whether people could restore a backup instead of a recovery, and this command does not give it up."""
-    is_at_hand = backup.can_be_fetched and not backup.is_damaged and backup not in recovery.passed_over
-    return is_at_hand and backup.cluster != recovery.name and goal.choice.allows(backup)
+    """Return whether a backup could replace a restored cluster's data, and this command's choice allows it."""
+    is_available = backup.can_be_fetched and backup not in recovery.passed_over
+    if not is_available or backup.is_damaged:
+        return False
+    is_of_another_cluster = backup.cluster != recovery.name
+    return is_of_another_cluster and goal.choice.allows(backup)
 
 
 def warn_of_newer_data(goal: Goal, site: Site) -> str:
-    """Return the warning of a run that only restores, if the gate will have a question.
+    """Return a warning for a restore-only run if the gate will later ask for confirmation, or "".
 
-    :param site: as it should be after the run
+    :param site: the site as predicted after the run
     """
     recovery = site.cluster_on(goal.host)
-    if not recovery or recovery.stage is not Stage.RESTORED or serves_clients(recovery, site):
+    if not recovery:
+        return ""
+    awaits_clients = recovery.stage is Stage.RESTORED and not serves_clients(recovery, site)
+    if not awaits_clients:
         return ""
     loss = find_data_loss(goal, goal.host, recovery, site)
-    # While production works, another delivery is always on its way.
-    if not loss or (site.production_with_quorum() and not loss.age and not omits_noted_choice(goal, recovery)):
+    if not loss:
         return ""
+    # While production is operational, newer backups keep arriving. That alone does not justify a warning.
+    has_only_newer_backups = not loss.age and not omits_noted_choice(goal, recovery)
+    if has_only_newer_backups and site.production_with_quorum():
+        return ""
+
     refusal = build_loss_refusal(goal, goal.host, recovery, loss, site)
-    advice = refusal.remedy.text
-    for offer in refusal.remedy.offers:
-        command = format_command("fail_over", dsm_confirm=goal.host, **dict(offer.variables))
+    advice = _format_advice_with_commands(refusal.remedy, goal.host)
+    if not refusal.is_accepted(goal.accept):
+        headline = _choose_headline(loss, site)
+        return f"{headline}: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
+    # The summary already reports the accepted loss and who accepted it.
+    can_lose_less = loss.newer and loss.newer.left_to_try
+    if can_lose_less:
+        return f"NEWER DATA EXISTS. To lose less: {advice}"
+    return ""
+
+
+def _format_advice_with_commands(remedy: Remedy, host: str) -> str:
+    """Return the text of a fix, with a complete ``fail_over`` command after each suggested rerun."""
+    advice = remedy.text
+    for offer in remedy.offers:
+        command = format_command("fail_over", dsm_confirm=host, **dict(offer.variables))
         advice = advice.replace(offer.text, f"{offer.text}: {command}")
-    if refusal.is_accepted(goal.accept):
-        # The summary says what is accepted, and by whom.
-        return f"NEWER DATA EXISTS. To lose less: {advice}" if loss.newer and loss.newer.left_to_try else ""
-    of_age = "THE DATA MAY BE TOO OLD" if _list_unreadable_limits(site) else "THE DATA IS OLD"
-    headline = "NEWER DATA EXISTS" if loss.newer else of_age
-    return f"{headline}: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
+    return advice
+
+
+def _choose_headline(loss: UnapprovedLoss, site: Site) -> str:
+    if loss.newer:
+        return "NEWER DATA EXISTS"
+    if _list_unreadable_limits(site):
+        return "THE DATA MAY BE TOO OLD"
+    return "THE DATA IS OLD"
 
 
 def omits_noted_choice(goal: Goal, recovery: Cluster) -> bool:
@@ -135,17 +169,15 @@ def omits_noted_choice(goal: Goal, recovery: Cluster) -> bool:
 
 def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
     """Return why a rehearsal fails that had to take an older backup, or "" if that loses no more than the target."""
-    # While production works, another delivery is always on its way.
-    site = site._replace(unshipped=(), in_other_store=(), unread=(), allows_no_loss=False)
-    if site.store:
-        # No rehearsal would take the backup of a replaced cluster instead of one of production.
-        counting = (site.production().cluster, site.find_origin_backup(rehearsal).cluster)
-        backups = tuple(backup for backup in site.backups if backup.cluster in counting)
-        site = site._replace(store=site.store._replace(backups=backups))
+    site = _restrict_to_rehearsal_candidates(rehearsal, site)
     loss = find_data_loss(goal, goal.host, rehearsal._replace(passed_over=()), site)
-    if not loss or not loss.newer or loss.newer.seconds <= site.target_data_loss:
+    if not loss or not loss.newer:
         return ""
-    if loss.newer.newest.is_damaged or loss.newer.newest.suspect:
+    is_within_target = loss.newer.seconds <= site.target_data_loss
+    if is_within_target:
+        return ""
+    is_fault_of_backup = loss.newer.newest.is_damaged or loss.newer.newest.suspect
+    if is_fault_of_backup:
         advice = f"see what is wrong with the newer backups: {format_command('verify_backups')}"
     else:
         advice = (
@@ -153,6 +185,18 @@ def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
             f"on {goal.host}. Then prepare it again: {format_prepare_command(goal.host)}"
         )
     return f"NEWER_BACKUP: {describe_loss(goal.host, rehearsal, loss._replace(age=None), site)}. What to do: {advice}"
+
+
+def _restrict_to_rehearsal_candidates(rehearsal: Cluster, site: Site) -> Site:
+    """Return the site without the backups that a rehearsal is not expected to restore."""
+    # While production is operational, there is always a newer backup on its way to the store.
+    site = site._replace(unshipped=(), in_other_store=(), unread=(), allows_no_loss=False)
+    if not site.store:
+        return site
+    # A rehearsal never prefers a replaced cluster's backup to a production backup.
+    relevant_clusters = (site.production().cluster, site.find_origin_backup(rehearsal).cluster)
+    backups = tuple(backup for backup in site.backups if backup.cluster in relevant_clusters)
+    return site._replace(store=site.store._replace(backups=backups))
 
 
 # -- how to lose less --------------------------------------------------------------------------------------------------
@@ -167,7 +211,9 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
         remedy = build_remedy(f"correct that, or give the value with {' and '.join(unreadable)}")
     else:
         remedy = _advise_looking_elsewhere(loss, site)
-    return offer_both_ways(recovery.chosen, remedy) if omits_noted_choice(goal, recovery) else remedy
+    if omits_noted_choice(goal, recovery):
+        return offer_both_ways(recovery.chosen, remedy)
+    return remedy
 
 
 def _list_unreadable_limits(site: Site) -> list[str]:
@@ -190,7 +236,10 @@ def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
         "no newer backup is left to try here. See whether the old site, a second store or another DR node can "
         "bring one back"
     )
-    if loss.age and loss.age.until is None and not loss.newer and not site.production_with_quorum():
+    # After a long outage, the newest backup is old although little data was lost. The disaster time shows that.
+    is_measured_until_now = loss.age and loss.age.until is None
+    may_be_long_outage = not loss.newer and not site.production_with_quorum()
+    if is_measured_until_now and may_be_long_outage:
         advice += f". If production stopped soon after that backup, give that time as dsm_disaster_at={TIME_FORM}"
     return build_remedy(advice)
 
@@ -201,9 +250,11 @@ def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: New
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better in site.in_other_store:
         return build_remedy(build_offer("to go on with the other store, add", dsm_store_group=site.other_store_group))
-    if better.cluster != production and site.find_origin_backup(recovery).cluster == production:
+    has_production_data = site.find_origin_backup(recovery).cluster == production
+    if has_production_data and better.cluster != production:
         return _advise_on_other_cluster(better, site)
-    if better not in site.backups:
+    is_unshipped = better not in site.backups
+    if is_unshipped:
         return Remedy(_choose_shipping(host, recovery, site), host)
     conditions = _describe_conditions(better, host, recovery, newer, site)
     return _advise_restore(better, goal, host, recovery, site)._replace(first=conditions)
@@ -220,29 +271,37 @@ def _advise_on_other_cluster(backup: Backup, site: Site) -> Remedy:
 
 
 def _choose_shipping(host: str, recovery: Cluster, site: Site) -> RemedyAction:
+    """Return the fix for a newer backup that has not been shipped yet."""
     if decrypts_no_backup(site.nodes[host], site):
+        # Starting over on this host would destroy a restored cluster that it cannot rebuild.
         return RemedyAction.SHIP_AND_KEEP
     has_to_be_wiped = not recovery.restore_is_planned
-    return (
-        RemedyAction.SHIP_AND_START_OVER
-        if has_to_be_wiped and _is_simple_to_start_over(recovery)
-        else RemedyAction.SHIP_FIRST
-    )
+    if has_to_be_wiped and _is_simple_to_start_over(recovery):
+        return RemedyAction.SHIP_AND_START_OVER
+    return RemedyAction.SHIP_FIRST
 
 
 def _advise_restore(better: Backup, goal: Goal, host: str, recovery: Cluster, site: Site) -> Remedy:
-    """Return the command that restores a backup. Without an ID, it goes on to the next one if this one fails."""
-    if not should_decrypt(better, site.nodes[host]):
-        others = (name for name, node in site.nodes.items() if not node.cluster and should_decrypt(better, node))
-        return Remedy(RemedyAction.FAIL_OVER_ELSEWHERE, next(others, ""), better.name)
+    """Return the command that restores a better backup."""
+    node = site.nodes[host]
+    if not should_decrypt(better, node):
+        return Remedy(RemedyAction.FAIL_OVER_ELSEWHERE, _find_empty_host_for(better, site), better.name)
     if recovery.restore_is_planned:
         return build_remedy(build_offer(f"to restore {better.name} instead, add", dsm_backup_id=better.name))
-    comes_by_itself = (
-        _is_simple_to_start_over(recovery) and choose_best_backup(site, site.nodes[host], goal.choice) == better
-    )
-    if comes_by_itself and better == site.backups[-1]:
+    # Omit the ID where possible: the run can then fall back to the next backup if this one fails.
+    is_default_choice = choose_best_backup(site, node, goal.choice) == better
+    needs_no_id = is_default_choice and better == site.backups[-1]
+    if needs_no_id and _is_simple_to_start_over(recovery):
         return Remedy(RemedyAction.START_OVER, host)
     return Remedy(RemedyAction.START_OVER_WITH, host, better.name)
+
+
+def _find_empty_host_for(backup: Backup, site: Site) -> str:
+    """Return an empty host on which a backup should decrypt, or ""."""
+    for host, node in site.nodes.items():
+        if not node.cluster and should_decrypt(backup, node):
+            return host
+    return ""
 
 
 def _is_simple_to_start_over(recovery: Cluster) -> bool:
@@ -260,6 +319,9 @@ def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: Ne
         sentences.append(f"{better.name} {describe_age(better, age, site)}")
     if better.suspect:
         sentences.append(f"Only take {better.name} if you know that it is good: {better.suspect}")
-    if recovery.stage is Stage.ACCEPTED or recovery.was_opened:
+    may_have_client_writes = recovery.stage is Stage.ACCEPTED or recovery.was_opened
+    if may_have_client_writes:
         sentences.append(f"Starting over loses all that clients have written to {host}")
-    return "".join(f"{sentence}. " for sentence in sentences) + ("Then, " if sentences else "")
+    if not sentences:
+        return ""
+    return ". ".join(sentences) + ". Then, "

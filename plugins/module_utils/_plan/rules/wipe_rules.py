@@ -24,7 +24,7 @@ from ..facts.goal_facts import (
 from ..facts.site_facts import has_last_backup, list_nodes_clients_reach, list_writers_without_login, production_works
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, join_names
-from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Cluster, Node, Site, Stage
+from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Backup, Cluster, Node, Site, Stage
 from .shared_refusals import (
     advise_enabling_last_backup,
     advise_keeping_manual_restore,
@@ -34,23 +34,36 @@ from .shared_refusals import (
 
 
 def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host is no member of a cluster that clients use."""
+    """The host must not be a member of a cluster that clients use."""
     cluster = site.cluster_on(step.host)
     if not cluster or site.nodes[step.host].name not in cluster.members:
         return
     code = "NODE_SERVES" if site.is_production(cluster) else "SERVICE_LEADS_HERE"
-    if cluster.stage not in UNACCEPTED and not is_given_up(goal, cluster, site):
-        if list_nodes_clients_reach(cluster, site) or (
-            cluster.has_quorum and judge_client_use(cluster, site) is ClientUse.YES
-        ):
-            why = f"clients use the cluster on {step.host}"
-            yield Refusal(code, step.host, why, Remedy(RemedyAction.OTHER_HOST, step.host))
-        return
+    may_be_wiped_entirely = cluster.stage in UNACCEPTED or is_given_up(goal, cluster, site)
+    if may_be_wiped_entirely:
+        yield from _check_service_name_points_elsewhere(goal, goal.host or step.host, code, cluster, site)
+    elif _is_in_use(cluster, site):
+        why = f"clients use the cluster on {step.host}"
+        yield Refusal(code, step.host, why, Remedy(RemedyAction.OTHER_HOST, step.host))
 
-    # Isolation can be lifted at any time, so that wiping a recovery depends on the service name alone.
+
+def _is_in_use(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster is operational, and the service name points to it."""
+    if list_nodes_clients_reach(cluster, site):
+        return True
+    # An isolation note may be out of date, so the observed service name takes precedence.
+    return cluster.has_quorum and judge_client_use(cluster, site) is ClientUse.YES
+
+
+def _check_service_name_points_elsewhere(
+    goal: Goal, host: str, code: str, cluster: Cluster, site: Site
+) -> t.Iterator[Refusal]:
+    """Yield a refusal if the service name points to a restored cluster or a rehearsal cluster.
+
+    Isolation is ignored here, because it can be removed at any time.
+    """
     if site.service.isdisjoint(cluster.members):
         return
-    host = goal.host or step.host
     if _is_unchecked(goal.host, cluster, site):
         why = f"DSM does not run on {goal.host}, so it cannot be checked there whether clients still use its cluster"
         other = min(cluster.up)
@@ -64,29 +77,43 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def _advise_on_used_cluster(goal: Goal, host: str, cluster: Cluster, site: Site) -> Remedy:
+    """Return the fix for a cluster that cannot be wiped because the service name points to it."""
     if _may_be_restored_by_hand(goal, cluster):
         return advise_keeping_manual_restore(host, cluster)
+    is_rehearsal_with_data = cluster.stage is Stage.REHEARSAL and cluster.restored
     is_still_isolated = cluster.members <= site.seen_isolated
-    if cluster.stage is Stage.REHEARSAL and cluster.restored and not is_still_isolated:
+    if is_rehearsal_with_data and not is_still_isolated:
+        # An operator may have put the rehearsal cluster into service manually.
         return Remedy(RemedyAction.DECLARE, host)
-    return Remedy(RemedyAction.GO_ON_OR_LEAD_AWAY if goal.start_over else RemedyAction.LEAD_AWAY, host)
+    if goal.start_over:
+        return Remedy(RemedyAction.GO_ON_OR_LEAD_AWAY, host)
+    return Remedy(RemedyAction.LEAD_AWAY, host)
 
 
 def _may_be_restored_by_hand(goal: Goal, cluster: Cluster) -> bool:
-    """Return whether a cluster works although its restore has failed, and nobody has asked for its wipe."""
-    return cluster.stage is Stage.FAILED and cluster.has_quorum and goal.traits.is_failover and not goal.start_over
+    """Return whether a failover has found an operational cluster whose restore failed, and was not told to wipe it."""
+    works_despite_failure = cluster.stage is Stage.FAILED and cluster.has_quorum
+    continues_failover = goal.traits.is_failover and not goal.start_over
+    return works_despite_failure and continues_failover
 
 
 def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
-    """Return whether a canary value would show where clients are, if the host that it is written on were up."""
-    is_down = host in site.nodes and site.nodes[host].name in cluster.members - cluster.up
-    return is_down and cluster.has_quorum and site.service_is_assumed and site.service_answers
+    """Return whether the canary could show which cluster clients use, if only DSM were running on this host."""
+    if host not in site.nodes:
+        return False
+    is_down = site.nodes[host].name in cluster.members - cluster.up
+    unidentified_cluster_serves = site.service_is_assumed and site.service_answers
+    return is_down and cluster.has_quorum and unidentified_cluster_serves
 
 
 def _clients_may_have_left(cluster: Cluster, site: Site) -> bool:
-    """Return whether only the records lead to a cluster, and it is not the only one that could answer there."""
-    another_has_quorum = any(other.has_quorum for other in site.clusters.values() if other != cluster)
-    return site.service_is_assumed and (another_has_quorum or not site.service_answers)
+    """Return whether the records that place clients on a cluster may be out of date."""
+    if not site.service_is_assumed:
+        return False
+    if not site.service_answers:
+        return True
+    # Something is serving clients. It must be this cluster unless another one is operational.
+    return any(other.has_quorum for other in site.clusters.values() if other != cluster)
 
 
 def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -114,16 +141,20 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 
 def _is_disposable(goal: Goal, cluster: Cluster, node: Node, site: Site) -> bool:
-    """Return whether a host has a rehearsal, a recovery that has got no data, or what its removal has left.
-
-    Another run may be working on such a recovery, so that only a failover or a cancellation ends it.
-    """
+    """Return whether a host has only a rehearsal, a recovery without usable data, or a removed node's leftovers."""
     if cluster.stage is Stage.REHEARSAL:
         return True
     if cluster.stage in RECOVERING:
         has_no_data = cluster.stage in NOT_RESTORED or is_said_not_to_decrypt(goal, cluster)
-        return has_no_data and (goal.traits.is_failover or goal.kind == "abort")
-    return site.is_production(cluster) and node.name not in cluster.members
+        # Another run may still be working on the recovery.
+        return has_no_data and _may_end_recovery(goal)
+    was_removed = node.name not in cluster.members
+    return site.is_production(cluster) and was_removed
+
+
+def _may_end_recovery(goal: Goal) -> bool:
+    """Return whether a goal may wipe a recovery. Only a failover and ``abort_recovery`` may."""
+    return goal.traits.is_failover or goal.kind == "abort"
 
 
 def _check_backup_is_intact(host: str, cluster: Cluster, site: Site) -> t.Iterator[Refusal]:
@@ -131,10 +162,16 @@ def _check_backup_is_intact(host: str, cluster: Cluster, site: Site) -> t.Iterat
 
     The stored backup may have been damaged since an earlier run restored it.
     """
-    if cluster.stage not in (Stage.REHEARSAL, Stage.FAILED) or cluster.is_own or cluster.is_called_off:
+    if cluster.stage not in (Stage.REHEARSAL, Stage.FAILED):
+        return
+    is_leftover = not cluster.is_own and not cluster.is_called_off
+    if not is_leftover:
+        return
+    if not site.store:
+        # Only the store knows whether a backup is intact.
         return
     backup = site.find_backup_with(cluster.content or cluster.noted_origin.content)
-    if not site.store or not backup or backup.verified:
+    if not backup or backup.verified:
         return
     production_has_the_data = backup.cluster == site.production().cluster and production_works(site)
     if production_has_the_data:
@@ -162,28 +199,39 @@ def _refuse_member_wipe(host: str, production: Cluster, site: Site) -> Refusal:
 
 
 def _check_recovery_wipe(goal: Goal, host: str, recovery: Cluster, site: Site) -> t.Iterator[Refusal]:
-    """Yield why a recovery stays. Only a failover or a cancellation wipes it.
+    """Yield the reasons not to wipe a restored cluster.
 
-    A person has to attest that no client wrote there, unless the host is still isolated and gets another backup.
+    An operator must attest that no client has written to it, unless the host is still isolated and is about to be
+    restored from another backup.
     """
-    if not goal.traits.is_failover and goal.kind != "abort":
-        cancel = RemedyAction.ABORT_ON_SPARE if goal.kind == "expand" else RemedyAction.ABORT
-        # People who have chosen a backup may know that the data of production is damaged.
-        may_be_needed = recovery.backup_was_chosen or not site.production_with_quorum()
-        first = "let the failover finish. Only if it is not needed: " if may_be_needed else ""
-        yield Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", Remedy(cancel, host, first=first))
+    if not _may_end_recovery(goal):
+        yield _refuse_wipe_by_other_goal(goal, host, recovery, site)
         return
     if recovery.restored:
         yield from _check_restored_data_is_spare(goal, host, recovery, site)
 
-    if not is_given_up(goal, recovery, site) and has_another_backup(recovery, goal.choice, site):
+    is_wipe_requested = is_given_up(goal, recovery, site)
+    if not is_wipe_requested and has_another_backup(recovery, goal.choice, site):
         refusal = _refuse_other_backup(goal, host, recovery, site)
         yield refusal
-        # No client can have written to a host that is still isolated.
-        if refusal.is_hard or site.nodes[host].is_cut_off:
+        if refusal.is_hard:
+            return
+        if site.nodes[host].is_cut_off:
+            # No client can have written to a host that is still isolated.
             return
     why = f"clients may have written to the recovery on {host}, and you have not confirmed that it is unused"
     yield Refusal("NOT_ATTESTED", host, why, Remedy(RemedyAction.ATTEST, host), DATA_LOSS)
+
+
+def _refuse_wipe_by_other_goal(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal:
+    """Return the refusal for a goal that needs the host, but may not end the recovery on it."""
+    cancel = RemedyAction.ABORT_ON_SPARE if goal.kind == "expand" else RemedyAction.ABORT
+    remedy = Remedy(cancel, host)
+    # An operator who chose a backup may know that production's data is corrupt.
+    may_be_needed = recovery.backup_was_chosen or not site.production_with_quorum()
+    if may_be_needed:
+        remedy = remedy._replace(first="let the failover finish. Only if it is not needed: ")
+    return Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", remedy)
 
 
 def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site: Site) -> t.Iterator[Refusal]:
@@ -192,23 +240,22 @@ def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site
     if production == recovery:
         production = None
     is_backed_by_production = bool(production or list_writers_without_login(site))
-    if goal.kind == "abort" and not is_backed_by_production and recovery.state != NO_MAJORITY:
+    is_last_usable_cluster = recovery.state != NO_MAJORITY and not is_backed_by_production
+    if goal.kind == "abort" and is_last_usable_cluster:
         why = f"nothing shows that production works, and {host} has its data"
-        yield Refusal(
-            "PRODUCTION_SILENT",
-            host,
-            why,
-            Remedy(RemedyAction.FAIL_OVER_OR_CONNECT, choose_host_to_name(goal, host, site)),
-        )
+        remedy = Remedy(RemedyAction.FAIL_OVER_OR_CONNECT, choose_host_to_name(goal, host, site))
+        yield Refusal("PRODUCTION_SILENT", host, why, remedy)
         return
     if production and _has_all_data_of(recovery, production, site):
         return
     nodes = [site.nodes[name] for name in site.hosts_with(recovery.name)]
-    if any(can_be_restored_again(recovery, node, site) for node in nodes):
+    can_be_rebuilt = any(can_be_restored_again(recovery, node, site) for node in nodes)
+    if can_be_rebuilt:
         return
     why = f"the recovery on {host} may have data that exists nowhere else"
     remedy = Remedy(RemedyAction.SHIP)
-    if not production and all(decrypts_no_backup(node, site) for node in nodes):
+    no_backup_decrypts = all(decrypts_no_backup(node, site) for node in nodes)
+    if no_backup_decrypts and not production:
         why += ". No backup should decrypt on its remaining hosts, so wiping it may lose all keys"
         remedy = build_remedy("keep this recovery until a prepared DR node has restored a backup")
     yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
@@ -220,7 +267,8 @@ def _has_all_data_of(recovery: Cluster, production: Cluster, site: Site) -> bool
     A backup of its predecessor may have more, because production may have been restored from an older one.
     """
     own_backups = {backup.content for backup in site.backups if backup.cluster == production.name}
-    return recovery.replaces == site.production().generation and recovery.restored in own_backups
+    replaces_this_production = recovery.replaces == site.production().generation
+    return replaces_this_production and recovery.restored in own_backups
 
 
 def _refuse_other_backup(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal:
@@ -241,19 +289,27 @@ def a_token_names_the_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator
     host = choose_host_to_name(goal, step.host, site)
     saved = "A last backup is tried first" if can_take_last_backup(cluster, site) else "No last backup can be taken"
     why = f"this would wipe the recovery on {host}, and clients can have written there: {sign}. {saved}"
-    may_be_kept = _may_be_restored_by_hand(goal, cluster)
-    remedy = advise_keeping_manual_restore(host, cluster) if may_be_kept else Remedy(RemedyAction.FIND_WRITES, host)
+    if _may_be_restored_by_hand(goal, cluster):
+        remedy = advise_keeping_manual_restore(host, cluster)
+    else:
+        remedy = Remedy(RemedyAction.FIND_WRITES, host)
     yield Refusal("WAS_OPENED", cluster.name, why, remedy, DATA_LOSS)
 
 
 def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The run cleans up what it has made, or found when it began. Only a failover ends a rehearsal that came later."""
+    """The cluster must not have been created by another run since this run started."""
     cluster = site.cluster_on(step.host)
-    if not cluster or not cluster.is_of_another_run or cluster.stage not in UNACCEPTED:
+    if not cluster:
         return
-    if not (goal.traits.is_failover and cluster.stage is Stage.REHEARSAL):
-        why = f"another run has created the cluster on {step.host} since this one began"
-        yield Refusal("NODE_IN_USE", step.host, why, build_remedy("find out who runs it, and let that run finish"))
+    is_work_in_progress = cluster.is_of_another_run and cluster.stage in UNACCEPTED
+    if not is_work_in_progress:
+        return
+    # A disaster takes priority over a rehearsal.
+    failover_ends_rehearsal = goal.traits.is_failover and cluster.stage is Stage.REHEARSAL
+    if failover_ends_rehearsal:
+        return
+    why = f"another run has created the cluster on {step.host} since this one began"
+    yield Refusal("NODE_IN_USE", step.host, why, build_remedy("find out who runs it, and let that run finish"))
 
 
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -265,7 +321,8 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     if not former or not holds_last_writes(step.host, goal, site):
         return
     remaining = former.up - site.nodes_without(former.name) - {site.nodes[step.host].name}
-    if former.has_quorum and is_majority(len(remaining), len(former.members)):
+    keeps_quorum = former.has_quorum and is_majority(len(remaining), len(former.members))
+    if keeps_quorum:
         return
 
     loss = f"what clients wrote there after {_describe_last_saved_time(former, site)} would be lost"
@@ -281,26 +338,44 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
     """Return how a former production gets a last backup. A failover cannot take it: it needs the other nodes off."""
     remedy = advise_starting_former_production(former, site)
-    if not goal.traits.is_failover or remedy.action is not RemedyAction.START_FORMER:
+    needs_separate_run = goal.traits.is_failover and remedy.action is RemedyAction.START_FORMER
+    if not needs_separate_run:
         return remedy
-    first = "if no client has reached it since, accept this. Otherwise " if has_last_backup(former, site) else ""
-    return remedy._replace(action=RemedyAction.SAVE_FORMER_APART, first=first)
+    remedy = remedy._replace(action=RemedyAction.SAVE_FORMER_APART)
+    if has_last_backup(former, site):
+        return remedy._replace(first="if no client has reached it since, accept this. Otherwise ")
+    return remedy
 
 
 def _describe_last_saved_time(former: Cluster, site: Site) -> str:
-    """Return the time of its last backup from an earlier run, else of the backup that production was restored from."""
+    """Return the time up to which a former production's writes are known to be saved."""
+    backup = _find_last_saved_backup(former, site)
+    if backup and backup.taken_text:
+        return backup.taken_text
+    return "its last backup"
+
+
+def _find_last_saved_backup(former: Cluster, site: Site) -> Backup | None:
+    """Return a former production's last backup from an earlier run, or else the one that production was built from."""
+    last_backups = [backup for backup in site.backups if backup.is_last and backup.cluster == former.name]
+    if last_backups:
+        return last_backups[-1]
     production = site.production_cluster()
-    last = [backup for backup in site.backups if backup.is_last and backup.cluster == former.name]
-    backup = last[-1] if last else site.find_backup_with(production.restored if production else "")
-    return (backup and backup.taken_text) or "its last backup"
+    if not production:
+        return None
+    return site.find_backup_with(production.restored)
 
 
 def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All members of a recovery that is cancelled respond. One that is down would start it again when it returns."""
     cluster = site.cluster_on(step.host)
-    if goal.kind != "abort" or not cluster or cluster.purpose != RECOVERY:
+    if not cluster:
         return
-    silent = join_names(cluster.members - {node.name for node in site.nodes.values()})
+    aborts_recovery = goal.kind == "abort" and cluster.purpose == RECOVERY
+    if not aborts_recovery:
+        return
+    responding = {node.name for node in site.nodes.values()}
+    silent = join_names(cluster.members - responding)
     if silent:
         why = f"{silent} does not respond, and would keep the restored data"
         yield Refusal("MEMBER_SILENT", cluster.name, why, Remedy(RemedyAction.START, silent), DELAY)
