@@ -201,26 +201,46 @@ def _gets_clients(goal: Goal, cluster: Cluster, site: Site) -> bool:
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No other host has a recovery from a newer backup, or from one that this store never got."""
+    """No other running recovery may have been restored from a newer backup, or from one that cannot be compared."""
     cluster = site.cluster_on(step.host)
     if not cluster:
         return
     for host, other in _list_other_running_recoveries(cluster, site):
-        # A restore that has failed or was interrupted may have loaded all the data of its backup.
+        # A failed or interrupted restore may still have loaded all the data in its backup.
         content = other.content or other.noted_origin.content
         if not content or content == cluster.restored:
             continue
-        # A recovery that was made for this production is older than it, unless both stem from the one before.
+        # A recovery that was meant to replace this cluster is older, unless both derive from the previous production.
         backup = site.find_backup_with(content)
         is_alternative = goal.traits.is_failover and backup is not None and backup.cluster != cluster.name
         if other.replaces >= cluster.generation and not is_alternative:
             continue
-        store_has_both = bool(site.find_backup_with(cluster.restored) and backup)
-        is_unknown = bool(cluster.restored) and not store_has_both
+
+        own_backup = site.find_backup_with(cluster.restored)
+        is_unknown = bool(cluster.restored) and not (own_backup and backup)
+        remedy = Remedy(RemedyAction.OPEN, host)
         if is_unknown or is_newer_backup(content, cluster.restored, site):
             is_certain = other.stage is Stage.RESTORED and not is_unknown
             why = f"the recovery on {host} {'has' if is_certain else 'may have'} newer data"
-            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
+        elif _may_have_diverged(cluster, other, site):
+            why = (
+                f"the recoveries on {step.host} and {host} were restored from backups of different clusters, so each "
+                "may have data that is missing from the other"
+            )
+            remedy = remedy._replace(first=f"decide which data clients need. To use the data on {host} instead: ")
+        else:
+            continue
+        yield Refusal("NEWER_RECOVERY", host, why, remedy, OLDER_DATA, seen=(other.name,))
+
+
+def _may_have_diverged(recovery: Cluster, other: Cluster, site: Site) -> bool:
+    """Return whether two recoveries from the same disaster were restored from backups of different clusters.
+
+    The later cluster may itself have been restored from an old backup, so the order of the two backups proves nothing.
+    """
+    is_same_disaster = other.replaces == recovery.replaces
+    sources = {site.find_origin_backup(cluster).cluster for cluster in (recovery, other)} - {""}
+    return is_same_disaster and len(sources) == 2
 
 
 def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
