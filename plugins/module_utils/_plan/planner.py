@@ -65,14 +65,14 @@ def build_plan(goal: Goal, site: Site) -> Plan:
 def advance_goal(goal: Goal, step: Step) -> Goal:
     """Return what is left of a goal after a step."""
     goal = goal._replace(done=(*goal.done, step))
+    if step.kind in (RESTORE, RESET) and step.backup is not None:
+        goal = goal._replace(choice=goal.choice._replace(tried=goal.choice.tried | {step.backup}))
     if step.kind is RESET:
         return goal._replace(wiped=goal.wiped | {step.cluster})
     if step.kind is TAKE_LAST_BACKUP:
         return goal._replace(last_backups=(*goal.last_backups, step))
     if step.kind is CREATE:
         return goal._replace(start_over=False)
-    if step.kind is RESTORE and step.backup is not None:
-        return goal._replace(choice=goal.choice._replace(tried=goal.choice.tried | {step.backup}))
     if step.kind is CHECK_KEYS:
         return goal._replace(rehearsal_ended=True)
     return goal

@@ -46,7 +46,9 @@ def plan_restore_step(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     if is_said_to_be_restored(goal, cluster):
         return plan_wait_for_start(goal, cluster, site)
     has_begun_another = bool(cluster.restoring) and has_another_backup(cluster, goal.choice, site)
-    if cluster.has_failed or has_begun_another or is_said_not_to_decrypt(goal, cluster):
+    if is_said_not_to_decrypt(goal, cluster):
+        return _plan_wipe_after_failed_decryption(goal, cluster, site)
+    if cluster.has_failed or has_begun_another:
         return Step(RESET, goal.host, cluster=cluster.name)
     if cluster.restoring:
         backup = site.find_backup_with(cluster.restoring)
@@ -55,6 +57,18 @@ def plan_restore_step(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     else:
         backup = choose_backup_to_restore(goal, cluster.purpose, site)
     return Step(RESTORE, goal.host, backup=backup.number if backup else None)
+
+
+def _plan_wipe_after_failed_decryption(goal: Goal, cluster: Cluster, site: Site) -> Step:
+    """Return the wipe of a cluster whose backup, according to the operator, did not decrypt.
+
+    If the store cannot record that failure, the step names the backup, so that this run does not restore it again.
+    """
+    step = Step(RESET, goal.host, cluster=cluster.name)
+    backup = site.find_backup_with(cluster.restoring)
+    if backup and not site.can_record:
+        return step._replace(backup=backup.number)
+    return step
 
 
 def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None:

@@ -12,6 +12,7 @@ from plan_sites import (
     accepted_recovery,
     backup,
     cases,
+    empty_recovery,
     names,
     recovery,
     site,
@@ -39,10 +40,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
     recovery_rules,
+    service_rules,
     setting_rules,
     setup_rules,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN_CLUSTER, NotedLimit
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    UNKNOWN_CLUSTER,
+    NotedLimit,
+    ProductionGeneration,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
@@ -117,6 +123,35 @@ def test_a_printed_token_covers_nothing_later_and_a_released_one_does(released, 
     assert not ask(first, token)
     assert ask(later, token)
     assert not ask(later, released) and not ask(later, code)
+
+
+@cases(
+    "own_backup other_backup_of other_replaces is_refused",
+    {
+        "production may have begun with an older backup than the other recovery has": ("b2", "old", 2, True),
+        "the other recovery has an earlier backup of the same cluster": ("b2", "prod", 2, False),
+        "the other recovery is left over from an earlier disaster": ("b2", "old", 1, False),
+        "this recovery was restored manually": ("", "old", 2, False),
+    },
+)
+def test_backups_of_different_clusters_do_not_rank_two_recoveries(
+    own_backup, other_backup_of, other_replaces, is_refused
+):
+    seen = site(
+        recovery(restored=own_backup),
+        recovery("d2", name="other", restored="b1", replaces=other_replaces),
+        backups=[dated(1, of=other_backup_of), dated(2)],
+        recorded=[ProductionGeneration(1, "old"), ProductionGeneration(2, "prod")],
+    )
+    refusals = service_rules.no_recovery_is_newer(OPEN, step("redirect"), seen)
+    assert [refusal.token for refusal in refusals] == (["NEWER_RECOVERY:d2:other"] if is_refused else [])
+
+
+def test_a_backup_that_did_not_decrypt_is_skipped_although_the_store_cannot_record_that():
+    seen = site(empty_recovery(restoring="b2"), backups=[dated(1), dated(2)])
+    seen = seen._replace(store=seen.store._replace(problem="it is read-only"))
+    plan = build_plan(Goal("fail_over", "d1", accept=names("KEY_DID_NOT_OPEN:rec")), seen)
+    assert [step.backup for step in plan.steps if step.kind.name == "restore"] == [1]
 
 
 def test_the_token_of_a_loss_stays_the_same_if_the_time_is_left_out():
