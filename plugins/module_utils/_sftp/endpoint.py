@@ -98,7 +98,7 @@ class LocalSession:
         with open(_open_for_reading(path), "rb") as file:
             data = file.read(limit + 1)
         if len(data) > limit:
-            raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
+            raise OSError(errno.EFBIG, f"is larger than {limit} bytes", path)
         return data
 
     def stream_whole(self, path: str, throttle: Throttle) -> t.Iterator[bytes]:
@@ -114,7 +114,7 @@ class LocalSession:
                     raise build_source_changed_error(piece.path, "a parent directory was replaced with a symbolic link")
                 data = os.pread(file.fileno(), piece.end - piece.start, piece.start)
             if len(data) < piece.end - piece.start:
-                raise EndOfFile(errno.ENODATA, "it ended early", piece.path)
+                raise EndOfFile(errno.ENODATA, "unexpected end of file", piece.path)
             yield piece, data
 
     def forget(self) -> None:
@@ -198,10 +198,10 @@ class ReconnectingLink:
 def build_source_changed_error(path: str, why: str) -> Refused:
     """Return the error for a file that changed after it was listed."""
     return Refused(
-        f"{path} changed while it was read ({why}).",
+        f"{path} changed while it was being read ({why}).",
         "SOURCE_CHANGED",
-        "Run this again when the delivery is complete, and make sure that backups are not replaced or deleted at the "
-        "source before they are transferred.",
+        "Rerun when the delivery is complete. Make sure that backups are not replaced or deleted at the source before "
+        "they are transferred.",
     )
 
 
@@ -209,15 +209,15 @@ def build_source_read_error(error: OSError) -> DsmError:
     """Return the error for a file at the source that cannot be read."""
     path = str(error.filename or "a file")
     if isinstance(error, EndOfFile):
-        return build_source_changed_error(path, "it ended early")
+        return build_source_changed_error(path, "unexpected end of file")
     if error.errno in (errno.ELOOP, errno.ENXIO, errno.ENOTDIR):
         return build_source_changed_error(path, "it is no longer a regular file")
     if error.errno == errno.ENOENT:
-        return build_source_changed_error(path, "it vanished")
+        return build_source_changed_error(path, "it no longer exists")
     return Refused(
         f"{path} cannot be read at the source: {error.strerror or error}.",
         "SOURCE_UNREADABLE",
-        "Give the user of this source read access to the delivered files (group or ACL). Write access is not needed."
+        "Give the source's user read access to the delivered files (group or ACL). Write access is not required."
         if error.errno == errno.EACCES
-        else "Check the disk of the source and the log of its sshd, then run this again.",
+        else "Check the source host's disk and sshd log, then rerun.",
     )

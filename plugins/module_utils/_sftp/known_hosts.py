@@ -20,7 +20,8 @@ from .._base.output.playbook_commands import format_command
 from .._base.parsers.host_keys import CHANGED
 
 _COMPARE = (
-    "On that host's console run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' (or _rsa_, _ecdsa_) and compare."
+    "On that host's console, run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' (or _rsa_, _ecdsa_) and compare "
+    "the fingerprints."
 )
 
 
@@ -65,7 +66,7 @@ class PinnedHostKeys:
                 key = None
             # paramiko fills up a key that is cut off.
             if key is None or key.get_base64() != content:
-                self.unread.append(f"line {number} is cut off, or is not a key such as 'ssh-ed25519 AAAA...'")
+                self.unread.append(f"line {number} is truncated or is not a key of the form 'ssh-ed25519 AAAA...'")
             else:
                 (self.revoked if line.startswith("@revoked") else keys).append(key)
         return keys
@@ -75,29 +76,40 @@ class PinnedHostKeys:
         has = "; ".join([*map(describe_ssh_key, self.keys), *self.unread[:3]])
         if shown in self.revoked:
             code = "HOST_KEY_REVOKED"
-            what = f"{self.where} marks the key of {place} as revoked"
+            what = f"{self.where} marks the host key of {place} as revoked"
             remedy = f"This may be a man-in-the-middle attack. {_COMPARE}"
         elif shown in self.accepted:
             return
         elif self.keys:
             code = "HOST_KEY_CHANGED"
             what = f"The host key of {place} has changed: {self.where} has {has}"
-            remedy = f"It was reinstalled, or this is a man-in-the-middle attack. {_COMPARE} Only then replace the key."
+            remedy = (
+                f"Either the host was reinstalled or this is a man-in-the-middle attack. {_COMPARE} Replace the "
+                "pinned key only if they match."
+            )
             remedy += _describe_how_to_pin(shown) if self._is_file else ""
         else:
-            has = "only another one for its name without a port" if self.portless else has or "no line"
+            has = (
+                "only a different key, listed under its name without the port"
+                if self.portless
+                else has or "no matching line"
+            )
             code = "UNKNOWN_HOST"
             what = f"{place} is unknown: {self.where} has no key for it ({has})"
-            remedy = f"{_COMPARE} If they are equal, add its line to {self.where}."
+            remedy = f"{_COMPARE} If they match, add the host's key to {self.where}."
         expected = [key.fingerprint for key in self.keys]
         raise Refused(
-            f"{what}. Its key is {describe_ssh_key(shown)}.", code, remedy, shown=shown.fingerprint, expected=expected
+            f"{what}. The host presented {describe_ssh_key(shown)}.",
+            code,
+            remedy,
+            shown=shown.fingerprint,
+            expected=expected,
         )
 
 
 def _describe_how_to_pin(key: t.Any) -> str:
     pin = format_command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
-    return f" For a delivery host of production (on a second store, with replicate_backups): {pin}"
+    return f" If it is a production delivery host, run this (on a second store, use replicate_backups instead): {pin}"
 
 
 def describe_ssh_key(key: t.Any) -> str:

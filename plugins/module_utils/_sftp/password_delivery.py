@@ -94,13 +94,13 @@ def _write_and_remove(session: WriteSession, directory: str, needed: int) -> boo
     except OSError as error:
         # SFTP has one error for a full disk, a quota and a file system that is read-only.
         cause = DIRECTORY if error.errno in (errno.ENOENT, errno.EACCES) else SPACE
-        raise UndeliverableError(cause, f"no file can be written in {directory} ({error.strerror})") from None
+        raise UndeliverableError(cause, f"a file cannot be written to {directory} ({error.strerror})") from None
     finally:
         is_removed = _remove(session, path)
     with contextlib.suppress(OSError):
         space = session.space(directory)
         if space and space[0] < needed:
-            raise UndeliverableError(SPACE, f"{directory} has {space[0]:,} bytes free, and a backup has {needed:,}")
+            raise UndeliverableError(SPACE, f"{directory} has {space[0]:,} bytes free, but a backup needs {needed:,}")
     return is_removed
 
 
@@ -174,7 +174,7 @@ def _log_in(connection: ssh.SshConnection, password: str, methods: list[str]) ->
 
     def answer(_title: str, _instructions: str, prompts: t.Sequence[t.Any]) -> list[str]:
         if len(prompts) > len(unsent):
-            raise UndeliverableError(PASSWORD, "the host asks for more than the password, which may have expired")
+            raise UndeliverableError(PASSWORD, "the host prompts for more than the password, which may have expired")
         return [unsent.pop() for _prompt in prompts]
 
     try:
@@ -187,7 +187,7 @@ def _log_in(connection: ssh.SshConnection, password: str, methods: list[str]) ->
     except connection.failures as error:
         raise _explain_failed_login(connection, error) from None
     if further:
-        raise UndeliverableError(ACCOUNT, f"sshd does not let it in with a password alone, and asks for {further[0]}")
+        raise UndeliverableError(ACCOUNT, f"sshd does not accept a password alone and requires {further[0]}")
 
 
 def _list_methods(connection: ssh.SshConnection) -> list[str]:
@@ -202,16 +202,19 @@ def _list_methods(connection: ssh.SshConnection) -> list[str]:
 
 def _explain_failed_login(connection: ssh.SshConnection, error: BaseException) -> UndeliverableError:
     if isinstance(error, connection.library.AuthenticationException) and connection.transport.is_active():
-        why = "the login is refused. sshd answers the same if the account is missing, locked or not allowed"
+        why = (
+            "the login was refused. sshd gives the same response if the account is missing, locked or not allowed "
+            "to log in"
+        )
         return UndeliverableError(PASSWORD, why)
-    return UndeliverableError(HOST, f"it ended the connection during the login ({type(error).__name__})")
+    return UndeliverableError(HOST, f"it closed the connection during login ({type(error).__name__})")
 
 
 def _start_sftp(connection: ssh.SshConnection) -> SftpSession | None:
     """Return a session of SFTP. Unlike ``Connection.open_sftp``, this keeps the login if there is none."""
 
     def lost(error: BaseException) -> ConnectionLost:
-        return ConnectionLost(f"The connection to {connection.target.label} broke ({type(error).__name__}).")
+        return ConnectionLost(f"The connection to {connection.target.label} was lost ({type(error).__name__}).")
 
     failures: tuple[type[Exception], ...] = (*connection.failures, ConnectionLost)
     with contextlib.suppress(*failures), contextlib.ExitStack() as unused:
@@ -244,7 +247,7 @@ class _Scp:
             is_full = any(words in str(error).lower() for words in ("no space", "quota", "too large"))
             raise OSError(errno.ENOSPC if is_full else errno.EACCES, str(error)) from None
         except self._connection.failures as error:
-            raise UndeliverableError(ACCOUNT, f"it has neither SFTP nor scp ({type(error).__name__})") from None
+            raise UndeliverableError(ACCOUNT, f"it supports neither SFTP nor scp ({type(error).__name__})") from None
 
     def start_receiver(self, directory: str) -> None:
         """Wait until ``scp`` on the other host is ready for a file. Raises :class:`UndeliverableError` otherwise."""
@@ -253,7 +256,7 @@ class _Scp:
             with self._run("scp", "-d", "-t", _escape_leading_dash(directory)) as channel:
                 self._await_consent(channel)
         except failures as error:
-            raise UndeliverableError(ACCOUNT, f"scp does not start ({type(error).__name__})") from None
+            raise UndeliverableError(ACCOUNT, f"scp did not start ({type(error).__name__})") from None
 
     def remove(self, path: str) -> None:
         with contextlib.suppress(*self._connection.failures), self._run(
@@ -283,7 +286,7 @@ class _Scp:
             raise _ScpError(self._quote(channel.makefile("rb").readline(1000)))
         said = self._quote(first + channel.recv(1000) if first else channel.makefile_stderr("rb").read(1000))
         cause = PASSWORD if "password" in said.lower() else ACCOUNT
-        raise UndeliverableError(cause, f"the login works, but neither SFTP nor scp does ({said or 'no message'})")
+        raise UndeliverableError(cause, f"the login succeeded, but both SFTP and scp failed ({said or 'no message'})")
 
     def _quote(self, said: bytes) -> str:
         return format_host_output(said.replace(self._password.encode(), b"********"))

@@ -21,12 +21,12 @@ from .._base.filesystem import text_encoding
 from .._base.parsers import certificate, pem
 
 _USUAL = "Use a private key of type Ed25519, ECDSA or RSA ('ssh-keygen -t ed25519')."
-_AGAIN = "Copy the whole file again from its source; 'ssh-keygen -y -f KEY' shows whether it is right."
+_AGAIN = "Copy the whole file again from its original location, and check it with 'ssh-keygen -y -f KEY'."
 _OWN = b"openssh-key-v1\0"
 _PUBLIC = ("is a public key", "Use the private key, which usually has the same name without .pub.")
 #: Files that are often mistaken for a private key: how they begin, what they are, and what to do.
 _MISTAKEN = {
-    "PuTTY-User-Key-File": ("is a key of PuTTY", "Convert it: 'puttygen KEY -O private-openssh -o NEW'."),
+    "PuTTY-User-Key-File": ("is a PuTTY key", "Convert it: 'puttygen KEY -O private-openssh -o NEW'."),
     "ssh-": _PUBLIC,
     "ecdsa-": _PUBLIC,
     "---- BEGIN SSH2 PUBLIC KEY": _PUBLIC,
@@ -52,7 +52,7 @@ def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
             text = text_encoding.decode_text(file.read())
         if mode & 0o077:
             remedy = f"chmod 0600 {quoted}, and consider creating a new key."
-            raise refusal(f"has mode {mode:04o}: others may read it", remedy, "KEY_PERMISSIONS")
+            raise refusal(f"has mode {mode:04o}, so other users may be able to access it", remedy, "KEY_PERMISSIONS")
         found = next(pem.parse_pem_blocks(text, "PRIVATE KEY"))
     except OSError as error:
         raise refusal(f"cannot be read: {error.strerror}", "Check key_file on the store.") from None
@@ -60,7 +60,7 @@ def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
         mistaken = (explanation for begin, explanation in _MISTAKEN.items() if text.lstrip().startswith(begin))
         raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
     if not _is_complete(found):
-        raise refusal(f"is damaged: a part is missing from the block that begins in line {found.line}", _AGAIN)
+        raise refusal(f"is damaged: the block that starts at line {found.line} is incomplete", _AGAIN)
 
     # OpenSSH's own format looks like PEM, but needs another loader.
     own = found.content.startswith(_OWN)
@@ -75,12 +75,15 @@ def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     try:
         key: t.Any = load(found.text.encode("ascii"), passphrase.encode("utf-8") or None)
     except UnsupportedAlgorithm:
-        remedy = f"Encrypt it with a common cipher: `ssh-keygen -p -Z aes256-ctr -f {quoted}`."
-        raise refusal("uses an algorithm that is not supported", remedy) from None
+        remedy = f"Re-encrypt it with a common cipher: `ssh-keygen -p -Z aes256-ctr -f {quoted}`."
+        raise refusal("uses an unsupported algorithm", remedy) from None
     except (ValueError, TypeError):
         if encrypted:
-            remedy = f"Check passphrase with `ssh-keygen -y -f {quoted}`. If none works, copy the whole file again."
-            raise refusal("cannot be opened with the passphrase that was given", remedy, "PASSPHRASE") from None
+            remedy = (
+                f"Check the passphrase with `ssh-keygen -y -f {quoted}`. If no passphrase works, copy the whole "
+                "file again."
+            )
+            raise refusal("cannot be decrypted with the given passphrase", remedy, "PASSPHRASE") from None
         raise refusal("is damaged: its content is not a valid key", _AGAIN) from None
 
     try:

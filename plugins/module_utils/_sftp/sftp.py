@@ -77,7 +77,7 @@ class ProtocolError(ConnectionLost):
     """The other side does not speak SFTP version 3."""
 
     def __init__(self, why: str) -> None:
-        super().__init__(f"The SFTP server sent an invalid response ({why}).", "", "Read the log of sshd there.")
+        super().__init__(f"The SFTP server sent an invalid response ({why}).", "", "Check the sshd log on that host.")
 
 
 class EndOfFile(OSError):
@@ -233,7 +233,7 @@ class SftpSession:
         if kind == _STATUS:
             code = body.number()
             if code == _EOF:
-                raise EndOfFile(errno.ENODATA, "it ended early", path)
+                raise EndOfFile(errno.ENODATA, "unexpected end of file", path)
             if code or expected != _STATUS:
                 number = _ERRORS.get(code, errno.EIO)
                 raise OSError(number, format_host_output(body.text()) or os.strerror(number), path)
@@ -283,7 +283,7 @@ class SftpSession:
                 continue
             count = body.number()
             if not count:
-                raise ProtocolError("a part of a directory without names")
+                raise ProtocolError("a directory listing packet contains no names")
             for _index in range(count):
                 name = body.text()
                 line = body.text()
@@ -294,7 +294,7 @@ class SftpSession:
                     attributes = attributes._replace(mode=attributes.mode | _TYPES.get(line[:1], 0))
                 found.append((name.decode("utf-8", "surrogateescape"), attributes))
             if size > LONGEST_LISTING:
-                raise OSError(errno.EFBIG, f"the names in it have more than {LONGEST_LISTING >> 20} MiB", path)
+                raise OSError(errno.EFBIG, f"the directory listing is larger than {LONGEST_LISTING >> 20} MiB", path)
         # The response is not awaited: an error would change nothing.
         self._send(_CLOSE, encode_string(handle))
         # Some servers list names without any attributes.
@@ -333,7 +333,7 @@ class SftpSession:
         """Read a small file. Raises OSError (EFBIG if it has more than ``limit`` bytes)."""
         size = self._call(_STAT, encode_string(path), _ATTRS, path).attributes().size
         if size > limit:
-            raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
+            raise OSError(errno.EFBIG, f"is larger than {limit} bytes", path)
         return b"".join(self.stream(path, size, throttle))
 
     def stream_whole(self, path: str, throttle: Throttle) -> t.Iterator[bytes]:
@@ -384,7 +384,7 @@ class SftpSession:
             reads.received[piece] += data
             reached = piece.start + len(reads.received[piece])
             if not data or reached > piece.end:
-                raise ProtocolError("another part of a file")
+                raise ProtocolError("the data does not match the requested range")
             if reached == piece.end:
                 yield piece, reads.received.pop(piece)
             else:

@@ -35,20 +35,20 @@ WINDOW = 16 << 20
 #: Codes of connection errors that may be temporary.
 TRANSIENT = frozenset(("CONNECTION_LOST", "STALLED", "SSH_REFUSED", "SSH_UNREACHABLE"))
 _VENV = (
-    "Run ship_backups or role backup_store, which build a virtual environment. In your own tasks, set "
-    "ansible_python_interpreter to its Python."
+    "Run ship_backups or the backup_store role to build a virtual environment. In your own tasks, set "
+    "ansible_python_interpreter to that environment's Python."
 )
 _KEY_ALONE = (
-    "The store logs in with one key and nothing else. In sshd_config there, set PubkeyAuthentication yes and "
-    "AuthenticationMethods publickey, for example below 'Match User {user}', and reload sshd."
+    "The backup store authenticates with a single key only. In that host's sshd_config, set PubkeyAuthentication yes "
+    "and AuthenticationMethods publickey, for example under 'Match User {user}', and reload sshd."
 )
 _NO_SFTP = (
-    "The log of sshd on that host has the cause (journalctl -t sshd -t sshd-session -n 20). If it says 'bad ownership "
-    "or modes', ChrootDirectory and all directories above it must belong to root, and nobody else may write there. If "
-    "sshd_config has no Subsystem sftp, add 'Subsystem sftp internal-sftp' and reload sshd. The user's shell must "
-    "be able to start that server."
+    "Check that host's sshd log for the cause (journalctl -t sshd -t sshd-session -n 20). If it reports 'bad "
+    "ownership or modes', ChrootDirectory and all its parent directories must be owned by root and writable only by "
+    "root. If sshd_config has no Subsystem sftp line, add 'Subsystem sftp internal-sftp' and reload sshd. The user's "
+    "shell must be able to start the SFTP server."
 )
-_AGAIN = "then run this again: transferred data is kept, and checked before it is used."
+_AGAIN = "then rerun. Data already transferred is kept and will be verified before use."
 
 
 @dataclass(frozen=True)
@@ -90,7 +90,7 @@ def load_paramiko() -> t.Any:
         what = missing_required_lib("paramiko>=3.5", reason="to pull backups over SFTP")
         raise Refused(what, "NO_PARAMIKO", _VENV, cause=str(error)) from None
     if tuple(int(part) for part in paramiko.__version__.split(".")[:2]) < MINIMUM_PARAMIKO:
-        raise Refused(f"paramiko {paramiko.__version__} is too old; 3.5 is needed.", "NO_PARAMIKO", _VENV)
+        raise Refused(f"paramiko {paramiko.__version__} is too old; 3.5 or later is required.", "NO_PARAMIKO", _VENV)
     # Without a handler, warnings of paramiko would go to stderr, into the result of the module.
     logging.getLogger("paramiko").addHandler(logging.NullHandler())
     return paramiko
@@ -149,11 +149,11 @@ class SshConnection:
         try:
             self.socket = _BufferedSocket(socket.create_connection((target.host, target.port), target.connect_timeout))
         except ConnectionRefusedError:
-            remedy = "Check address and port, and that sshd runs there."
+            remedy = "Check the address and port, and that sshd is running on that host."
             raise Refused(f"No SSH server is listening at {target.place}.", "SSH_REFUSED", remedy) from None
         except (OSError, UnicodeError) as error:
             # Python raises UnicodeError for a host name with an empty or a too long part.
-            remedy = "Start that host if it is down, or check its name, the route and the firewall from the store."
+            remedy = "Start that host if it is down, or check its name and the route and firewall from the store."
             raise Refused(f"{target.place!r} cannot be reached: {error}.", "SSH_UNREACHABLE", remedy) from None
         self.transport = library.Transport(self.socket)
         self.transport.banner_timeout = self.transport.auth_timeout = target.connect_timeout
@@ -172,25 +172,26 @@ class SshConnection:
                 raise Refused(
                     f"{self.target.place} and the store have no SSH algorithm in common: {error}.",
                     "SSH_REFUSED",
-                    "Allow one more there, in KexAlgorithms, HostKeyAlgorithms, Ciphers or MACs of sshd. The store "
-                    "has ecdh-sha2-nistp256, ssh-ed25519, rsa-sha2-256, aes256-gcm@openssh.com and hmac-sha2-256.",
+                    "Enable a common algorithm in that host's sshd settings (KexAlgorithms, HostKeyAlgorithms, "
+                    "Ciphers or MACs). The store supports ecdh-sha2-nistp256, ssh-ed25519, rsa-sha2-256, "
+                    "aes256-gcm@openssh.com and hmac-sha2-256.",
                 ) from None
             greeting = "" if self.socket.greeting.startswith(b"SSH-") else format_host_output(self.socket.greeting)
-            why = greeting or str(error) or "it hung up"
+            why = greeting or str(error) or "the host closed the connection"
             raise Refused(
-                f"{self.target.place} responds, but the SSH handshake failed: {why}.",
+                f"{self.target.place} responded, but the SSH handshake failed: {why}.",
                 "SSH_REFUSED",
-                "Check that it is an SSH server, and read its log. 'Maxstartups' means too many logins at the same "
-                "time. 'penalty' means that it blocks this host for up to 10 minutes after failed logins: correct user "
-                "and key_file, then wait (PerSourcePenaltyExemptList there prevents it).",
+                "Check that it is an SSH server, and read its log. 'Maxstartups' means too many simultaneous logins. "
+                "'penalty' means that the server is blocking this host for up to 10 minutes after failed logins: "
+                "correct user and key_file, then wait (PerSourcePenaltyExemptList on the server prevents this).",
             ) from None
 
     def log_in(self, keys: t.Sequence[t.Any]) -> None:
         """Offer the keys until one is accepted."""
         target = self.target
-        why = "it refused every key"
+        why = "the server refused every key"
         offered = []
-        remedy = f"Put the public key into ~{target.user}/.ssh/authorized_keys there, and read sshd's log of that host."
+        remedy = f"Add the public key to ~{target.user}/.ssh/authorized_keys on that host, and check its sshd log."
         for key in keys:
             is_certified = bool(target.key_file and key.public_blob)
             offered.append(f"the certificate {target.key_file}-cert.pub" if is_certified else describe_ssh_key(key))
@@ -199,12 +200,12 @@ class SshConnection:
                 further = self.transport.auth_publickey(target.user, key)
                 if not further:
                     return
-                why = f"it accepts the key, and asks for a second factor as well ({', '.join(further)})"
+                why = f"the server accepted the key but also requires a second factor ({', '.join(further)})"
                 remedy = _KEY_ALONE.format(user=target.user)
                 if "publickey" not in further:
                     break
             except self.library.BadAuthenticationType as error:
-                why = f"it allows only {', '.join(error.allowed_types)}"
+                why = f"the server allows only {', '.join(error.allowed_types)}"
                 remedy = _KEY_ALONE.format(user=target.user)
                 break
             except self.failures as error:
@@ -214,12 +215,20 @@ class SshConnection:
                 if target.key_file:
                     raise self._lost(socket.timeout() if late else error) from None
                 # One attempt too many (MaxAuthTries), or an agent that does not sign.
-                why = f"with a key of the agent at {os.environ.get('SSH_AUTH_SOCK')}, it ended ({type(error).__name__})"
+                why = (
+                    "authentication was aborted while using a key from the agent at "
+                    f"{os.environ.get('SSH_AUTH_SOCK')} ({type(error).__name__})"
+                )
                 break
         raise Refused(
-            f"The login at {target.label} failed: {why}. Offered: {', '.join(offered)}.",
+            f"Login to {target.label} failed: {why}. Offered: {', '.join(offered)}.",
             "AUTH_REFUSED",
-            remedy + ("" if target.key_file else " 'ssh-add -T' with the public key shows whether the agent signs."),
+            remedy
+            + (
+                ""
+                if target.key_file
+                else (" To test whether the agent can sign, run 'ssh-add -T' with the public key.")
+            ),
             offered=offered,
         )
 
@@ -246,20 +255,20 @@ class SshConnection:
                     with contextlib.suppress(socket.timeout):
                         stderr = format_host_output(channel.recv_stderr(1000))
                 if stderr:
-                    what = f"{target.label} accepts the key, but ends the session: {stderr}."
-                    raise Refused(what, "SESSION_ENDED", "Correct that on that host, then run this again.") from None
+                    what = f"{target.label} accepted the key but closed the session: {stderr}."
+                    raise Refused(what, "SESSION_ENDED", "Fix this error on that host, then rerun.") from None
                 is_lost = isinstance(error, socket.timeout) or not self.transport.is_active()
                 if is_lost and not isinstance(error, ProtocolError):
                     raise self._lost(socket.timeout() if time.monotonic() >= deadline else error) from None
             if channel is None:
-                what = f"{target.label} accepts the login, but refuses to open a session."
+                what = f"{target.label} accepted the login but refused to open a session."
                 remedy = (
-                    "Read sshd's log of that host. Check MaxSessions there, and owner and modes of a ChrootDirectory."
+                    "On that host, check the sshd log, MaxSessions, and the owner and modes of any ChrootDirectory."
                 )
                 raise Refused(what, "SESSION_ENDED", remedy) from None
             why = f" ({error.message})" if isinstance(error, ProtocolError) else ""
             raise Refused(
-                f"{target.label} accepts the login, but has no working SFTP subsystem{why}.",
+                f"{target.label} accepted the login but has no working SFTP subsystem{why}.",
                 "SFTP_MISSING",
                 _NO_SFTP,
             ) from None
@@ -268,10 +277,10 @@ class SshConnection:
 
     def _lost(self, error: BaseException) -> ConnectionLost:
         if isinstance(error, socket.timeout):
-            what = f"{self.target.label} stopped responding (options connect_timeout and stall_timeout)."
-            return ConnectionLost(what, "STALLED", f"Check the network and the load of that host, {_AGAIN}")
-        what = f"The connection to {self.target.label} broke ({type(error).__name__})."
-        return ConnectionLost(what, "CONNECTION_LOST", f"Check the network and the log of sshd, {_AGAIN}")
+            what = f"{self.target.label} stopped responding (see options connect_timeout and stall_timeout)."
+            return ConnectionLost(what, "STALLED", f"Check the network and that host's load, {_AGAIN}")
+        what = f"The connection to {self.target.label} was lost ({type(error).__name__})."
+        return ConnectionLost(what, "CONNECTION_LOST", f"Check the network and that host's sshd log, {_AGAIN}")
 
 
 def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
@@ -280,15 +289,17 @@ def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
         raise Refused(
             f"No host key is configured for {target.label}.",
             "UNKNOWN_HOST",
-            "Set host_key or known_hosts for it. Roles read the key in /etc/ssh of that host, or in host_key_file "
-            "(dr_restore_host_key_file); 'sshd -T | grep hostkey' shows where it is.",
+            "Set host_key or known_hosts for this host. The roles read the key from the host's /etc/ssh, or from "
+            "host_key_file (dr_restore_host_key_file). To locate the key, run 'sshd -T | grep hostkey'.",
         )
     if target.host_key:
         pinned = PinnedHostKeys(library, "the option host_key", target.host_key)
         if pinned.keys:
             return pinned
         what = f"The host_key for {target.label} cannot be used: {'; '.join(pinned.unread) or 'it is empty'}."
-        remedy = "Use the whole line that 'cat /etc/ssh/ssh_host_ed25519_key.pub' prints there (or _ecdsa_, _rsa_)."
+        remedy = (
+            "Use the whole line that 'cat /etc/ssh/ssh_host_ed25519_key.pub' (or _ecdsa_, _rsa_) prints on that host."
+        )
         raise Refused(what, "HOST_KEY_UNREADABLE", remedy)
     try:
         with open(target.known_hosts, "rb") as file:
@@ -297,7 +308,7 @@ def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
             )
     except OSError as error:
         what = f"known_hosts {target.known_hosts} cannot be read: {error.filename}: {error.strerror}."
-        raise Refused(what, "HOST_KEY_UNREADABLE", "Create it with the key of the host, or set host_key.") from None
+        raise Refused(what, "HOST_KEY_UNREADABLE", "Create the file with the host's key, or set host_key.") from None
 
 
 def _read_agent_keys(target: SshTarget) -> list[t.Any]:
@@ -314,9 +325,9 @@ def _read_agent_keys(target: SshTarget) -> list[t.Any]:
     asking.join(target.connect_timeout)
     if not found:
         raise Refused(
-            f"There is no key for the login at {target.label}: key_file is not set, and no agent offers a key (socket "
+            f"No key is available to log in to {target.label}: key_file is not set and no agent offers a key (socket "
             f"{os.environ.get('SSH_AUTH_SOCK') or 'not set'}).",
             "AUTH_REFUSED",
-            "Set key_file, or run an agent with the key and set SSH_AUTH_SOCK; 'ssh-add -l' shows its keys.",
+            "Set key_file, or load the key into an agent and set SSH_AUTH_SOCK. 'ssh-add -l' lists the agent's keys.",
         )
     return found

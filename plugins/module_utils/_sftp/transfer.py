@@ -90,7 +90,7 @@ class _IncomingFile:
             while self.at < end:
                 data = os.pread(file, min(1 << 20, end - self.at), self.at)
                 if not data:
-                    raise OSError(errno.EIO, "it was cut off while it landed", str(self.path))
+                    raise OSError(errno.EIO, "the file was truncated during the transfer", str(self.path))
                 self.sha256.update(data)
                 # This makes the kernel write the data to the disk now, and not all of it at the end.
                 with contextlib.suppress(OSError):

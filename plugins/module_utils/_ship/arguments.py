@@ -42,10 +42,10 @@ def require_valid_options(options: Options, logins: t.Mapping[str, Options], mor
             found.append(f"{name} is {options[name]}; it must not be negative")
     for name in ("connect_timeout", "stall_timeout", "rate_limit"):
         if options[name] is not None and not 0 < options[name] < math.inf:
-            found.append(f"{name} is {options[name]}; use more than 0, or omit it")
+            found.append(f"{name} is {options[name]}; use a value greater than 0, or omit it")
     for name, login in logins.items():
         if not 0 < login["port"] < 65536:
-            found.append(f"{name}.port is {login['port']}")
+            found.append(f"{name}.port is {login['port']}, which is not a valid port")
         if login["host"] and not login["user"]:
             found.append(f"{name} has a host, but no user")
     if found:
@@ -65,7 +65,7 @@ def _check_shipping_options(options: Options) -> t.Iterator[str]:
 
 def _check_sources(given: t.Sequence[Options]) -> t.Iterator[str]:
     if not given:
-        yield "sources is empty, so it is unknown where backups are delivered to"
+        yield "sources is empty; specify where backups are delivered"
     for index, source in enumerate(given):
         if source["bucket"]:
             for mistake in bucket_settings.check_bucket_settings(source["bucket"]):
@@ -79,7 +79,7 @@ def _check_hashes(options: Options) -> t.Iterator[str]:
         for index, item in enumerate(options[option] or ()):
             for path, value in (item[table] or {}).items():
                 if not SHA256.match(str(value)):
-                    yield f"{option}[{index}].{table}: {value!r} of {path} is not a SHA-256 in lower-case hex"
+                    yield f"{option}[{index}].{table}: {value!r} for {path} is not a SHA-256 hash in lower-case hex"
 
 
 def _check_times(options: Options) -> t.Iterator[str]:

@@ -52,7 +52,7 @@ def _merge_duplicates(deliveries: list[Delivery]) -> list[Delivery]:
         first = by_key.setdefault(delivery.key, delivery)
         for path, sha256 in delivery.hashes.items():
             if first.hashes.setdefault(path, sha256) != sha256:
-                first.refuse("SOURCE_HASH", f"Two sources give different hashes for {path}")
+                first.refuse("SOURCE_HASH", f"Two sources report different hashes for {path}")
     return list(by_key.values())
 
 
@@ -194,7 +194,7 @@ class DeliveryCollector:
             self.run.reasons.append(backup_owners.build_foreign_sources_reason([source.label for source in foreign]))
             return
         excluded = [path for source in own for path in source.excluded]
-        hint = f" ({len(excluded)} skipped by exclude, the first is {excluded[0]})" if excluded else ""
+        hint = f" ({len(excluded)} skipped by exclude, starting with {excluded[0]})" if excluded else ""
         message = f"No backup was found at {', '.join(source.label for source in own or self.sources)}{hint}."
         # A recovery makes no backups until clients are redirected to it.
         has_begun = any(manifest.fingerprint == self.mine for manifest in self.history.manifests)
@@ -234,15 +234,19 @@ class DeliveryCollector:
                 delivery.refuse_small({delivery.name: delivery.size}, largest)
             if source.layout == "per_node" and delivery.parts < (members := self._count_members(delivery)):
                 delivery.refuse(
-                    "PARTS_MISSING", f"{delivery.name} has {delivery.parts} parts, the cluster has {members} members"
+                    "PARTS_MISSING",
+                    f"{delivery.name} has {delivery.parts} parts, but the cluster has {members} members",
                 )
             if (need := add_headroom(delivery.size, self.options["headroom"])) > capacity:
                 delivery.refuse(
-                    "TOO_LARGE", f"{delivery.name} needs {need} bytes with headroom; an empty store has {capacity}"
+                    "TOO_LARGE",
+                    f"{delivery.name} needs {need} bytes including headroom, but even an empty store has only "
+                    f"{capacity}",
                 )
             if self.history.unfit.get(delivery.key) == OVER_LIMIT:
                 delivery.refuse(
-                    OVER_LIMIT, f"{delivery.name} unpacks to far more than a backup does, as an earlier run found"
+                    OVER_LIMIT,
+                    f"An earlier run found that {delivery.name} unpacks to far more data than a backup would",
                 )
             if delivery.key in self.history.stored:
                 delivery.reasons.clear()
@@ -262,7 +266,9 @@ class DeliveryCollector:
             # A backup with a time in the future would always be the newest, so it is ignored if there are others.
             found = odd + ([delivery for delivery in dated if delivery.newest <= time.time() + MAX_SKEW] or dated)[-1:]
         elif unused := sorted(set(source.hashes).difference(*(delivery.hashes for delivery in found))):
-            self.run.notes.append(f"{len(unused)} hashes do not belong to any file at {source.label}: {unused[0]}.")
+            self.run.notes.append(
+                f"{len(unused)} hashes do not match any file at {source.label}, starting with {unused[0]}."
+            )
         return self._without_archived([delivery for delivery in found if delivery.key not in self.history.gone])
 
     def _without_remains(self, found: list[Delivery]) -> list[Delivery]:
@@ -270,8 +276,8 @@ class DeliveryCollector:
         remains = {delivery: whole for delivery in found if (whole := self.history.find_backup_of_remains(delivery))}
         for delivery, whole in remains.items():
             self.run.notes.append(
-                f"{delivery.name} is skipped: it is what is left of backup {whole}, whose other files were deleted at "
-                "the source. Delete the rest there, unless a lifecycle rule does."
+                f"{delivery.name} was skipped: it is a remnant of backup {whole}, whose other files were deleted at "
+                "the source. Delete the remaining files there, unless a lifecycle rule will do so."
             )
         return [delivery for delivery in found if delivery not in remains]
 
@@ -283,7 +289,7 @@ class DeliveryCollector:
         left = {delivery for delivery in older if delivery.is_archived or delivery.proves_archived()}
         if left:
             last = max(left, key=lambda delivery: delivery.newest)
-            self.run.notes.append(f"ARCHIVED: {len(left)} older deliveries stay archived, the last is {last.name}.")
+            self.run.notes.append(f"ARCHIVED: {len(left)} older deliveries remain archived; the latest is {last.name}.")
         return [delivery for delivery in found if delivery not in left]
 
     # -- waiting ----------------------------------------------------------------------------------------------------
@@ -365,7 +371,7 @@ class DeliveryCollector:
                 # The earlier listing shows since when it is unchanged.
                 unsettled.append(before)
         for vanished in unseen.values():
-            vanished.refuse("SOURCE_CHANGED", f"{vanished.name} vanished from {source.endpoint.label}")
+            vanished.refuse("SOURCE_CHANGED", f"{vanished.name} disappeared from {source.endpoint.label}")
             settled.append(vanished)
         return settled, unsettled
 
@@ -397,7 +403,7 @@ class DeliveryCollector:
         if looks is not None and place not in [(look["place"], look["path"]) for look in looks]:
             return f"{delivery.source.label} could not be listed before the backup was requested"
         if any(key not in self.history.complete for key in self._before(delivery)):
-            return "a delivery of this name that was not transferred yet was there before the backup was requested"
+            return "a delivery with this name existed before the backup was requested and had not been transferred"
         return ""
 
     def _find_requested(self, found: list[Delivery]) -> None:
@@ -409,14 +415,14 @@ class DeliveryCollector:
         if self.requested:
             self._read_clock(self.requested)
         if new and not sure:
-            what = f"The start of the snapshot is not recorded for {new[-1].name}, because {self._doubt(new[-1])}."
-            self.run.notes.append(f"{what} Transfer the existing backups, then create another one.")
+            what = f"The snapshot start time is not recorded for {new[-1].name}, because {self._doubt(new[-1])}."
+            self.run.notes.append(f"{what} Transfer the existing backups, then take a new backup.")
         elif not sure and not self.run.reasons:
             self.run.reasons.add(
                 "NO_NEW_BACKUP",
-                "No backup was delivered since {snapshot_started} (waited {patience:g} s).".format(**self.options),
-                "The backup job started, but delivered nothing: check its log, and the disk and the credentials of the "
-                "delivery host. For a large cluster, increase patience.",
+                "No backup has been delivered since {snapshot_started} (waited {patience:g} s).".format(**self.options),
+                "The backup job started but did not deliver a backup. Check the job's log, and the delivery host's "
+                "disk and credentials. For a large cluster, increase patience.",
             )
 
     def _read_clock(self, requested: Delivery) -> None:
@@ -434,13 +440,13 @@ class DeliveryCollector:
         if self.options["identify_argv"]:
             return True
         if place.is_spare:
-            why = "that place is for a recovery, and this store knows of none"
-            self.run.notes.append(f"SOURCE_SKIPPED: {delivery.name} is left at the source: {why}.")
+            why = "that location is reserved for a restored cluster, but this store has no record of one"
+            self.run.notes.append(f"SOURCE_SKIPPED: {delivery.name} was left at the source: {why}.")
             return False
         if self.find_owner(delivery) != self.mine:
             return True
         why = place.describe_other_owner(self.written(delivery).earliest, self.created.get(self.mine, ""))
         if why and not delivery.source.named_for:
-            self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} is left at the source: {why}.")
+            self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} was left at the source: {why}.")
             return False
         return self.run.passes(place.check_shared_directory(delivery.name))

@@ -29,15 +29,21 @@ from .recovery_places import BACKUP, Known
 SSH_PORT = 22
 _REMEDIES = {
     PASSWORD: (
-        f"Create the account there, or give it the password of {BACKUP} and let that never expire. On the store, "
-        "create_recovery_account sets it"
+        f"Create the account on that host, or set its password to the one in {BACKUP} and disable password expiry. On "
+        "the store, create_recovery_account sets the password"
     ),
-    ACCOUNT: "Let sshd there accept the password of this account, also from the store, and give it SFTP or scp",
-    DIRECTORY: "Create the directory there, and let the account own it. With ChrootDirectory, the path begins in that",
-    HOST: f"Check server_ip in {BACKUP}, and the sshd there",
-    SPACE: "Make room there, and check the quota of the account and that the file system is not read-only",
+    ACCOUNT: (
+        "Configure sshd on that host to accept this account's password, including from the store, and to allow "
+        "SFTP or scp"
+    ),
+    DIRECTORY: (
+        "Create the directory on that host and make the account its owner. With ChrootDirectory, the path is "
+        "relative to the chroot"
+    ),
+    HOST: f"Check server_ip in {BACKUP}, and sshd on that host",
+    SPACE: "Free up space on that host. Check the account's quota, and that the file system is not read-only",
 }
-_UNKNOWN_KEY = "the store does not know the key of that host. ship_backups pins those of dsm_recovery_sources"
+_UNKNOWN_KEY = "the store does not have that host's key. ship_backups pins the host keys for dsm_recovery_sources"
 
 
 class Senders(t.NamedTuple):
@@ -76,7 +82,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _
     place = recovery_places.describe_destination({"scp": scp})
     if not place:
         return DeliveryTry(
-            DELIVERY, place, UNTRIED, "no host and directory are set, and no run can try a bucket as DSM does"
+            DELIVERY, place, UNTRIED, "no host and directory are set, and DSM's delivery to a bucket cannot be tested"
         )
     if (scp["authmode"] or "password") != "password":
         return DeliveryTry(DELIVERY, place, UNTRIED, "only DSM has the key for this login")
@@ -95,7 +101,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _
     if doubtful and not password_delivery.accepts_old_scp(target, scp["password"], scp["path"]):
         why = f"the store delivered a file by SFTP, but the account accepts only SFTP, and {doubtful}. {old_scp.SEE}"
         return DeliveryTry(DELIVERY, place, UNTRIED, why, doubt=old_scp.DOUBT)
-    left = "" if is_removed else f"the account may not remove the file {TRIAL_FILE}, which shipping ignores"
+    left = "" if is_removed else f"the account cannot remove the test file {TRIAL_FILE}, which shipping ignores"
     return DeliveryTry(DELIVERY, place, WORKED, left)
 
 
@@ -125,7 +131,7 @@ def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
     port = str(source.get("port", SSH_PORT)).strip()
     if not port.isdecimal() or int(port) > 65535 or not source.get("user"):
         return DeliveryTry(
-            PULL, place, FAILED, "the source has no user, or a wrong port", "Correct it in the inventory"
+            PULL, place, FAILED, "the source has no user or an invalid port", "Correct it in the inventory"
         )
     target = replace(login, host=str(source["address"]), user=str(source["user"]), port=int(port))
     directory, _pattern = split_glob_pattern(str(source["path"]))
@@ -134,7 +140,9 @@ def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
             session.listdir(directory)
     except OSError as error:
         why = f"{directory} cannot be read ({error.strerror})"
-        return DeliveryTry(PULL, place, FAILED, why, f"Create it there, and let {target.user} read it")
+        return DeliveryTry(
+            PULL, place, FAILED, why, f"Create the directory on that host and give {target.user} read access"
+        )
     except DsmError as error:
         if error.code in ("NO_PARAMIKO", "UNKNOWN_HOST"):
             return DeliveryTry(PULL, place, UNTRIED, _describe_obstacle(error))
@@ -152,5 +160,5 @@ def try_delivery_and_pulls(
 
 def _describe_obstacle(error: DsmError) -> str:
     if error.code == "NO_PARAMIKO":
-        return "dsm_store_python lacks paramiko"
+        return "paramiko is not installed for dsm_store_python"
     return _UNKNOWN_KEY if error.code == "UNKNOWN_HOST" else f"from the store, {error.message.rstrip('.')}"

@@ -63,8 +63,8 @@ class IntakeRun:
         chain = self.store.ledger.chain()
         known = self.store.ledger.state().backups
         if chain.problems:
-            what = f"The event log of this store is damaged after {chain.count} events."
-            remedy = f"{self.store.ledger.remedy} Backups are still transferred, but not recorded until then."
+            what = f"This store's event log is damaged after {chain.count} events."
+            remedy = f"{self.store.ledger.remedy} Until then, backups will be transferred but not recorded."
             self.passes([Reason("LEDGER_BROKEN", what, remedy, hard=False)])
         if self.write:
             with self.attempt():
@@ -118,7 +118,7 @@ class IntakeRun:
             return disk.build_unwritable_error(path, error)
         if error.errno in disk.UNSUPPORTED:
             return disk.build_file_system_error(path, "write, rename or flush a file", error)
-        remedy = "Check the disk of the store, and whether this path is immutable ('lsattr -d'), then run this again."
+        remedy = "Check the store's disk and whether this path is immutable ('lsattr -d'), then rerun."
         return Refused(f"{path}: {error.strerror or error}.", "TRANSFER_FAILED", remedy)
 
     def record(self, *records: events.Record) -> None:
@@ -142,10 +142,10 @@ class IntakeRun:
         log = self.store.ledger.chain().summary
         if not left_out:
             return count
-        fate = "older and are skipped permanently" if skip and count else "waiting"
+        fate = "older and will be skipped permanently" if skip and count else "waiting"
         why = (
-            f"{sum(size.bytes for size in sizes)} bytes and {headroom:.0%} headroom are needed, "
-            f"{free + spare} bytes and {inodes} inodes are free; {count} fit, {len(left_out)} backups are {fate}"
+            f"{sum(size.bytes for size in sizes)} bytes plus {headroom:.0%} headroom are needed, but {free + spare} "
+            f"bytes and {inodes} inodes are free; {count} fit, {len(left_out)} backups are {fate}"
         )
         self.reasons += list_error_reasons(disk.build_store_full_error(self.store.path, OSError(why)))
         if count and not skip:

@@ -56,11 +56,11 @@ def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[Checked
     chain = CheckedChain(lambda: contextlib.nullcontext(theirs))
     chain.read_on(theirs)
     if chain.problems:
-        message = f"the event log of the other store is damaged after {chain.count} events"
+        message = f"the other store's event log is damaged after {chain.count} events"
         return chain, [DocumentProblem("OTHER_LEDGER_BROKEN", message)]
     if not begins_with(theirs, seen) and not repairs_explain_loss(_stream_until_damage(seen), chain.stream_events()):
         count = sum(1 for _line in read_lines(seen))
-        message = f"the event log of the other store does not have all {count} events that it had at the last check"
+        message = f"the other store's event log no longer contains all {count} events that it had at the last check"
         return chain, [DocumentProblem("OTHER_LEDGER_ROLLED_BACK", message)]
     return chain, []
 

@@ -42,10 +42,13 @@ class RemoteDirectory:
             return None
         except OSError as error:
             remedy = (
-                "Correct other.path, and make sure that other.user can read everything in the store there. The key "
-                "that replicate_backups adds follows no symbolic link in the store: mount other disks there instead."
+                "Correct other.path, and make sure that other.user can read everything in that store. The key that "
+                "replicate_backups adds cannot follow symbolic links in the store, so mount additional disks there "
+                "instead of linking to them."
             )
-            raise Unreadable(f"{error.filename} there: {error.strerror}.", "OTHER_UNREADABLE", remedy) from None
+            raise Unreadable(
+                f"{error.filename} in the other store: {error.strerror}.", "OTHER_UNREADABLE", remedy
+            ) from None
 
     def names(self) -> list[str]:
         found = self._ask(lambda: self.link.session.listdir(self.path)) or ()
@@ -79,10 +82,17 @@ def read_remote_identities(root: RemoteDirectory) -> dict[str, StoreIdentity]:
     try:
         found = {name: parse_identity(data, name) for name, data in documents.items() if data is not None}
     except InvalidDocumentError as error:
-        reasons = convert_to_reasons(error.problems, "Check the store there with backup_info of its own release.")
+        reasons = convert_to_reasons(
+            error.problems,
+            "Check the other store with backup_info, using the collection release that manages that store.",
+        )
         raise Refused(f"store.json in {root.label} is not usable.", f"OTHER_{reasons[0].code}", "", reasons) from None
     if not found:
-        raise Refused(f"There is no store in {root.label}.", "OTHER_MISSING", "Set other.path to its root directory.")
+        raise Refused(
+            f"There is no store in {root.label}.",
+            "OTHER_MISSING",
+            "Set other.path to the other store's root directory.",
+        )
     return found
 
 
@@ -98,7 +108,7 @@ def read_remote_manifest(backups: RemoteDirectory, name: str, identity: StoreIde
     generation = identity.generation_of(manifest.fingerprint)
     if generation is None or generation.generation != manifest.generation:
         raise InvalidDocumentError(
-            [DocumentProblem("FOREIGN", "its manifest has a generation that is not in store.json")]
+            [DocumentProblem("FOREIGN", "its manifest specifies a generation that is not in store.json")]
         )
     return manifest if manifest.is_backup else None
 

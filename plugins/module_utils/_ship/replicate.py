@@ -51,24 +51,35 @@ State = t.Dict[str, t.Any]
 #: Number of the newest backups for which each run looks for more checksum files
 _WATCHED = 48
 _REMEDIES = {
-    "BOTH_FAILED": "Run backup_verify there. If it is intact there, check the memory of both hosts, then run this "
-    "again. If not, transfer it again while a source still has it; otherwise it is lost. Neither copy "
-    "was changed.",
-    "OTHER_CORRUPT": "Run backup_verify there, then repair it there or transfer it again. Nothing was stored "
-    "here. If it is intact there, check the memory of both hosts, then run this again.",
-    "OTHER_UNCLEAR": "Run backup_verify there. If its manifest is of a newer release, update the collection here.",
-    "NO_OTHER_COPY": "Transfer it again while a source still has it. It was not changed.",
-    "DIVERGED": "Both stores received backups from production and gave the same number to different ones. Nothing "
-    "was changed. From now on, transfer backups to one store only, and replicate to the other. The "
-    "existing backups of the other store remain usable there.",
-    "HELD": "Check it with backup_info: it may be of a newer release or of another cluster.",
-    "OTHER_LEDGER_BROKEN": "Repair it there (module ledger, state repaired, events false); it gets its lost events "
-    "back when that store replicates from this one. To replicate backups anyway, accept OTHER_LEDGER_BROKEN. "
-    "No events are copied from that event log then.",
-    "OTHER_LEDGER_ROLLED_BACK": "It was reset to an older state, or replaced. The copy in this store (other.jsonl) "
-    "has what is missing there. To replicate backups nevertheless, accept "
-    "OTHER_LEDGER_ROLLED_BACK. If that state is now the valid one (a lost store that was "
-    "filled again from this one), move other.jsonl out of the way.",
+    "BOTH_FAILED": (
+        "Run backup_verify on the other store. If the backup is intact there, check the memory of both hosts, "
+        "then rerun. If not, transfer it again while a source still has it; otherwise it is lost. Neither copy "
+        "was changed."
+    ),
+    "OTHER_CORRUPT": (
+        "Run backup_verify on the other store, then repair the backup there or transfer it again. Nothing was "
+        "stored here. If the backup is intact there, check the memory of both hosts, then rerun."
+    ),
+    "OTHER_UNCLEAR": (
+        "Run backup_verify on the other store. If a newer release wrote the manifest, update the collection here."
+    ),
+    "NO_OTHER_COPY": "Transfer the backup again while a source still has it. The damaged copy was not changed.",
+    "DIVERGED": (
+        "Both stores received backups from production and assigned the same number to different backups. Nothing "
+        "was changed. From now on, transfer backups to one store only and replicate to the other. The other "
+        "store's existing backups remain usable there."
+    ),
+    "HELD": "Check the backup with backup_info: it may come from a newer release or another cluster.",
+    "OTHER_LEDGER_BROKEN": (
+        "Repair the log on the other store (module ledger, state repaired, events false). That store will recover "
+        "its lost events when it replicates from this one. To replicate backups anyway, override "
+        "OTHER_LEDGER_BROKEN; no events will be copied from the damaged log."
+    ),
+    "OTHER_LEDGER_ROLLED_BACK": (
+        "The log was rolled back or replaced. This store's copy (other.jsonl) contains the missing events. To "
+        "replicate backups anyway, override OTHER_LEDGER_ROLLED_BACK. If the other store's current log is valid "
+        "(because that store was lost and rebuilt from this one), move other.jsonl aside."
+    ),
 }
 
 
@@ -77,7 +88,7 @@ def replicate_store(options: arguments.Options, write: bool) -> tuple[State, Sta
     other = options["other"]
     path = options["other"]["path"]
     wrong = arguments.check_absolute_path(path) or WILD & set(path)
-    mistakes = [f"other.path is {path!r}; use the absolute path of the root directory there"] if wrong else []
+    mistakes = [f"other.path is {path!r}; use the absolute path of the other store's root directory"] if wrong else []
     arguments.require_valid_options(options, {"other": other}, mistakes)
     if not other["host"]:
         path = os.path.realpath(path)
@@ -195,7 +206,9 @@ class Replication(IntakeRun):
                     else pins.NO_NOTES
                 )
             except (InvalidDocumentError, Unreadable):
-                self.notes.append(f"The pin of {name} in the other store cannot be read. If it must stay, pin it here.")
+                self.notes.append(
+                    f"The pin on {name} in the other store cannot be read. If the backup must be kept, pin it here."
+                )
                 continue
             if notes.pin and notes.last_backup_pin:
                 yield name, notes.last_backup_pin
@@ -233,7 +246,7 @@ class Replication(IntakeRun):
         if entry.state == "removing":
             return None
         if entry.foreign:
-            self._leave(name, "HELD", "its format is unknown here, so it is not changed")
+            self._leave(name, "HELD", "this store's copy has an unknown format, so it was not changed")
             return None
         if entry.manifest and (entry.usable or not entry.manifest.is_backup):
             self._keep(name, record.get("digest") or entry.manifest.digest)
@@ -245,7 +258,7 @@ class Replication(IntakeRun):
         theirs = self.there.get(name, {})
         has_diverged = theirs.get("verdict") != "failed" and theirs.get("digest", digest) != digest
         if has_diverged:
-            self._leave(name, "DIVERGED", "the two stores have different backups with this id")
+            self._leave(name, "DIVERGED", "the two stores have different backups with this ID")
         else:
             self.kept += 1
 
@@ -258,7 +271,7 @@ class Replication(IntakeRun):
         offered, distrust = self._offered(name, {})
         if distrust:
             code = "OTHER_FAILED" if failed_there else "OTHER_UNCLEAR"
-            self._leave(name, code, f"the copy of the other store cannot be used: {distrust}")
+            self._leave(name, code, f"the other store's copy cannot be used: {distrust}")
         return offered
 
     def _wanted_for_repair(self, name: str, mine: Manifest | None, record: BackupRecord) -> Manifest | None:
@@ -277,7 +290,7 @@ class Replication(IntakeRun):
         elif offered is None:
             self._leave(name, "NO_OTHER_COPY", "it is damaged here, and the other store does not have it")
         elif digest and digest != offered.digest:
-            self._leave(name, "DIVERGED", "it is damaged here, and the other store has another backup with this id")
+            self._leave(name, "DIVERGED", "it is damaged here, and the other store has a different backup with this ID")
         else:
             return mine if manifest_is_intact else offered
         return None
@@ -285,7 +298,7 @@ class Replication(IntakeRun):
     def _offered(self, name: str, record: BackupRecord) -> tuple[Manifest | None, str]:
         """Return the manifest of the other copy, if there is one, or why it is not trusted."""
         if self.there.get(name, {}).get("verdict") == "failed":
-            return None, "its verification failed there"
+            return None, "it failed verification there"
         try:
             manifest = remote_store.read_remote_manifest(self.other / "backups", name, self.store.identity)
             if manifest is None or name not in self.there:
@@ -294,9 +307,7 @@ class Replication(IntakeRun):
             logs = {"there": self.there[name], "here": record if record.get("digest") == manifest.digest else {}}
             for where, known in logs.items():
                 if facts := events.list_manifest_contradictions(manifest, known):
-                    raise Unreadable(
-                        f"its manifest is not the one that the event log {where} knows ({', '.join(facts)})"
-                    )
+                    raise Unreadable(f"its manifest does not match the event log {where} ({', '.join(facts)})")
         except (InvalidDocumentError, Unreadable) as error:
             self.there.get(name, {}).pop("verdict", None)
             return None, str(error)
@@ -311,9 +322,9 @@ class Replication(IntakeRun):
         try:
             with self.landed(place, note, backup.link, remote_store.list_files_to_fetch(backup, manifest)) as sha256:
                 for path in (file.path for file in manifest.files if sha256[file.path] != file.sha256):
-                    raise UnfitBackupError(f"{path} is not what was stored.", "CORRUPT")
+                    raise UnfitBackupError(f"{path} does not match its recorded checksum.", "CORRUPT")
                 for problem in check_files_against_manifest(str(place / "data"), manifest):
-                    remedy = "Check the memory and the disk of this host, then run this again."
+                    remedy = "Check this host's memory and disk, then rerun."
                     raise UnfitBackupError(
                         f"{name} was transferred, but cannot be read back: {problem.message}.", "DAMAGED", remedy
                     )
@@ -326,7 +337,7 @@ class Replication(IntakeRun):
             if repair or backup.read("manifest.json") is not None:
                 code = "BOTH_FAILED" if repair else "OTHER_CORRUPT"
                 raise Refused(f"{name} in the other store: {error.message}", code, _REMEDIES[code]) from None
-            self.notes.append(f"{name} was deleted from the other store in the meantime.")
+            self.notes.append(f"{name} was deleted from the other store during replication.")
             del self.there[name]
             return
         # Checksum files come first, because the manifest ends the work on a backup.

@@ -81,7 +81,7 @@ def ship_backups(options: arguments.Options, write: bool, identify: Identify) ->
             with contextlib.suppress(OSError):
                 os.rmdir(store.path)
         elif write and not clusters:
-            run.notes.append("This is a new store. If it had backups before, mount its disk.")
+            run.notes.append("This is a new store. If it should already contain backups, mount its disk.")
     excluded = [
         {"host": source.endpoint.host, "path": escape_invalid_utf8(path), "pattern": pattern}
         for source in sources
@@ -323,8 +323,8 @@ class Shipment(IntakeRun):
         is_identified = delivery is self.arrivals.requested or self.identify
         if rival and manifest.fingerprint == self.arrivals.mine and not doubts and not is_identified:
             self.notes.append(
-                f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster by its time alone. Cluster "
-                f"{rival[:16]} has delivered there, too, and must stay switched off. {backup_owners.REMEDY}"
+                f"SHARED_DIRECTORY: {delivery.name} is attributed to this cluster based only on its timestamp. "
+                f"Cluster {rival[:16]} has also delivered there and must stay powered off. {backup_owners.REMEDY}"
             )
         return replace(manifest, suspect=(*manifest.suspect, *doubts)) if doubts else manifest
 
@@ -348,7 +348,7 @@ class Shipment(IntakeRun):
                 raise
             remove_tree(str(Path(self.store.incoming_path, backup_id)))
             self.changed = had_changed
-            self.notes.append(f"ARCHIVED: the older delivery {delivery.name} stays archived.")
+            self.notes.append(f"ARCHIVED: the older delivery {delivery.name} remains archived.")
 
     def _worth_the_room(self, new: list[Delivery]) -> list[Delivery]:
         """Return the deliveries to transfer: all if they fit, else those that are not suspect.
@@ -362,7 +362,7 @@ class Shipment(IntakeRun):
             problems = self.screening.check_at_source(delivery)
             if self.screening.is_bloated(delivery) and not self._fit([delivery]):
                 problems.append(
-                    DocumentProblem("BLOATED", f"it has {delivery.size} bytes, far more than the backups before it")
+                    DocumentProblem("BLOATED", f"at {delivery.size} bytes, it is far larger than previous backups")
                 )
             if problems:
                 left.append((delivery, problems))
@@ -372,10 +372,11 @@ class Shipment(IntakeRun):
         name = _format_name_and_count(last.name, len(left))
         self.reasons.add(
             "STORE_FULL",
-            f"{name} is suspect and does not fit into the store: {suspects.describe_suspicion(problems)}.",
-            "Check the delivery host for an intruder. No backup is deleted for a suspect one. If it is good, enlarge "
-            f"the store, or accept it once: {format_command('ship_backups', dsm_accept='SUSPECT_NO_ROOM')}. "
-            "After that, prune_backups makes room again.",
+            f"{name} is suspect and does not fit in the store: {suspects.describe_suspicion(problems)}.",
+            "Check the delivery host for signs of intrusion. Backups are not deleted to make room for a suspect "
+            "delivery. If the delivery is good, enlarge the store or override this once: "
+            f"{format_command('ship_backups', dsm_accept='SUSPECT_NO_ROOM')}. prune_backups will then free up space "
+            "again.",
         )
         suspect = dict(left)
         return [delivery for delivery in new if delivery not in suspect]
@@ -395,7 +396,7 @@ class Shipment(IntakeRun):
             last = alike[-1]
             name = _format_name_and_count(f"{last.id} ({last.source['path']})", len(alike))
             what = (
-                f"{name} is kept, but suspect, so that nothing relies on it: "
+                f"{name} is kept but marked as suspect, so nothing will rely on it: "
                 f"{suspects.describe_suspicion(last.suspect)}."
             )
             remedy = suspects.format_suspect_remedy(
@@ -462,7 +463,7 @@ class Shipment(IntakeRun):
             with self.attempt():
                 remove_tree(str(Path(self.store.incoming_path, name)))
                 free += landed[name]
-                why = "its space is needed for other backups" if is_useful[name] else "its source is no longer the same"
+                why = "its space is needed for other backups" if is_useful[name] else "its source has changed"
                 self.notes.append(f"Discarded the unfinished transfer {name}: {why}.")
         return free
 
@@ -472,8 +473,9 @@ class Shipment(IntakeRun):
         largest = max((delivery.size for delivery in coming), default=0)
         if add_headroom(largest, self.options["headroom"]) > free_afterwards:
             self.notes.append(
-                f"After this run, {free_afterwards} bytes are free in {self.store.path}: the next backup of {largest} "
-                "bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file system."
+                f"After this run, {free_afterwards} bytes will be free in {self.store.path}, so the next backup of "
+                f"{largest} bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file "
+                "system."
             )
 
     def _may_come(self, note: arguments.Options, coming: list[Delivery]) -> bool:
@@ -499,7 +501,7 @@ class Shipment(IntakeRun):
             what = f"a fragment of {stored.id}, with {len(manifest.core)} of its {len(stored.core)} files"
         else:
             return False
-        self.notes.append(f"{delivery.name} is {what}: it is not stored again.")
+        self.notes.append(f"{delivery.name} is {what}, so it is not stored again.")
         if stored:
             self._report(delivery, stored, already=True)
         if self.write:
@@ -516,21 +518,21 @@ class Shipment(IntakeRun):
         if usual := self.screening.count_usual_files(delivery.source, manifest):
             self.notes.append(
                 f"PARTS_MISSING: {manifest.id} ({delivery.name}) may be incomplete: it has {len(manifest.core)} of the "
-                f"{usual} or more files that the backups before it have. Retention keeps the last of those until "
-                "another backup arrives. If parts are still on their way, ship again when all are there."
+                f"{usual} or more files found in previous backups. Retention will keep the latest of those backups "
+                "until another one arrives. If parts are still being delivered, ship again when all have arrived."
             )
 
     def _check_unchanged(self, delivery: Delivery) -> None:
         """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
         time.sleep(max(0.0, delivery.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
         if not delivery.source.still_has(delivery):
-            raise build_source_changed_error(delivery.name, "a second check had a different result")
+            raise build_source_changed_error(delivery.name, "a second listing did not match the first")
 
     def _check_structure(self, delivery: Delivery, data: Path, paths: list[str]) -> str:
         """Refuse an archive that is cut off, or that unpacks to too much. Returns what could be checked."""
         structure, problems, _not_checked = archive_check.check_completeness(str(data), paths, remark=self.notes.append)
         if broken := [problem for problem in problems if problem.code != archive_check.OVER_LIMIT]:
-            remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
+            remedy = "The cluster's backup job was interrupted while writing. Start it again."
             raise UnfitBackupError(f"{delivery.name} is not complete.", reasons=convert_to_reasons(broken, remedy))
         for code, message in problems:
             too_large = Reason(code, f"{delivery.name}: {message}.", OVER_LIMIT_REMEDY, hard=False)
@@ -547,13 +549,15 @@ class Shipment(IntakeRun):
             with _provide_safe_path(manifest, data) as path:
                 output = self.identify(path)
             if not any(mark and mark in output for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
-                remedy = "Check sources, and run the command of identify_argv manually."
+                remedy = "Check the sources option, and run the identify_argv command manually."
                 raise UnfitBackupError(
-                    f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy
+                    f"{what}: identify_argv printed neither the cluster's fingerprint nor its uid.", "FOREIGN", remedy
                 )
         if other := self._of_other_clusters.get(manifest.digest):
             raise UnfitBackupError(
-                f"{what}: it is backup {other.id} of cluster {other.cluster_id}.", "FOREIGN", "Correct sources."
+                f"{what}: it is backup {other.id} of cluster {other.cluster_id}.",
+                "FOREIGN",
+                "Correct the sources option.",
             )
 
     @functools.cached_property
@@ -581,8 +585,8 @@ class Shipment(IntakeRun):
             backup_time.read_manifest_time(last).earliest - MAX_SKEW
         ):
             self.notes.append(
-                f"{delivery.name} arrived after backup {last.id}, but counts as older: it was taken {taken.text}. "
-                "An old backup was copied there, or the clock of its host went back."
+                f"{delivery.name} arrived after backup {last.id} but is treated as older: it was taken {taken.text}. "
+                "Either an old backup was copied there or the host's clock was set back."
             )
 
     def _check_late_sums(self, delivery: Delivery, manifest: Manifest) -> None:

@@ -23,8 +23,8 @@ from .sources import Delivery
 #: Subdirectory for them in the directory of a backup.
 BESIDE = "beside"
 _REMEDY = (
-    "If that checksum belongs to an earlier backup of the same name, delete it at the source. Otherwise run this "
-    "again. If it happens again, create another backup, and check the memory of both hosts."
+    "If the checksum belongs to an earlier backup with the same name, delete the checksum at the source. Otherwise, "
+    "rerun. If the mismatch recurs, take a new backup and check the memory of both hosts."
 )
 
 
@@ -52,7 +52,11 @@ def check_source_checksums(
         for algorithm, value in dict(sorted(values)).items():
             real = sha256[paths[file]] if algorithm == "sha256" else _hash_file(data / paths[file], algorithm)
             if (algorithm, real) not in values:
-                reasons.add("SOURCE_HASH", f"{speaker} says {algorithm} {value} of {file}, which has {real}.", _REMEDY)
+                reasons.add(
+                    "SOURCE_HASH",
+                    f"{speaker} gives {algorithm} {value} for {file}, but the actual checksum is {real}.",
+                    _REMEDY,
+                )
             elif algorithm == "sha256":
                 delivery.hashes[file] = real
     return reasons, kept

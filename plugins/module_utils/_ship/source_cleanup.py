@@ -19,7 +19,7 @@ from .buckets import bucket_settings
 
 #: The part of a source path behind the directory that deliveries arrive in.
 _BELOW = re.compile(r"/[^/]*([*?\[].*)?$")
-_BUCKETS_STAY = "the store can only read a bucket, so let a lifecycle rule there delete old backups"
+_BUCKETS_STAY = "the store has read-only access to buckets, so use a lifecycle rule to delete old backups"
 Data = Mapping[str, Any]
 
 
@@ -76,9 +76,9 @@ def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[
     layout = backup["source"].get("layout")
     listed = backup.get("files")
     if layout not in ("single", "per_node"):
-        return [], [DocumentProblem("LAYOUT", f"layout {layout} does not show where each file was")]
+        return [], [DocumentProblem("LAYOUT", f"layout {layout} does not record each file's original path")]
     if not listed or not all(map(_is_described, listed)):
-        return [], [DocumentProblem("NOT_DESCRIBED", "size, time and SHA-256 of its files are missing")]
+        return [], [DocumentProblem("NOT_DESCRIBED", "file sizes, times or SHA-256 hashes are missing")]
     alone = len(listed) == 1 and posixpath.basename(name) == listed[0]["path"]
     files = [
         SourceFile(name if alone else f"{name}/{item['path']}", item["size"], item["mtime"], item["sha256"])
@@ -87,7 +87,7 @@ def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[
     outside = [
         file.path for file in files if not file.path.startswith(f"{root}/") or check_relative_path(file.path[1:])
     ]
-    return files, [DocumentProblem("OUTSIDE", f"{path} is not below {root}") for path in outside]
+    return files, [DocumentProblem("OUTSIDE", f"{path} is outside {root}") for path in outside]
 
 
 def _is_described(item: Any) -> bool:

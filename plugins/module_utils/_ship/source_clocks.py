@@ -101,6 +101,6 @@ def describe_clock_skew(host: str, skew: int | None) -> str:
         return ""
     direction = "ahead of" if skew > 0 else "behind"
     return (
-        f"CLOCK_SKEW: the clock of {host} is {format_age(abs(skew))} {direction} that of the store. "
-        "The times of backups follow the store. Correct the clock that is wrong (timedatectl set-ntp true)."
+        f"CLOCK_SKEW: the clock on {host} is {format_age(abs(skew))} {direction} the store's clock. Backup times are "
+        "based on the store's clock. Correct whichever clock is wrong (timedatectl set-ntp true)."
     )

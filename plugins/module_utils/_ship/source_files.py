@@ -64,14 +64,14 @@ def hash_source_file(path: str, size: int, mtime: int | None) -> str | DocumentP
     return (
         hasher.hexdigest()
         if same
-        else DocumentProblem("CHANGED", f"{path} has another type, size or time than expected")
+        else DocumentProblem("CHANGED", f"{path} has an unexpected type, size or modification time")
     )
 
 
 def check_source_file(file: SourceFile) -> DocumentProblem | None:
     """Return how a file differs from its copy in the store. A host may show another mtime after a clock change."""
     if _is_behind_link(file):
-        return DocumentProblem("LINK", f"a symbolic link points to {file.path}")
+        return DocumentProblem("LINK", f"the path {file.path} goes through a symbolic link")
     found = hash_source_file(file.path, file.size, None)
     if isinstance(found, DocumentProblem):
         return found
@@ -92,7 +92,7 @@ def delete_delivery_files(
         for file, before in files.items():
             now = read_file_state(file.path)
             if before is None or now is None or not _is_unchanged(before, now) or _is_behind_link(file):
-                return [DocumentProblem("CHANGED", f"{file.path} is no longer the file that was read")]
+                return [DocumentProblem("CHANGED", f"{file.path} has changed since it was read")]
             try:
                 if removing:
                     os.unlink(file.path)

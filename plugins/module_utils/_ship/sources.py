@@ -34,37 +34,50 @@ DEEPEST, MOST_ENTRIES = 64, 1_000_000
 #: Bytes at the beginning of a file that show its format
 HEAD = 512
 OVER_LIMIT_REMEDY = (
-    "DSM does not create such backups: find out where it comes from, and delete it at the source. To store it without "
-    "checking whether it is complete, accept UNPACKS_TOO_LARGE."
+    "DSM does not create backups like this. Find out where it came from and delete it at the source. To store it "
+    "without a completeness check, override UNPACKS_TOO_LARGE."
 )
 #: Remedies for defects that hide a part of a backup, for other defects, and for those that can be accepted.
 UNSEEN = {
     "BAD_NAME": "Rename it at the source.",
-    "EMPTY_DIRECTORY": "Check the backup job of the cluster. If this is not a backup, exclude its name.",
+    "EMPTY_DIRECTORY": "Check the backup job in DSM. If this is not a backup, exclude its name.",
     "NOT_A_FILE": "Exclude its name with dsm_backup_exclude.",
-    "SOURCE_UNREADABLE": "Allow the user of this source to list the delivered directories and to read their files.",
+    "SOURCE_UNREADABLE": "Allow the source's user to list the delivered directories and read their files.",
     "SYMLINK_OUTSIDE": "Remove the link at the source.",
-    "TOO_DEEP": "DSM does not create such backups: find out where it comes from, and delete it at the source.",
-    "TOO_MANY_FILES": "DSM does not create such backups: find out where it comes from, and delete it at the source.",
+    "TOO_DEEP": "DSM does not create backups like this. Find out where it came from and delete it at the source.",
+    "TOO_MANY_FILES": (
+        "DSM does not create backups like this. Find out where it came from and delete it at the source."
+    ),
 }
 _HARD = {
     **UNSEEN,
-    "GROWING": "Run this again when the delivery is complete.",
-    "LISTED_TWICE": "In a bucket, rename one of the keys that differ only in slashes, or an object with the name of a "
-    "folder. On a host, check the directory and the SFTP server: no file system lists a name twice.",
+    "GROWING": "Rerun when the delivery is complete.",
+    "LISTED_TWICE": (
+        "In a bucket, rename one of the keys that differ only in slashes, or the object that has the same name as "
+        "a folder. On a host, check the directory and the SFTP server, because a file system should never list a "
+        "name twice."
+    ),
     "SOURCE_CHANGED": "Make sure that the cluster does not delete backups before they are transferred.",
-    "SOURCE_HASH": "Compute the hash at the source again, and correct sources.",
-    "TOO_LARGE": "Check that file: it may be sparse, or not a backup. Otherwise enlarge the file system of the store.",
-    "ZERO_LENGTH": "Check the backup job of the cluster and the disk that it writes to; delete the empty backup there.",
+    "SOURCE_HASH": "Recompute the hash at the source and correct the sources option.",
+    "TOO_LARGE": (
+        "Check the file: it may be sparse, or it may not be a backup. Otherwise, enlarge the store's file system."
+    ),
+    "ZERO_LENGTH": ("Check the backup job and its target disk, then delete the empty backup at the source."),
 }
 _SOFT = {
-    "EMPTY_PART": "If it is meant to be empty, accept EMPTY_PART.",
-    "PARTS_MISSING": "Find out which node did not deliver; accept PARTS_MISSING only if the parts contain all data.",
-    "STRAY_FILE": "Exclude the others with the path of the source; accept STRAY_FILE if they belong to the backup.",
-    "TOO_SMALL": "If it is not a backup, exclude its name (dsm_backup_exclude). If it is complete, accept TOO_SMALL.",
-    "UNFINISHED_PART": "Have the delivery completed or repeated; accept UNFINISHED_PART if the name is intended.",
+    "EMPTY_PART": "If the directory is meant to be empty, override EMPTY_PART.",
+    "PARTS_MISSING": (
+        "Find out which node did not deliver. Override PARTS_MISSING only if the delivered parts contain all the data."
+    ),
+    "STRAY_FILE": (
+        "Narrow the source's path to exclude the stray entries. If they belong to the backup, override STRAY_FILE."
+    ),
+    "TOO_SMALL": (
+        "If it is not a backup, exclude its name (dsm_backup_exclude). If it is complete, override TOO_SMALL."
+    ),
+    "UNFINISHED_PART": "Complete or repeat the delivery. If the name is intentional, override UNFINISHED_PART.",
     "UNPACKS_TOO_LARGE": OVER_LIMIT_REMEDY,
-    "ZERO_LENGTH_PART": "If it is meant to be empty, accept ZERO_LENGTH_PART.",
+    "ZERO_LENGTH_PART": "If the file is meant to be empty, override ZERO_LENGTH_PART.",
 }
 
 
@@ -263,7 +276,7 @@ class Delivery:
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
         """Refuse it if any of these paths is far smaller than the ``largest`` one beside it."""
         for name in sidecar_files.list_too_small_files(sizes, largest):
-            self.refuse("TOO_SMALL", f"{name} has {sizes[name]} bytes, the largest one in its directory {largest}")
+            self.refuse("TOO_SMALL", f"{name} is only {sizes[name]} bytes; the largest in its directory is {largest}")
 
     def _collect(self, matches: list[GlobMatch]) -> None:
         # If the matches are in several directories, paths below the common one tell their files apart.
@@ -296,12 +309,12 @@ class Delivery:
                 if stat.S_ISREG(attributes.mode) and target.startswith(f"{self._session.realpath(self._root)}/"):
                     self.items.append(TransferFile(target, relative, attributes))
                     return
-            self.refuse("SYMLINK_OUTSIDE", f"{path} is a symbolic link, and not to a file of this backup")
+            self.refuse("SYMLINK_OUTSIDE", f"{path} is a symbolic link that does not point to a file in this backup")
         elif not stat.S_ISDIR(attributes.mode):
             what = "a device, socket or pipe" if stat.S_IFMT(attributes.mode) else "of an unknown type"
             self.refuse("NOT_A_FILE", f"{path} is {what}")
         elif relative.count("/") >= DEEPEST:
-            self.refuse("TOO_DEEP", f"{self._root} has more than {DEEPEST} levels of directories")
+            self.refuse("TOO_DEEP", f"{self._root} has more than {DEEPEST} directory levels")
         else:
             self._visit_directory(path)
 
@@ -322,7 +335,7 @@ class Delivery:
             self.refuse("EMPTY_PART", f"the directory {path} is empty")
         for name, attributes in entries:
             if sidecar_files.find_exclude_pattern(name, unfinished):
-                self.refuse("UNFINISHED_PART", f"{path}/{name} has the name of an incomplete file")
+                self.refuse("UNFINISHED_PART", f"{path}/{name} is named like an incomplete file")
             self._visit(f"{path}/{name}", attributes)
 
     def _count_nodes(self, matches: list[GlobMatch]) -> int:
@@ -340,21 +353,22 @@ class Delivery:
         if directories and files:
             self.refuse(
                 "STRAY_FILE",
-                f"{self.name} holds directories ({len(directories)}, the first is {directories[0]}) and files "
-                f"({len(files)}, the first is {files[0]}), but each node can deliver only one of the two",
+                f"{self.name} contains both directories ({len(directories)}, starting with {directories[0]}) and "
+                f"files ({len(files)}, starting with {files[0]}), but the nodes must deliver either directories or "
+                "files",
             )
         return len(directories or files)
 
     def _check_files(self) -> None:
         for path, count in collections.Counter(item.path for item in self.items).most_common(1):
             if count > 1:
-                self.refuse("LISTED_TWICE", f"{self.name} has {path} more than once")
+                self.refuse("LISTED_TWICE", f"{self.name} lists {path} more than once")
         for item in self.items:
             if item.source in self._directories:
                 self.refuse("LISTED_TWICE", f"{item.source} is both a file and a directory")
         if not self.core and not any(reason.hard for reason in self.reasons):
             self.reasons.clear()
-            self.refuse("EMPTY_DIRECTORY", f"{self.name} contains no files{' but checksums' if self.items else ''}")
+            self.refuse("EMPTY_DIRECTORY", f"{self.name} contains no files{' except checksums' if self.items else ''}")
         elif self.items and not self.size:
             self.refuse("ZERO_LENGTH", f"{self.name} has zero bytes")
         else:

@@ -33,7 +33,7 @@ from .sources import DEEPEST
 
 #: Unfinished copies that did not change for so many seconds are abandoned. No clock difference or pause is as long.
 _GRACE = 604800.0
-_ELSEWHERE = "Use an absolute path of a directory that the user can write to, and that no other process writes to."
+_ELSEWHERE = "Use the absolute path of a directory that the user can write to and that no other process writes to."
 
 
 def find_newest_usable_backup(store: ClusterStore) -> str:
@@ -106,8 +106,8 @@ def read_published_file(directory: str, backup_id: str, file: FileEntry) -> t.It
             hasher.update(piece)
             yield bytes(piece)
     if hasher.hexdigest() != file.sha256:
-        what = f"The copy of {backup_id} in the store is damaged: {file.path} is not what was stored."
-        remedy = f"Record the damage, so that a failover takes another backup: {format_command('verify_backups')}."
+        what = f"The store's copy of {backup_id} is damaged: {file.path} does not match its recorded checksum."
+        remedy = f"Record the damage so that a failover will choose another backup: {format_command('verify_backups')}."
         raise Unreadable(what, "CORRUPT", remedy)
 
 
@@ -168,7 +168,9 @@ class _StagedCopy:
         # The lock only excludes runs of this store.
         if not self._is_complete(self.partial):
             what = f"Another process changed {self.link.endpoint.label}:{self.partial} during the transfer."
-            raise Refused(what, "LOCKED", "Stop all other processes and stores that write there, then run this again.")
+            raise Refused(
+                what, "LOCKED", "Stop all other processes and stores that write to that directory, then rerun."
+            )
         self._remove(self.target)
         self.sftp.rename(self.partial, self.target)
         return True
@@ -212,8 +214,8 @@ class _StagedCopy:
     def _check_room(self, path: str, need: float) -> None:
         free, inodes = self.sftp.space(path) or (need, 0)
         if free < need or 0 < inodes < len(self.files):
-            what = f"{self.link.endpoint.label}:{self.top} has no space for {self.manifest.id}"
-            remedy = "Delete backups that were staged earlier, or use another directory."
+            what = f"{self.link.endpoint.label}:{self.top} does not have enough space for {self.manifest.id}"
+            remedy = "Delete previously staged backups, or use another directory."
             raise Refused(f"{what}: {need:.0f} bytes are needed, {free} are free.", "NODE_FULL", remedy)
 
     def _exists(self, path: str) -> bool:
@@ -224,7 +226,7 @@ class _StagedCopy:
     def _tree(self, top: str, below: str = "") -> t.Iterator[tuple[str, FileAttributes]]:
         """Yield all relative paths in a directory, with the content of each directory first. Links are not followed."""
         if below.count("/") > DEEPEST + 2:
-            raise OSError(0, "it has more nested directories than staging creates", top)
+            raise OSError(0, "it is nested more deeply than any staged backup", top)
         with contextlib.suppress(FileNotFoundError):
             for name, attributes in self.sftp.listdir(f"{top}/{below}".rstrip("/")):
                 if stat.S_ISDIR(attributes.mode):

@@ -119,7 +119,7 @@ def test_one_login_writes_a_file_and_removes_it(there: Destination, config: tupl
 def test_a_file_that_cannot_be_removed_is_named_and_is_no_backup(there: Destination) -> None:
     there.start(*SCP_ALONE)
     for _run in range(2):
-        assert f"may not remove the file {TRIAL_FILE}" in there.play()["worked"][0]
+        assert f"cannot remove the test file {TRIAL_FILE}" in there.play()["worked"][0]
     assert [path.name for path in there.directory.iterdir()] == [TRIAL_FILE]
     for pattern, exclude in (("*", ()), ("*.tmp", EXCLUDE), (".*", EXCLUDE)):
         assert Glob(LocalSession(), f"{there.directory}/{pattern}", exclude).matches == []
@@ -200,9 +200,9 @@ def test_the_password_only_goes_to_a_known_host(
     there.sshd.known_hosts.write_text(f"[127.0.0.1]:{there.sshd.port} {other}")
     assert "check the host, because The host key" in there.failure()
     there.sshd.known_hosts.unlink()
-    assert "does not know the key" in there.play()["untried"][0]
+    assert "does not have that host's key" in there.play()["untried"][0]
     monkeypatch.setattr(password_delivery, "OWN_HOST_KEYS", str(tmp_path / "other.pub"))
-    assert "does not know the key" in there.play()["untried"][0]
+    assert "does not have that host's key" in there.play()["untried"][0]
     assert there.passwords_sent == 0
 
     monkeypatch.setattr(password_delivery, "OWN_HOST_KEYS", f"{there.sshd.host_key}.pub")

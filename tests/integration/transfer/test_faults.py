@@ -203,7 +203,7 @@ def test_f12_attempts_never_mix_two_versions_of_a_file(site: Site, small_ranges:
     site.at(path, 300)
     result = site.run()
     assert result.backups[0]["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
-    assert any("no longer the same" in note for note in result.notes)
+    assert any("its source has changed" in note for note in result.notes)
     assert result.bytes == 3 * MEBI and not site.incoming and result.backups[0]["sequence"] == 2
 
 
@@ -256,7 +256,7 @@ def test_f12_a_delivery_that_vanished_while_it_was_waited_for_is_told(
     site.deliver("there.tar.gz", age=900)
     before_listing(monkeypatch, site.source, lambda count: count == 2 and path.unlink())
     result = site.ship(quiet=1, patience=10)
-    assert result.codes == ["SOURCE_CHANGED"] and "gone.tar.gz vanished" in result.output, result.output
+    assert result.codes == ["SOURCE_CHANGED"] and "gone.tar.gz disappeared" in result.output, result.output
     assert len(site.published()) == 1
 
 

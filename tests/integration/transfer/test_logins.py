@@ -18,7 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
     ("setting", "stage", "remedy"),
     [
         ("Ciphers chacha20-poly1305@openssh.com", "no SSH algorithm in common", "Ciphers"),
-        ("MaxSessions 0", "refuses to open a session", "MaxSessions"),
+        ("MaxSessions 0", "refused to open a session", "MaxSessions"),
         ("AuthenticationMethods publickey,publickey", "second factor", "AuthenticationMethods"),
     ],
 )

@@ -87,7 +87,7 @@ def test_a_key_that_is_pinned_without_the_port_is_enough_if_it_is_this_one(site:
     source = site.sshd.login(path=f"{site.source}/*", known_hosts=str(hosts))
     keygen(tmp_path / "other")
     hosts.write_text(f"127.0.0.1 {(tmp_path / 'other.pub').read_text()}")
-    assert "for its name without a port" in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
+    assert "under its name without the port" in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
     hosts.write_text(f"127.0.0.1 {Path(f'{site.sshd.host_key}.pub').read_text()}")
     assert site.ship(sources=[source]).changed
 
@@ -136,7 +136,8 @@ def test_wrong_use_a_subsystem_that_only_talks(site: Site, own_server: Callable[
     site.sshd = own_server("Subsystem sftp /bin/echo This account is not available.")
     shipped = site.ship()
     assert "This account is not available" in refused(shipped, "SFTP_MISSING")
-    assert "log of sshd" in shipped.remedy and "ChrootDirectory" in shipped.remedy
+    assert "sshd log" in shipped.remedy
+    assert "ChrootDirectory" in shipped.remedy
 
 
 def test_a_user_who_may_only_use_sftp_is_enough(site: Site, own_server: Callable[..., Sshd]) -> None:
@@ -514,7 +515,7 @@ def test_f17_what_is_in_a_directory_that_nobody_could_look_into_before_is_not_ne
     result = site.run(
         sources=sources, snapshot_started=format_utc_time(time.time() - 1), patience=2, there_before=before
     )
-    assert any("not transferred yet was there before" in note for note in result.notes), result.notes
+    assert any("existed before the backup was requested" in note for note in result.notes), result.notes
     assert told(site) == {"old.tar.gz": (None, "unknown")}
 
 
@@ -664,7 +665,8 @@ def test_f17_deliveries_from_the_future_are_shipped_in_the_order_of_the_store(si
     site.deliver("past.tar.gz", age=86_400)
     second = site.ship()
     assert [item["sequence"] for item in second.backups] == [2, 1]
-    assert "clock of its host went back" in second.notes[0] and "clock" not in str(first.notes)
+    assert "clock was set back" in second.notes[0]
+    assert "clock" not in str(first.notes)
     assert site.do("backup_info").backups[-1]["source"]["path"].endswith("past.tar.gz")
 
 

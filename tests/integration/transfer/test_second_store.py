@@ -288,7 +288,7 @@ def test_f25_a_manifest_that_was_changed_is_repaired_and_never_brought(stores: S
     resealed(there, sealed_for=[])
     error = stores.refused()
     assert codes(error) == ["OTHER_UNCLEAR"] and list(stores.verdicts()) == ids[:1]
-    assert "the event log there knows (manifest, sealed_for)" in error.reasons[0].message
+    assert "does not match the event log there (manifest, sealed_for)" in error.reasons[0].message
     (site,) = [site for site in stores.do("backup_info").sites if not site["here"]]
     assert (site["newest_verified"], site["verified"], site["missing"]) == (ids[0], 1, 1)
     there.write_bytes(right)
@@ -314,7 +314,7 @@ def test_f25_a_bad_copy_is_not_repaired_with_a_manifest_that_this_ledger_does_no
     assert stores.filler.ids == [name]
     stores.second.joinpath(CLUSTER, "other.jsonl").unlink()
     error = stores.refused()
-    assert codes(error) == ["BOTH_FAILED"] and "the event log here knows (" in error.reasons[0].message
+    assert codes(error) == ["BOTH_FAILED"] and "does not match the event log here (" in error.reasons[0].message
     assert "sealed_for" in error.reasons[0].message
     # If only the data is damaged, the manifest here is kept.
     path.write_bytes(before)
@@ -667,7 +667,7 @@ def test_what_its_site_removes_meanwhile_is_no_failure(stores: Stores) -> None:
 
     done = stores.run(checkpoint=at)
     assert list(stores.verdicts()) == ids[:1] and stores.store().incoming() == []
-    assert done.notes == [f"{ids[1]} was deleted from the other store in the meantime."]
+    assert done.notes == [f"{ids[1]} was deleted from the other store during replication."]
 
 
 def test_a_copy_that_is_being_read_is_exchanged_at_the_next_run(stores: Stores) -> None:

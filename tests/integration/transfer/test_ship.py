@@ -205,7 +205,7 @@ def test_hashes_hold_for_every_source_that_names_the_file(site: Site) -> None:
     sources[1]["hashes"] = {str(archive): right, f"{archive}.typo": right}
     result = site.ship(sources=sources[:2])
     assert [manifest.source["hash"] for manifest in site.published().values()] == ["sha256"], result.output
-    (note,) = [note for note in result.notes if "do not belong to any file" in note]
+    (note,) = [note for note in result.notes if "do not match any file" in note]
     assert f"{archive}.typo" in note
 
 

@@ -130,7 +130,8 @@ def test_checksums_in_a_directory_are_checked_there(site: Site, source: dict[str
     site.at(data, 500)
     refused = site.ship(sources=[source], run_id="run-3")
     (message,) = told(refused, "SOURCE_HASH")
-    assert f"{listed} says" in message and len(site.published()) == 1
+    assert f"{listed} gives" in message
+    assert len(site.published()) == 1
 
 
 def test_what_systems_and_uploads_leave_is_told_and_stops_nothing(site: Site, source: dict[str, Any]) -> None:

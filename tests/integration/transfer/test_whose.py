@@ -65,8 +65,8 @@ def test_in_a_shared_directory_backups_are_told_apart_by_their_time(site: Site) 
     record(site, "accepted", by="operator")
     site.deliver("home-2", 1000, age=600)
     left, taken = ship(site, NEW, "home-3").notes
-    assert of(site, NEW) == ["home-3"] and "home-2 is left at the source" in left
-    assert taken.startswith("SHARED_DIRECTORY") and "home-3 counts as a backup of this cluster by its time" in taken
+    assert of(site, NEW) == ["home-3"] and "home-2 was left at the source" in left
+    assert taken.startswith("SHARED_DIRECTORY") and "home-3 is attributed to this cluster" in taken
 
 
 def test_a_directory_that_an_open_recovery_shares_is_refused_until_that_is_cancelled(site: Site) -> None:
@@ -91,7 +91,7 @@ def test_a_refused_backup_does_not_become_the_newest_after_production_has_taken_
     ship(site, OLD, "home-3", "home-4", now=True)
     site.deliver("home-5", 1000, age=-60)
     assert ship(site, NEW, snapshot_started=format_utc_time(time.time() + 5)).codes == ["SHARED_DIRECTORY"]
-    assert "home-3 is left" in ship(site, NEW).notes[0] and of(site, NEW) == ["home-2", "home-5"]
+    assert "home-3 was left" in ship(site, NEW).notes[0] and of(site, NEW) == ["home-2", "home-5"]
 
 
 def test_each_cluster_gets_what_is_in_its_own_place_until_the_old_one_is_dismantled(site: Site) -> None:

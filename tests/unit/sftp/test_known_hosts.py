@@ -72,8 +72,8 @@ def test_revoked_keys_are_kept_apart() -> None:
     ("line", "why"),
     [
         ("landing ssh-ed25519 !!!!", "not a key"),
-        (f"landing {KEY[:50]}", "cut off"),
-        (f"landing {KEY[:-4]}", "cut off"),
+        (f"landing {KEY[:50]}", "truncated"),
+        (f"landing {KEY[:-4]}", "truncated"),
     ],
 )
 def test_lines_that_cannot_be_read_are_named(line: str, why: str) -> None:
@@ -90,7 +90,7 @@ def test_line_ends_as_text_are_line_ends() -> None:
 def test_a_host_may_have_several_keys() -> None:
     pinned = lookup(f"{KEY}\n{KEY[:50]}\n\n{OTHER}\n{KEY} again\n")
     assert set(pinned.accepted) == {*found(KEY), *found(OTHER)}
-    assert [one[:17] for one in pinned.unread] == ["line 2 is cut off"]
+    assert [one[:19] for one in pinned.unread] == ["line 2 is truncated"]
 
 
 @pytest.mark.parametrize("kind", ["rsa", "ecdsa", "ed25519"])

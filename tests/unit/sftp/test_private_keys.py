@@ -55,7 +55,7 @@ def test_every_form_that_ssh_takes_is_taken(kind: str, form: str, phrase: str, t
     assert public(path, phrase) == " ".join((tmp_path / "key.pub").read_text().split()[:2])
     if phrase:
         assert "is encrypted and no passphrase was given" in refused(path, "", "PASSPHRASE")
-        assert "cannot be opened with the passphrase" in refused(path, "wrong", "PASSPHRASE")
+        assert "cannot be decrypted" in refused(path, "wrong", "PASSPHRASE")
     else:
         assert "is not encrypted, but a passphrase was given" in refused(path, "needless", "PASSPHRASE")
 
@@ -149,10 +149,10 @@ def test_damage_is_never_blamed_on_the_passphrase(form: str, phrase: str, tmp_pa
         (" \n", "it is empty"),
         (text[: len(text) // 2], "it is cut off: the private key that begins in line 1 has no line with END"),
         ("".join(lines[8:]), f"its beginning is missing: the private key that ends in line {len(lines) - 8}"),
-        ("".join([*lines[:8], *lines[9:]]), "a part is missing"),
+        ("".join([*lines[:8], *lines[9:]]), "is incomplete"),
         ("".join([*lines[:8], "> " + lines[8], *lines[9:]]), "line 9 has the character '>'"),
     ):
         path.write_text(damaged)
-        if (form, phrase, why) == ("PEM", PHRASE, "a part is missing"):
+        if (form, phrase, why) == ("PEM", PHRASE, "is incomplete"):
             continue  # This format does not contain the length of the key.
         assert why in refused(path, phrase, "KEY_UNREADABLE"), (why, damaged[:40])

@@ -56,7 +56,7 @@ def test_several_files_are_under_way_at_the_same_time_and_all_are_closed() -> No
 
 
 def test_a_file_that_is_too_large_or_gone_is_told() -> None:
-    for path, limit, number in (("/f", 2, "more than 2 bytes"), ("/absent", 9, "No such file")):
+    for path, limit, number in (("/f", 2, "larger than 2 bytes"), ("/absent", 9, "No such file")):
         with pytest.raises(OSError, match=number) as caught:
             session(Server({"/f": b"abc"})).read(path, limit)
         assert caught.value.filename == path
@@ -80,7 +80,7 @@ def test_a_directory_of_any_length_is_listed_whole_and_in_order(names: int, seed
 def test_a_listing_without_end_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sftp_file, "LONGEST_LISTING", 7000)
     server = Server(names=10**9)
-    with pytest.raises(OSError, match="the names in it") as caught:
+    with pytest.raises(OSError, match="listing is larger than") as caught:
         session(server).listdir("/d")
     assert caught.value.filename == "/d" and server.listed < 120
     with pytest.raises(ProtocolError):

@@ -98,7 +98,7 @@ def test_only_a_refusal_of_the_first_connection_ends_the_transfer(tmp_path: Path
 
 
 def test_a_file_that_became_shorter_is_told_and_a_link_in_place_of_its_copy_is_not_followed(tmp_path: Path) -> None:
-    with pytest.raises(DsmError, match="changed while it was read"):
+    with pytest.raises(DsmError, match="changed while it was being read"):
         pull(Host({"/f": CONTENT}), tmp_path, longer=1)
     (tmp_path / "data" / "g").symlink_to("elsewhere")
     with pytest.raises(OSError, match="symbolic links"):

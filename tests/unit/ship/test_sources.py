@@ -325,7 +325,7 @@ def test_a_part_that_is_far_too_small_beside_the_others_is_told(tmp_path: Path) 
     deliver(tmp_path, "n3/data.db", size=999)
     ((unit,), _excluded) = look(f"{tmp_path}/*", "per_node")
     assert [(reason.code, reason.hard) for reason in unit.reasons] == [("TOO_SMALL", False)]
-    assert f"{tmp_path}/n3 has 999 bytes" in unit.reasons[0].message
+    assert f"{tmp_path}/n3 is only 999 bytes" in unit.reasons[0].message
     deliver(tmp_path, "n3/data.db", size=1000)
     assert look(f"{tmp_path}/*", "per_node")[0][0].reasons == []
 

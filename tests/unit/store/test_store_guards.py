@@ -94,7 +94,7 @@ def test_a_bloated_delivery_does_not_keep_a_good_one_out(tmp_path, empty_store, 
     deliver(3, 1_000_000)
     refused = run("backup_ship", options)
     assert refused.failed and "dsm_accept=SUSPECT_NO_ROOM" in refused.text
-    assert "far more than the backups before it" in refused.text
+    assert "far larger than previous backups" in refused.text
     assert len(list_stored(empty_store)) == 2
 
 

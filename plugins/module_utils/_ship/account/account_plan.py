@@ -163,5 +163,5 @@ def _check_server(server: str | None, own: t.AbstractSet[str]) -> list[Reason]:
     return Reasons.of(
         "DROP_PATH_BAD",
         f"{BACKUP} delivers to {server}, which is not the store ({', '.join(sorted(own))})",
-        f"set its server_ip to an address of the store, or create the account on that host yourself ({BY_HAND})",
+        f"set its server_ip to one of the store's addresses, or create the account on that host manually ({BY_HAND})",
     )

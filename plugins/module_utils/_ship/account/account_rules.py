@@ -96,16 +96,23 @@ class HomeState(t.NamedTuple):
 def check_scp_section(scp: Known, store_path: str) -> list[Reason]:
     """Return why the section ``scp`` describes no account that can be created."""
     if (scp["authmode"] or "password") != "password":
-        remedy = "set its authmode to password. For a key, dsm_drop_user creates an account (docs/reference/backups.md)"
-        return Reasons.of("SCP_INCOMPLETE", f"{BACKUP} does not log in with a password", remedy)
+        remedy = (
+            "set its authmode to password. For key authentication, create an account with dsm_drop_user "
+            "(docs/reference/backups.md)"
+        )
+        return Reasons.of("SCP_INCOMPLETE", f"{BACKUP} does not use password authentication", remedy)
     found = Reasons()
     if lacking := [key for key in ("server_ip", "username", "password", "path") if not scp[key]]:
-        found.add("SCP_INCOMPLETE", f"{BACKUP} lacks {', '.join(lacking)} below scp", "complete it in the inventory")
+        found.add(
+            "SCP_INCOMPLETE",
+            f"the scp section of {BACKUP} is missing {', '.join(lacking)}",
+            "add the missing settings to the inventory",
+        )
     if scp["password"] and not scp["password"].isprintable():
-        message = f"the password in {BACKUP} has a line break or a control character"
-        found.add("SCP_INCOMPLETE", message, "put it into the vault again, as one line")
+        message = f"the password in {BACKUP} contains a line break or control character"
+        found.add("SCP_INCOMPLETE", message, "store the password in the vault again, on a single line")
     if scp["username"] and not _NAME.fullmatch(scp["username"]):
-        remedy = f"set username in {BACKUP} to lower-case letters, digits, - and _"
+        remedy = f"use only lower-case letters, digits, - and _ for username in {BACKUP}"
         found.add("DROP_USER_BAD", f"{scp['username']!r} is not a valid account name", remedy)
     if scp["path"] and (why := _explain_unfit_path(scp["path"].rstrip("/"), posixpath.normpath(store_path))):
         found.add("DROP_PATH_BAD", f"the account cannot be confined to {scp['path']!r}: {why}", _OTHER_PATH)
@@ -114,12 +121,12 @@ def check_scp_section(scp: Known, store_path: str) -> list[Reason]:
 
 def _explain_unfit_path(directory: str, store: str) -> str:
     if not _DIRECTORY.fullmatch(directory):
-        return "it has to be absolute, three levels deep, and without special characters"
+        return "the path must be absolute, at least three levels deep and free of special characters"
     place = Destination("", directory)
     if posixpath.commonpath([place.home, posixpath.join("/", store)]) in (place.home, store):
-        return f"its parent overlaps the store ({store})"
+        return f"its parent directory overlaps the store ({store})"
     if posixpath.basename(directory) == place.top_of_link:
-        return "it begins and ends with the same name"
+        return "its first and last components have the same name"
     return ""
 
 
@@ -131,14 +138,14 @@ def check_other_uses(
     :param producing: the accounts with which production delivers to this host
     :param login_groups: those that sshd requires for a login
     """
-    uses = ["production delivers its backups with it"] if wanted.user in producing else []
+    uses = ["production uses it to deliver backups"] if wanted.user in producing else []
     if account:
         groups = [group for group in account.groups[1:] if group not in login_groups]
         signs = {
-            "it is an account of the system": account.is_system_account and account.password_hash is not None,
+            "it is a system account": account.is_system_account and account.password_hash is not None,
             "it comes from a directory service": account.password_hash is None,
-            "somebody has locked its password": account.is_locked,
-            f"its home is {account.home}, not {wanted.home}": posixpath.normpath(account.home) != wanted.home,
+            "its password is locked": account.is_locked,
+            f"its home directory is {account.home}, not {wanted.home}": posixpath.normpath(account.home) != wanted.home,
             f"it is a member of {', '.join(groups)}": bool(groups),
         }
         uses += [sign for sign, is_seen in signs.items() if is_seen]
@@ -147,7 +154,9 @@ def check_other_uses(
     remedy = OTHER_ACCOUNT
     if account and account.is_locked and len(uses) == 1:
         remedy = f"ask the store's administrator to unlock the account (usermod --unlock {wanted.user}), or {remedy}"
-    return Reasons.of("DROP_USER_TAKEN", f"{wanted.user} has another use: {'; '.join(uses)}", remedy)
+    return Reasons.of(
+        "DROP_USER_TAKEN", f"{wanted.user} appears to be used for another purpose: {'; '.join(uses)}", remedy
+    )
 
 
 def is_system_account(uid: int, comment: str, login_defs: str) -> bool:
@@ -195,9 +204,9 @@ def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confi
     expected = {posixpath.basename(wanted.directory), wanted.top_of_link, "lost+found"}
     foreign = [] if has_account and is_confined else sorted(set(home.entries) - expected)
     signs = {
-        f"it has other files, such as {', '.join(foreign[:3])}": foreign,
-        f"others than root can change {', '.join(home.open_directories)}": home.open_directories,
-        f"something else is at {', '.join(home.obstacles)}": home.obstacles,
+        f"it contains other files, such as {', '.join(foreign[:3])}": foreign,
+        f"users other than root can modify {', '.join(home.open_directories)}": home.open_directories,
+        f"existing files or directories are in the way at {', '.join(home.obstacles)}": home.obstacles,
     }
     why = "; ".join(sign for sign, paths in signs.items() if paths)
     if not why:

@@ -30,7 +30,7 @@ def describe_doubtful_nodes(ssh_versions: t.Mapping[str, str]) -> str:
             old.append(f"{node} ({version[1]}.{version[2]})")
     clauses = []
     if old:
-        clauses.append(f"the scp of OpenSSH on {', '.join(old)} does not use SFTP")
+        clauses.append(f"OpenSSH's scp on {', '.join(old)} does not use SFTP")
     if unknown:
         clauses.append(f"the scp version on {', '.join(unknown)} is unknown")
     return "; ".join(clauses)

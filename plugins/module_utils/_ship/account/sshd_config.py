@@ -54,9 +54,9 @@ def read_login(runner: Runner, path: str, user: str, client: str, server: str) -
             return Login(client, host, parse_settings(done.stdout))
         said = " ".join(done.stderr.split())
         if path != CONFIG:
-            raise Refused(f"sshd does not take the new rule: {said}", "SSHD_REFUSES", f"Add it yourself ({BY_HAND}).")
-        remedy = "Fix that first (sshd -t shows the problem). Until then, sshd would not restart."
-        raise Refused(f"sshd does not understand its configuration: {said}", "SSHD_BROKEN", remedy)
+            raise Refused(f"sshd rejected the new rule: {said}", "SSHD_REFUSES", f"Add the rule manually ({BY_HAND}).")
+        remedy = "Fix the configuration first (sshd -t shows the problem). sshd cannot restart until you do."
+        raise Refused(f"The sshd configuration is invalid: {said}", "SSHD_BROKEN", remedy)
 
     login = query(client)
     return query(_find_client_name(client)) if login.settings.get("usedns") == "yes" else login

@@ -91,8 +91,8 @@ def check_other_account(user: str, before: Settings, after: Settings) -> list[Re
     changed = sorted(name for name in {*before, *after} if before.get(name) != after.get(name))
     if not changed:
         return []
-    message = f"the new rule of sshd would also change {', '.join(changed)} for {user}"
-    return Reasons.of("SSHD_REFUSES", message, f"add the rule yourself ({BY_HAND})")
+    message = f"the new sshd rule would also change {', '.join(changed)} for {user}"
+    return Reasons.of("SSHD_REFUSES", message, f"add the rule manually ({BY_HAND})")
 
 
 def _list_differences(rule: Settings, login: Login) -> list[str]:

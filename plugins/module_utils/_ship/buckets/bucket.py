@@ -65,15 +65,15 @@ class BucketEndpoint:
             raise Refused(
                 f"The store has no {' and no '.join(lacking)} for {self.label}.",
                 "BUCKET_CREDENTIALS",
-                f"Add them to dsm_bucket_credentials below {name}, and run ship_backups from a controller.",
+                f"Add them to dsm_bucket_credentials under {name}, then run ship_backups from a controller.",
             )
         credentials = bucket_credentials.clean_credentials(t.cast(Bucket, found))
         if mistakes := dict(bucket_credentials.check_bucket_credentials(self._bucket, credentials)):
             raise Refused(
                 f"The credentials for {self.label} cannot be used: {', and '.join(mistakes)}.",
                 "BUCKET_CREDENTIALS",
-                f"{' '.join(mistakes.values())} Correct dsm_bucket_credentials below {name}, and run ship_backups from "
-                "a controller.",
+                f"{' '.join(mistakes.values())} Correct dsm_bucket_credentials under {name}, then run ship_backups "
+                "from a controller.",
             )
         return credentials
 
@@ -83,12 +83,14 @@ class BucketEndpoint:
             return {}
         with contextlib.suppress(OSError, ValueError), open(path, "rb") as file:
             if os.fstat(file.fileno()).st_mode & 0o077:
-                remedy = f"chmod 0600 {shlex.quote(path)}, and consider new credentials."
-                raise Refused(f"Others may read the credentials in {path}.", "KEY_PERMISSIONS", remedy)
+                remedy = f"chmod 0600 {shlex.quote(path)}, and consider replacing the credentials."
+                raise Refused(
+                    f"Other users may be able to access the credentials in {path}.", "KEY_PERMISSIONS", remedy
+                )
             found = json.load(file)
             if isinstance(found, dict):
                 return found
-        remedy = "Run ship_backups from a controller, which writes it from dsm_bucket_credentials."
+        remedy = "Run ship_backups from a controller to rewrite the file from dsm_bucket_credentials."
         raise Refused(f"{path} cannot be read, or is not a JSON object.", "BUCKET_CREDENTIALS", remedy)
 
 
@@ -192,7 +194,7 @@ class BucketSession:
     def read(self, path: str, limit: int) -> bytes:
         listed = self.lstat(path)
         if listed.size > limit:
-            raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
+            raise OSError(errno.EFBIG, f"is larger than {limit} bytes", path)
         try:
             return b"".join(self._requests.read(path, listed, 0, listed.size))
         except Refused as error:

@@ -67,7 +67,7 @@ def build_missing_sdk_error(bucket: Bucket) -> Refused:
         f"The store needs the Python package {name} {major}.{minor} or newer to read "
         f"{bucket_settings.format_bucket_address(bucket)}.",
         "NO_RCLONE",
-        f"This installs it on the store: {format_command('ship_backups')}",
+        f"To install it on the store, run: {format_command('ship_backups')}",
     )
 
 
@@ -115,8 +115,8 @@ class BucketAccess:
         try:
             ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(own)
         except OSError as error:
-            why = "it has no certificate in PEM" if isinstance(error, ssl.SSLError) else error.strerror
-            remedy = "Put the CA of the endpoint there, on the store, or correct ca_file of the bucket."
+            why = "it does not contain a PEM certificate" if isinstance(error, ssl.SSLError) else error.strerror
+            remedy = "Copy the endpoint's CA certificate to that path on the store, or correct the bucket's ca_file."
             raise Refused(f"{own} cannot be used for {self.label}: {why}.", "BUCKET_CERTIFICATE", remedy) from None
         return str(own)
 

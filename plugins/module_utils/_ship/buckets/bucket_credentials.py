@@ -17,7 +17,9 @@ _OF_S3 = (*bucket_settings.NEEDED["s3"], "session_token")
 _CONNECTION_STRING = re.compile(r"(^|;)(AccountKey|AccountName|BlobEndpoint|SharedAccessSignature)=", re.IGNORECASE)
 _BASE64 = re.compile(r"[A-Za-z0-9+/]+={0,2}")
 _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]{5,16}Z)?")
-_SAS_FORM = "Use a shared access signature for the container with read and list, of the form sp=rl&se=...&sig=..."
+_SAS_FORM = (
+    "Use a shared access signature with read and list permissions for the container, in the form sp=rl&se=...&sig=..."
+)
 
 
 def clean_credentials(given: t.Mapping[str, t.Any]) -> Credentials:
@@ -36,15 +38,18 @@ def check_bucket_credentials(bucket: Bucket, credentials: Credentials) -> t.Iter
     if bucket["type"] == "s3":
         for name in _OF_S3:
             if not credentials.get(name, "").isprintable():
-                yield f"{name} has a line break or an invisible character", f"Write {name} on one line, without it."
+                yield (
+                    (f"{name} contains a line break or an invisible character"),
+                    f"Enter {name} on one line, without that character.",
+                )
         return
     token = credentials["sas_token"]
     if _CONNECTION_STRING.search(token):
-        yield "sas_token is a connection string", f"{_SAS_FORM}, such as what follows SharedAccessSignature=."
+        yield "sas_token is a connection string", f"{_SAS_FORM}, such as the value after SharedAccessSignature=."
     elif _BASE64.fullmatch(token):
-        yield "sas_token looks like an account key, which could also write", _SAS_FORM
+        yield "sas_token looks like an account key, which would also grant write access", _SAS_FORM
     elif "sig" not in parse_qs(token):
-        yield "sas_token has no signature (sig=), so it may be cut off", _SAS_FORM
+        yield "sas_token has no signature (sig=), so it may be truncated", _SAS_FORM
 
 
 def read_sas_expiry(credentials: Credentials) -> str:

@@ -25,9 +25,9 @@ REDIRECTIONS = (301, 302, 303, 307, 308)
 _HTML = re.compile(rb"<(!doctype html|html)\b", re.IGNORECASE)
 #: Codes of S3 servers that want the name of the bucket in the name of the host
 WANTS_VIRTUAL_HOST = ("SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired")
-_KEPT = "then run this again: transferred data is kept."
-_NEW_ONES = "New credentials reach the store with the next ship_backups from a controller."
-_TO_THE_STORE = "Then run ship_backups from a controller, which copies them to the store."
+_KEPT = "then rerun. Data already transferred is kept."
+_NEW_ONES = "To copy new credentials to the store, run ship_backups from a controller."
+_TO_THE_STORE = "Then run ship_backups from a controller to copy the credentials to the store."
 
 
 @dataclass(eq=False)
@@ -57,81 +57,86 @@ class _FailureKind(t.NamedTuple):
 
 _ARCHIVED = _FailureKind(
     "ARCHIVED",
-    "is archived, and cannot be read",
-    "Restore the object in the bucket, then run this again. Let its lifecycle rule archive backups later.",
+    "is archived and cannot be read",
+    "Restore the object in the bucket, then rerun. Change the bucket's lifecycle rule to archive backups later.",
 )
-_CLOCK = _FailureKind("CLOCK_SKEW", "refuses the time of the store", "Correct its clock (timedatectl set-ntp true).")
+_CLOCK = _FailureKind(
+    "CLOCK_SKEW",
+    "rejected the request because of the store's clock",
+    "Correct the store's clock (timedatectl set-ntp true).",
+)
 _REGION = _FailureKind(
-    "BUCKET_REGION", "is in another region", "Set region of the bucket, and the endpoint of that region."
+    "BUCKET_REGION", "is in another region", "Set the bucket's region, and use that region's endpoint."
 )
 _KEY = _FailureKind(
     "BUCKET_DENIED",
     "is encrypted with a KMS key that cannot be used",
-    "Check that this key is enabled. In S3, the credentials of the store need kms:Decrypt for it, also in the policy "
-    "of the key. In Azure, the storage account needs access to its key vault.",
+    "Check that the key is enabled. In S3, the store's credentials need kms:Decrypt for the key, and the key policy "
+    "must also allow it. In Azure, the storage account needs access to its key vault.",
 )
 _CREDENTIALS = _FailureKind(
     "BUCKET_DENIED",
-    "refuses the credentials",
-    f"Check dsm_bucket_credentials, and whether they have expired. {_TO_THE_STORE}",
+    "rejected the credentials",
+    f"Check that the values in dsm_bucket_credentials are correct and have not expired. {_TO_THE_STORE}",
 )
 _NO_LIST = _FailureKind(
     "BUCKET_DENIED",
-    "may not be listed with these credentials",
-    "Allow s3:ListBucket for this prefix, or use a SAS token with the permission list that has not expired, and let "
-    f"the bucket admit the address of the store. {_NEW_ONES}",
+    "cannot be listed with these credentials",
+    "Allow s3:ListBucket for this prefix, or use an unexpired SAS token with list permission. The bucket must also "
+    f"allow access from the store's address. {_NEW_ONES}",
 )
 _NO_READ = _FailureKind(
     "BUCKET_DENIED",
-    "is listed, but may not be read with these credentials",
-    "Allow s3:GetObject for it, and kms:Decrypt if it has a KMS key, or use a SAS token with the permission read. "
-    f"{_NEW_ONES}",
+    "is listed but cannot be read with these credentials",
+    "Allow s3:GetObject for the object (and kms:Decrypt if it uses a KMS key), or use a SAS token with read "
+    f"permission. {_NEW_ONES}",
 )
 _NO_ROLE = _FailureKind(
     "BUCKET_DENIED",
-    "may not be read by the managed identity of the store",
-    "Give that identity the role Storage Blob Data Reader for the container. Owner and Contributor do not include it, "
-    "and a new role can take some minutes to apply.",
+    "cannot be read with the store's managed identity",
+    "Assign that identity the Storage Blob Data Reader role for the container. Owner and Contributor do not include "
+    "it. A new role can take several minutes to apply.",
 )
 _PROXY = _FailureKind(
     "BUCKET_DENIED",
-    "is behind a proxy that refuses the store",
-    f"Check the user in proxy of the bucket, and proxy_password in dsm_bucket_credentials. {_TO_THE_STORE}",
+    "is behind a proxy that rejected the store's request",
+    f"Check the user in the bucket's proxy setting, and proxy_password in dsm_bucket_credentials. {_TO_THE_STORE}",
 )
 _ADDRESS = _FailureKind(
     "SOURCE_UNREADABLE",
     "cannot be listed at this endpoint",
-    "Set endpoint of the bucket to the URL of the API, not to that of a web console, and check its type and name.",
+    "Set the bucket's endpoint to the API URL, not a web console URL. Also check the bucket's type and name.",
 )
 _NAMED_TWICE = _FailureKind(
     "SOURCE_UNREADABLE",
-    "cannot be listed at an endpoint that ends with its name",
-    "Remove that name from the end of endpoint. The store adds it to each request.",
+    "cannot be listed because the endpoint ends with the bucket name",
+    "Remove the bucket name from the end of endpoint. The store adds it to each request.",
 )
 _NETWORK = _FailureKind(
     "BUCKET_DENIED",
-    "does not admit the store",
-    "Check the network rules of the storage account (firewall, virtual networks, private endpoints): they must admit "
-    "the address of the store or of its proxy. Then check the addresses and permissions of the SAS token.",
+    "does not allow access from the store",
+    "Check that the storage account's network rules (firewall, virtual networks, private endpoints) allow the address "
+    "of the store or its proxy. Then check the SAS token's allowed addresses and permissions.",
 )
 _BLOCKED = _FailureKind(
     "BUCKET_DENIED",
-    "is blocked by something that answers with a web page",
-    "A firewall, proxy or gateway has answered in place of the bucket. Have it admit the store, and check endpoint and "
-    "proxy of the bucket.",
+    "is blocked: the response was a web page",
+    "A firewall, proxy or gateway responded instead of the bucket. Configure it to allow the store, and check the "
+    "bucket's endpoint and proxy.",
 )
 _DIVERTED = _FailureKind(
     "SOURCE_UNREADABLE",
-    "cannot be read at this endpoint, which answers with a web page or a redirection",
-    "Set endpoint of the bucket to the URL of the API, not to that of a web console. If it is, a proxy or gateway "
-    "wants a login: have it admit the store without one.",
+    "cannot be read at this endpoint, which returned a web page or a redirect",
+    "Set the bucket's endpoint to the API URL, not a web console URL. If the URL is correct, a proxy or gateway "
+    "requires a login: configure it to allow the store without one.",
 )
 _ALTERED = _FailureKind(
     "SOURCE_UNREADABLE",
-    "is not sent as it is stored",
-    "The server or a proxy unpacks it, or ignores ranges. Remove Content-Encoding from the object, or avoid the proxy.",
+    "was returned in a different form than it is stored",
+    "The server or a proxy is decompressing the object or ignoring range requests. Remove Content-Encoding from the "
+    "object, or bypass the proxy.",
 )
-_OTHER = _FailureKind("SOURCE_UNREADABLE", "cannot be read", "Look up this code in the manual of the service.")
+_OTHER = _FailureKind("SOURCE_UNREADABLE", "cannot be read", "Look up this error code in the service's documentation.")
 
 #: By the code of the server
 _KINDS = {
@@ -178,13 +183,15 @@ def _build_answer_error(
     if kind is _OTHER and answer.status in _REPLACED and not is_listing:
         return build_source_changed_error(path, f"it was replaced: {said}")
     if kind is _OTHER and (answer.status in _BUSY or answer.code == "RequestTimeout"):
-        remedy = f"The server or a proxy is overloaded or has a fault. Check its state, {_KEPT}"
-        return ConnectionLost(f"{access.label}{path} cannot be read now{_describe_route(access)} ({said}).", "", remedy)
+        remedy = f"The server or a proxy is overloaded or failing. Check its status, {_KEPT}"
+        return ConnectionLost(
+            f"{access.label}{path} cannot currently be read{_describe_route(access)} ({said}).", "", remedy
+        )
     where = f", {access.quote_without_secrets(answer.region)}" if kind is _REGION and answer.region else ""
     expiry = (
         bucket_credentials.read_sas_expiry(access.credentials) if kind in (_CREDENTIALS, _NO_LIST, _NO_READ) else ""
     )
-    until = f" The expiry of the SAS token is {expiry}." if expiry else ""
+    until = f" The SAS token's expiry time is {expiry}." if expiry else ""
     return Refused(f"{access.label}{path} {kind.meaning}{where} ({said}).{until}", kind.code, kind.remedy)
 
 
@@ -225,18 +232,18 @@ def _build_connection_error(access: BucketAccess, path: str, error: BaseExceptio
         return Refused(
             f"{access.label} has a certificate that cannot be verified{_describe_route(access)} ({why}).",
             "BUCKET_CERTIFICATE",
-            "Set ca_file of the bucket to a file on the store with the CA of the endpoint, and use a name that its "
-            "certificate has.",
+            "Set the bucket's ca_file to a file on the store that contains the endpoint's CA certificate, and use a "
+            "host name that matches the server's certificate.",
         )
     first = causes[-1]
     # The text of such an error has the character, which may be from a secret.
     said = "a character cannot be encoded" if isinstance(first, UnicodeEncodeError) else str(first)
     why = access.quote_without_secrets(getattr(first, "strerror", "") or said or type(first).__name__)
-    way = "the proxy and its password" if access.proxy else "the route and the firewall between the store and it"
+    way = "the proxy and its password" if access.proxy else "the route and firewall rules from the store"
     return ConnectionLost(
         f"{access.label}{path} cannot be read{_describe_route(access)} ({why[:1].lower()}{why[1:]}).",
         "",
-        f"Check endpoint of the bucket, and {way}, {_KEPT}",
+        f"Check the bucket's endpoint, as well as {way}, {_KEPT}",
     )
 
 

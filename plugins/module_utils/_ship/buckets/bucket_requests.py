@@ -52,7 +52,7 @@ class BucketClient:
                 break
             if not start:
                 return found
-        raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects, or its listing does not end", prefix)
+        raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects or an endless listing", prefix)
 
     def first(self, prefix: str) -> FileAttributes | None:
         """Return the object with the lowest key that has a prefix."""
@@ -67,7 +67,7 @@ class BucketClient:
         with explain_bucket_errors(self._access, bucket_keys.convert_key_to_path(prefix), is_listing=True):
             page = _call_with_deadline(deadline, lambda: self._service.page(prefix, start, most))
             if start and page.following == start:
-                raise RequestRejectedError(200, NO_LISTING, "it repeats a page")
+                raise RequestRejectedError(200, NO_LISTING, "the server repeated a page")
         if date := email.utils.parsedate_tz(page.date):
             self.clock_skew = source_clocks.compute_clock_skew(email.utils.mktime_tz(date), before, int(time.time()))
         # A server that keeps files may answer a prefix with two slashes as if it had one.
@@ -82,10 +82,10 @@ class BucketClient:
             for data in self._service.read(listed, start, end):
                 at += len(data)
                 if at > end:
-                    raise RequestRejectedError(200, OTHER_BYTES, "it is longer than was asked for")
+                    raise RequestRejectedError(200, OTHER_BYTES, "the response is longer than requested")
                 yield data
             if at < end:
-                raise ConnectionError("the answer broke off")
+                raise ConnectionError("the response was truncated")
 
 
 def _call_with_deadline(seconds: float, ask: t.Callable[[], ListingPage]) -> ListingPage:

@@ -124,7 +124,7 @@ class S3Bucket:
         if answer["IsTruncated"]:
             following = objects[-1].key if objects else answer.get("NextMarker", "")
             if not following:
-                raise RequestRejectedError(200, NO_LISTING, "it is cut off, and does not say where it goes on")
+                raise RequestRejectedError(200, NO_LISTING, "the listing is truncated but has no continuation marker")
         return ListingPage(objects, following, answer["ResponseMetadata"]["HTTPHeaders"].get("date", ""))
 
     def read(self, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
@@ -139,7 +139,7 @@ class S3Bucket:
             if answer.status_code >= 300:
                 raise _build_rejection(_parse_error(answer))
             if is_condition_refused and not answer.headers.get("ETag"):
-                raise RequestRejectedError(412, "", "the server refuses If-Match, and sends no ETag to compare")
+                raise RequestRejectedError(412, "", "the server rejected If-Match and sent no ETag to compare")
             _require_requested_bytes(answer.status_code, answer.headers, listed, start, end)
             yield from answer.raw.stream(PART, decode_content=False)
         finally:
@@ -241,13 +241,13 @@ def _require_requested_bytes(
     # A weak ETag is that of a representation, such as an unpacked one.
     is_weak = etag.startswith("W/")
     if etag and listed.etag and not is_weak and etag.strip('"') != listed.etag.strip('"'):
-        raise RequestRejectedError(412, "", "it has another ETag")
+        raise RequestRejectedError(412, "", "the ETag has changed")
     is_the_range = headers.get("Content-Range") == f"bytes {start}-{end - 1}/{listed.size}"
     is_all_of_it = (start, end) == (0, listed.size) and headers.get("Content-Length") == str(listed.size)
     if not (is_the_range or is_all_of_it or etag) and headers.get("Content-Type", "").startswith("text/html"):
         raise RequestRejectedError(status, WEB_PAGE)
     if is_weak or not (is_the_range or is_all_of_it):
-        raise RequestRejectedError(status, OTHER_BYTES, f"bytes {start} to {end} of {listed.size} were asked for")
+        raise RequestRejectedError(status, OTHER_BYTES, f"requested bytes {start} to {end} of {listed.size}")
 
 
 def _parse_error(answer: t.Any) -> t.Any:

@@ -83,24 +83,24 @@ def check_bucket_settings(bucket: Bucket) -> t.Iterator[str]:
         if key not in _KEYS:
             near = difflib.get_close_matches(str(key), _KEYS, 1, 0.7)
             hint = f"use {near[0]}" if near else "credentials belong in dsm_bucket_credentials"
-            yield f"it has no key {key} ({hint})"
+            yield f"unknown key {key} ({hint})"
     kind = bucket.get("type")
     endpoint = str(bucket.get("endpoint") or "")
     if kind not in NEEDED:
         yield "type is neither s3 nor azure"
     if not _NAME.fullmatch(str(bucket.get("name") or "")):
-        yield "name is not the name of a bucket or container; directories in it belong in path"
+        yield "name is not a valid bucket or container name; directories belong in path"
     if endpoint and not _ENDPOINT.fullmatch(endpoint):
-        yield "endpoint is not a URL such as https://s3.example.com, without user, password or token"
+        yield "endpoint must be a URL such as https://s3.example.com, without a user, password or token"
     if kind == "s3" and not _REGION.fullmatch(read_bucket_region(bucket)):
-        yield "region is not a name such as eu-west-1"
+        yield "region must be a name such as eu-west-1"
     if bucket.get("proxy") and not _PROXY.fullmatch(str(bucket["proxy"])):
         yield (
-            "proxy is not a URL such as http://proxy.example.com:3128 or http://USER@proxy.example.com:3128; "
-            "a password belongs in dsm_bucket_credentials, as proxy_password"
+            "proxy must be a URL such as http://proxy.example.com:3128 or http://USER@proxy.example.com:3128; set any "
+            "password as proxy_password in dsm_bucket_credentials"
         )
     if kind == "azure" and not endpoint:
-        yield "endpoint is missing, such as https://ACCOUNT.blob.core.windows.net"
+        yield "endpoint is missing (for example, https://ACCOUNT.blob.core.windows.net)"
     elif kind == "azure" and uses_instance_role(bucket) and not _AZURE.fullmatch(endpoint):
         yield "use_instance_role needs an endpoint of the form https://ACCOUNT.blob.core.windows.net"
 
@@ -111,8 +111,8 @@ def list_tls_warnings(sources: t.Iterable[t.Mapping[str, t.Any]]) -> t.Iterator[
         endpoint = str(bucket.get("endpoint") or "")
         if endpoint.startswith("http://") and not is_on_this_host(endpoint):
             yield (
-                f"{format_bucket_address(bucket)} is read without TLS, "
-                "so others on the network can read its backups and a SAS token. Write its endpoint with https://."
+                f"{format_bucket_address(bucket)} is read without TLS, so others on the network can read its backups "
+                "and any SAS token. Use an https:// endpoint."
             )
 
 

@@ -29,7 +29,7 @@ _ROLES = "/latest/meta-data/iam/security-credentials/"
 
 def fetch_aws_role_credentials() -> dict[str, str]:
     """Return temporary keys in the form that botocore refreshes. This is version 2 of the service."""
-    with _explain_errors("Attach an instance profile to it"):
+    with _explain_errors("Attach an instance profile to the machine"):
         token = _ask_metadata_service("PUT", "/latest/api/token", {"X-aws-ec2-metadata-token-ttl-seconds": "60"})
         session = {"X-aws-ec2-metadata-token": token}
         role = _ask_metadata_service("GET", _ROLES, session).strip()
@@ -58,7 +58,7 @@ class ManagedIdentity:
     def get_token(self, *_scopes: str, **_options: object) -> AzureToken:
         if self._token.expires_on < time.time() + MARGIN:
             query = urlencode({"api-version": "2018-02-01", "resource": "https://storage.azure.com/"})
-            with _explain_errors("Give it one managed identity"):
+            with _explain_errors("Assign exactly one managed identity to the machine"):
                 found = json.loads(
                     _ask_metadata_service("GET", f"/metadata/identity/oauth2/token?{query}", {"Metadata": "true"})
                 )
@@ -75,9 +75,9 @@ def _ask_metadata_service(method: str, path: str, headers: t.Mapping[str, str]) 
         status, body = _send_request(method, path, headers)
     if status in _BUSY:
         raise Refused(
-            f"The metadata service of the store's machine has been unavailable for {sum(_PAUSES)} s (HTTP {status}).",
+            f"The metadata service on the store's machine has been unavailable for {sum(_PAUSES)} s (HTTP {status}).",
             "BUCKET_CREDENTIALS",
-            "Run this again later. If it lasts, check the state of that machine with its cloud provider.",
+            "Rerun later. If the problem persists, check the machine's status with its cloud provider.",
         )
     if status != 200:
         raise OSError(f"HTTP {status}")
@@ -96,9 +96,9 @@ def _explain_errors(remedy: str) -> t.Iterator[None]:
     try:
         yield
     except (OSError, http.client.HTTPException, ValueError, KeyError, TypeError) as error:
-        why = (error.strerror or str(error)) if isinstance(error, OSError) else "its answer is not understood"
+        why = (error.strerror or str(error)) if isinstance(error, OSError) else "its response could not be parsed"
         raise Refused(
-            f"The metadata service gives the store's machine no role ({why}).",
+            f"The metadata service did not provide a role for the store's machine ({why}).",
             "BUCKET_CREDENTIALS",
             f"{remedy}, or remove use_instance_role from the bucket and set dsm_bucket_credentials.",
         ) from None

@@ -22,8 +22,8 @@ Record = t.Mapping[str, t.Any]
 #: The kinds of clusters for which the inventory names a source
 PRODUCTION, RECOVERY, FORMER = "production", "recovery", "former"
 REMEDY = (
-    "Give each cluster a directory of its own (dsm_recovery_backup, dsm_recovery_sources). If the other cluster no "
-    "longer delivers there, accept SHARED_DIRECTORY."
+    "Give each cluster its own directory (dsm_recovery_backup, dsm_recovery_sources). If the other cluster no longer "
+    "delivers there, override SHARED_DIRECTORY."
 )
 
 
@@ -139,9 +139,9 @@ class SourceOwnership:
         if self.is_foreign:
             return f"only cluster {self.rival[:16]} delivers there"
         if self._others and written < max(parse_utc_time(created) if created else 0, self._since):
-            return f"it was written before this cluster took that place over from cluster {self._others[-1][:16]}"
+            return f"it was written before this cluster took over that location from cluster {self._others[-1][:16]}"
         if self._log.is_retired(self._mine) and self._log.production in self._others:
-            return "production delivers there, too, and this run is for the cluster that it replaced"
+            return "production also delivers there, and this run is for the cluster that production replaced"
         return ""
 
     def called_off(self, written: float, times: t.Mapping[str, str]) -> str:
@@ -160,7 +160,10 @@ class SourceOwnership:
         returned = self.is_used and self._users[-1] == self.rival
         if not self.rival or (self._log.is_accepted(self.rival) and not returned):
             return []
-        what = f"{name} may be a backup of cluster {self._mine[:16]} or of {self.rival[:16]}: both deliver there."
+        what = (
+            f"{name} may be a backup of either cluster {self._mine[:16]} or cluster {self.rival[:16]}: both "
+            "deliver there."
+        )
         return [Reason("SHARED_DIRECTORY", what, REMEDY, hard=False)]
 
 
@@ -188,12 +191,12 @@ def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record
 
 def build_foreign_sources_reason(foreign_places: t.Sequence[str]) -> Reason:
     """Return the refusal for a cluster whose sources all belong to another one."""
-    take_over = build_offer("If it has taken over that place, add", dsm_accept="SHARED_DIRECTORY")
+    take_over = build_offer("If this cluster has taken over that location, add", dsm_accept="SHARED_DIRECTORY")
     return Reason(
         "FORMER_PRODUCTION_DELIVERS",
-        f"only another cluster has delivered to {', '.join(foreign_places)}, and this one delivers to another place",
-        "set dsm_recovery_sources to where it delivers, and run ship_backups from a controller, which also "
-        f"corrects the timers of the store. {take_over.text}",
+        f"only another cluster has delivered to {', '.join(foreign_places)}; this cluster delivers elsewhere",
+        "set dsm_recovery_sources to this cluster's delivery location, then run ship_backups from a controller, which "
+        f"also updates the store's timers. {take_over.text}",
         offers=(take_over,),
     )
 

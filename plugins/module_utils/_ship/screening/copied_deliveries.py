@@ -48,21 +48,21 @@ class CopiedGroup(t.NamedTuple):
     #: when each was taken according to its name, or None for all
     dates: dict[str, float | None]
     #: what shows that
-    sign: str = "nearly the same time"
+    sign: str = "nearly identical timestamps"
 
     @property
     def warning(self) -> str:
         first, *others = self.dates
         what = (
-            f"CLOCK_SKEW: {first} and the deliveries beside it have {self.sign}, as after a copy or a "
-            f"migration, so that time does not tell when they were taken ({len(others) + 1} of them are new)."
+            f"CLOCK_SKEW: {first} and neighbouring deliveries have {self.sign}, which suggests a copy or migration. "
+            f"The timestamps do not show when the backups were taken ({len(others) + 1} of them are new)."
         )
         if self.dates[first] is not None:
-            return f"{what} The dates in their names count instead, as UTC."
+            return f"{what} The dates in their names are used instead, as UTC."
         return (
-            f"{what} Any of them may be the newest, so retention keeps them all until later backups replace them. "
-            f"Take a new backup: {format_command('ship_backups', dsm_backup_now='true')}. For a recovery before that, "
-            "choose one with dsm_backup_id."
+            f"{what} Any of them may be the newest, so retention will keep them all until later backups replace them. "
+            f"Take a new backup: {format_command('ship_backups', dsm_backup_now='true')}. If you must recover before "
+            "then, choose a backup with dsm_backup_id."
         )
 
 
@@ -73,7 +73,7 @@ def find_copied_deliveries(seen: t.Iterable[ListedDelivery]) -> t.Iterator[Copie
     yield from quick
     known = {name for copy in quick for name in copy.dates}
     if others := {one.name: date for one, date in _find_out_of_order(oldest_first) if one.name not in known}:
-        yield CopiedGroup(dict(others), "times in another order than the dates in their names")
+        yield CopiedGroup(dict(others), "timestamps in a different order from the dates in their names")
 
 
 def _find_out_of_order(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[tuple[ListedDelivery, float]]:

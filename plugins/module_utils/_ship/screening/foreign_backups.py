@@ -57,14 +57,16 @@ class ForeignBackupCheck:
         place = self._arrivals.places[delivery.source]
         written = self._arrivals.written(delivery).earliest
         if recovery := place.called_off(written, self._arrivals.called_off):
-            return _describe_possible_owner(recovery, "was not called off yet")
+            return _describe_possible_owner(recovery, "had not yet been cancelled")
         if not place.rival:
             return ""
         if written <= self._history.ran_until(place.rival):
             return _describe_possible_owner(place.rival, "was running")
         has_asked_the_nodes = self._options["running_clusters"] is not None
         if not has_asked_the_nodes and self._has_a_twin(delivery):
-            return _describe_possible_owner(place.rival, "seems to run: two backups arrived for one scheduled time")
+            return _describe_possible_owner(
+                place.rival, "appears to be running: two backups arrived for one scheduled time"
+            )
         return ""
 
     def _has_a_twin(self, delivery: Delivery) -> bool:
@@ -84,7 +86,7 @@ class ForeignBackupCheck:
         rival = self._arrivals.places[delivery.source].rival
         for backup in self._history.trusted:
             if backup.content == content and backup.fingerprint != self._mine:
-                return f"it is the same as backup {backup.id} of cluster {backup.fingerprint[:16]}"
+                return f"it is identical to backup {backup.id} of cluster {backup.fingerprint[:16]}"
         if not rival or not self._runs(rival):
             return ""
         came_alone = sum(map(self._arrivals.is_later, self._arrivals.listed[delivery.source])) <= 1

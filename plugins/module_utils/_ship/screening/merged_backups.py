@@ -18,8 +18,8 @@ from ..._base.reasons import Reason
 #: Seconds without a written file that separate two backups
 PAUSE = 1800
 REMEDY = (
-    "Let the path of the source match each backup, by adding /* for each level of directories. Accept STRAY_FILE if "
-    "all of this is one backup."
+    "Make the source's path match each backup separately by adding /* for each directory level. If these files really "
+    "are one backup, override STRAY_FILE."
 )
 
 
@@ -36,7 +36,10 @@ def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by
     found = find_separate_backups(files, is_named_by_wildcard)
     if not found:
         return []
-    message = f"{name} would be one backup, but it seems to hold {len(found)}, from {found[0]!r} to {found[-1]!r}."
+    message = (
+        f"{name} would be stored as one backup, but it appears to contain {len(found)}, from {found[0]!r} to "
+        f"{found[-1]!r}."
+    )
     return [Reason("STRAY_FILE", message, REMEDY, hard=False)]
 
 

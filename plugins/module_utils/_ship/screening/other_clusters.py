@@ -39,7 +39,8 @@ def report_other_cluster_backups(
     taken = read_manifest_time(last)
     what = (
         f"cluster {last.fingerprint[:16]}, which is not production, has {format_count(len(filed), 'new backup')} from "
-        f"{source.label}. The last is {last.id}, from {taken.text}. Production may lack keys that are in it."
+        f"{source.label}. The latest is {last.id}, from {taken.text}. It may contain keys that production does not "
+        "have."
     )
     mine = run.options["cluster"]["fingerprint"]
     own = [read_manifest_time(manifest) for manifest in history.manifests if manifest.fingerprint == mine]
@@ -47,10 +48,10 @@ def report_other_cluster_backups(
     was_seen_running = taken.earliest <= history.ran_until(last.fingerprint)
     if run.write and is_newest and not was_seen_running:
         take_over = format_command("ship_backups", dsm_accept="SHARED_DIRECTORY", dsm_backup_now="true")
-        doubt = f"{what} It is newer than all of production's, and no shipment has seen that cluster run."
+        doubt = f"{what} It is newer than every production backup, and no shipment has seen that cluster running."
         remedy = (
-            f"See which clusters run: {format_command('cluster_status')}. If production delivers there now, "
-            f"make that place its source in the inventory, and accept this once: {take_over}"
+            f"Check which clusters are running: {format_command('cluster_status')}. If production now delivers there, "
+            f"make that location its source in the inventory, and override this once: {take_over}"
         )
         if not run.passes([Reason("SHARED_DIRECTORY", doubt, remedy, hard=False)]):
             return

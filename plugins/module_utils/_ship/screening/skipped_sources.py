@@ -18,9 +18,9 @@ from ..delivery_history import DeliveryHistory
 from ..intake import IntakeRun
 
 _REMEDY = (
-    "If this cluster delivers there now, accept that once: "
-    f"{format_command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. "
-    f"Otherwise see which clusters run: {format_command('cluster_status')}"
+    "If this cluster now delivers there, override this once: "
+    f"{format_command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. Otherwise, check which clusters are running: "
+    f"{format_command('cluster_status')}"
 )
 
 
@@ -46,9 +46,9 @@ def report_skipped_sources(run: IntakeRun, history: DeliveryHistory, arrivals: D
                 continue
             last = arrivals.written(new[-1])
             what = (
-                f"{source.label} is skipped, because only another cluster has delivered there. It has {len(new)} "
-                f"deliveries that the store lacks, the last from {last.text}. To keep them as backups of the "
-                f"former production: {format_command('save_former_production')}"
+                f"{source.label} is skipped because only another cluster has delivered there. It has {len(new)} "
+                f"deliveries that are not in the store, the latest from {last.text}. To keep them as backups of the "
+                f"former production cluster, run: {format_command('save_former_production')}"
             )
             is_newest = last.latest > max(times, default=0) and not run.options["snapshot_started"]
             if not is_newest or run.passes([Reason("SOURCE_SKIPPED", what, _REMEDY, hard=False)]):

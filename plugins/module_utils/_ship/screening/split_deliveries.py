@@ -15,9 +15,9 @@ from ..sources import Delivery
 from .merged_backups import PAUSE
 
 REMEDY = (
-    "Have the parts of each backup delivered into a directory of their own, and let the path of the source match these "
-    "directories. If the path matches the parts of only one backup, set layout: together. Accept STRAY_FILE if each "
-    "file is a whole backup."
+    "Deliver the parts of each backup to a separate directory, and make the source's path match those directories. If "
+    "the path matches the parts of only one backup, set layout: together. If each file is a complete backup, override "
+    "STRAY_FILE."
 )
 
 
@@ -33,11 +33,11 @@ def refuse_split_file_parts(found: t.Iterable[Delivery], settled: t.Container[st
         new = [part for part in parts if part.key not in settled]
         is_one_go = series.has_letters or series.is_zip or _are_written_without_a_pause(parts)
         if new and is_one_go and series.is_split(sizes, lambda path: _read_head(files[path])):
-            message = f"{parts[0].name} seems to be a part of a split file, and no backup by itself."
+            message = f"{parts[0].name} appears to be part of a split file rather than a complete backup."
             if len(parts) > 1:
                 message = (
-                    f"{parts[0].name} to {parts[-1].name} would be {len(parts)} backups, but they seem to be the parts "
-                    "of one split file."
+                    f"{parts[0].name} to {parts[-1].name} would be stored as {len(parts)} backups, but they appear to "
+                    "be parts of one split file."
                 )
             for part in new:
                 part.reasons.append(Reason("STRAY_FILE", message, REMEDY, hard=False))

@@ -33,10 +33,10 @@ _ARCHIVED_AFTER = 30 * 86400
 _MOST_READ = 32
 _MAY_BE_AUDIT_LOG = DocumentProblem(
     "MAY_BE_AUDIT_LOG",
-    "backups of the audit log are delivered to the same directory, and dsm_backup_exclude does not name them",
+    "audit log backups are delivered to the same directory, and dsm_backup_exclude does not exclude them",
 )
 _UNDATED = DocumentProblem(
-    "CLOCK_SKEW", "its files are dated in the future, so it may be older than those that came with it"
+    "CLOCK_SKEW", "its files are dated in the future, so it may be older than the backups that arrived with it"
 )
 
 

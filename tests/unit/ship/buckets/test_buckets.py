@@ -183,17 +183,17 @@ def test_credentials_may_be_limited_to_the_prefix(place: Place, prefix: str, wil
 @pytest.mark.parametrize(
     ("answer", "code", "words"),
     [
-        (error(403, "AccessDenied"), "BUCKET_DENIED", "may not be read"),
-        (error(403, "AuthorizationPermissionMismatch"), "BUCKET_DENIED", "may not be read"),
+        (error(403, "AccessDenied"), "BUCKET_DENIED", "cannot be read with these credentials"),
+        (error(403, "AuthorizationPermissionMismatch"), "BUCKET_DENIED", "cannot be read with these credentials"),
         (error(403, "AccessDenied", "not authorized to perform: kms:Decrypt"), "BUCKET_DENIED", "KMS key"),
         (error(400, "KMS.DisabledException"), "BUCKET_DENIED", "KMS key"),
         (error(403, "KeyVaultEncryptionKeyNotFound"), "BUCKET_DENIED", "KMS key"),
-        (error(400, "ExpiredToken"), "BUCKET_DENIED", "refuses the credentials"),
-        (error(403, "RequestTimeTooSkewed"), "CLOCK_SKEW", "time of the store"),
+        (error(400, "ExpiredToken"), "BUCKET_DENIED", "rejected the credentials"),
+        (error(403, "RequestTimeTooSkewed"), "CLOCK_SKEW", "the store's clock"),
         (error(403, "InvalidObjectState"), "ARCHIVED", "is archived"),
         (error(409, "BlobArchived"), "ARCHIVED", "is archived"),
-        (error(404, "NoSuchKey"), "SOURCE_CHANGED", "vanished"),
-        (error(503, "SlowDown"), "CONNECTION_LOST", "cannot be read now"),
+        (error(404, "NoSuchKey"), "SOURCE_CHANGED", "no longer exists"),
+        (error(503, "SlowDown"), "CONNECTION_LOST", "cannot currently be read"),
         (error(400, "SomethingNew"), "SOURCE_UNREADABLE", "cannot be read"),
     ],
     ids=lambda value: value.headers["x-ms-error-code"] if isinstance(value, Answer) else "",
@@ -210,7 +210,7 @@ def test_a_refused_read_is_explained(filled: Place, answer: Answer, code: str, w
 @pytest.mark.parametrize(
     ("answer", "code", "words"),
     [
-        (error(403, "AccessDenied"), "BUCKET_DENIED", "may not be listed"),
+        (error(403, "AccessDenied"), "BUCKET_DENIED", "cannot be listed with these credentials"),
         (Answer(403), "BUCKET_DENIED", "HTTP 403"),
         (error(404, "NoSuchBucket"), "SOURCE_UNREADABLE", "NoSuchBucket"),
         (Answer(200, b"<html><body>Log in</body></html>"), "SOURCE_UNREADABLE", "at this endpoint"),
@@ -234,8 +234,8 @@ PAGE = b"<!DOCTYPE html><html><body>Log in<br></body></html>"
 @pytest.mark.parametrize(
     ("answer", "code", "words"),
     [
-        (Answer(302, b"", {"Location": "/login"}), "SOURCE_UNREADABLE", "wants a login"),
-        (Answer(301, PAGE, {"Location": "/login"}), "SOURCE_UNREADABLE", "wants a login"),
+        (Answer(302, b"", {"Location": "/login"}), "SOURCE_UNREADABLE", "requires a login"),
+        (Answer(301, PAGE, {"Location": "/login"}), "SOURCE_UNREADABLE", "requires a login"),
         (Answer(403, PAGE, {"Content-Type": "text/html"}), "BUCKET_DENIED", "firewall, proxy or gateway"),
         (error(403, "AuthorizationFailure"), "BUCKET_DENIED", "network rules"),
     ],
@@ -272,7 +272,7 @@ def test_secrets_that_a_server_repeats_are_hidden(filled: Place) -> None:
 def test_a_line_break_in_a_credential_is_named(filled: Place, name: str, inside: str) -> None:
     result = filled.ship(credentials={name: f"canary-first{inside}canary-second"})
     assert result["error_code"] == "BUCKET_CREDENTIALS"
-    assert f"{name} has a line break" in result["msg"]
+    assert f"{name} contains a line break" in result["msg"]
     assert filled.bucket.asked == []
 
 
@@ -447,7 +447,7 @@ def test_an_interrupted_transfer_is_not_continued_with_another_version(place: Pl
 @pytest.mark.parametrize("headers", [{}, {"Content-Range": "bytes 0-139999/140000"}, {"ETag": 'W/"1"'}])
 def test_an_object_that_the_server_unpacks_is_refused(filled: Place, headers: dict[str, str]) -> None:
     filled.refuse_reads(Answer(200, content(1) * 2, headers))
-    assert "not sent as it is stored" in filled.ship()["msg"]
+    assert "different form than it is stored" in filled.ship()["msg"]
     assert filled.stored() == {}
 
 

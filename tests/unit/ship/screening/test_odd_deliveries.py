@@ -99,7 +99,7 @@ def test_the_remains_of_a_stored_backup_are_skipped(shipped: Place, node: int) -
     shipped.delete(f"b2/node{node}/dump.gz")
     result = shipped.ship()
     assert not result.get("failed") and not result["changed"]
-    assert [note for note in result["notes"] if "b2 is skipped" in note and "00000002-" in note]
+    assert [note for note in result["notes"] if "b2 was skipped" in note and "00000002-" in note]
     assert shipped.keep_one() == ["b2"]
     assert len(list(shipped.store.glob("*/backups/*/data/*/dump.gz"))) == 3
 
@@ -107,7 +107,7 @@ def test_the_remains_of_a_stored_backup_are_skipped(shipped: Place, node: int) -
 def test_the_remains_of_a_pruned_backup_are_skipped(shipped: Place) -> None:
     assert shipped.keep_one() == ["b2"]
     shipped.delete("b1/node1/dump.gz")
-    assert [note for note in shipped.ship()["notes"] if "b1 is skipped" in note]
+    assert [note for note in shipped.ship()["notes"] if "b1 was skipped" in note]
     assert shipped.stored() == ["b2"]
 
 
@@ -148,7 +148,7 @@ def test_the_remains_of_a_copy_of_a_pruned_backup_are_skipped(shipped: Place) ->
     assert not shipped.ship().get("failed")
     assert shipped.keep_one() == ["b2"]
     shipped.delete("b1/node1/dump.gz")
-    assert [note for note in shipped.ship()["notes"] if "b1 is skipped" in note and "00000001-" in note]
+    assert [note for note in shipped.ship()["notes"] if "b1 was skipped" in note and "00000001-" in note]
     assert shipped.stored() == ["b2"]
 
 
@@ -227,7 +227,7 @@ def test_the_parts_of_a_split_file_are_no_backups(place: Place, names: str, whol
     place.put("whole", archive(2), DAY)
     assert [note for note in place.ship(state="listed")["notes"] if note.startswith("STRAY_FILE")]
     (reason,) = place.ship()["reasons"]
-    assert reason["code"] == "STRAY_FILE" and "directory of their own" in reason["remedy"]
+    assert reason["code"] == "STRAY_FILE" and "separate directory" in reason["remedy"]
     assert place.stored() == ["whole"]
 
 
@@ -278,7 +278,7 @@ def dated(place: Place, age: int, form: str = "dsm-%Y%m%d-%H%M.tgz") -> str:
 def test_slow_copies_are_ordered_by_their_dates(place: Place, days: tuple[int, ...]) -> None:
     for number, day in enumerate(days):
         place.put(dated(place, day * DAY), archive(day), 3 * HOUR - 400 * number)
-    assert [note for note in place.ship()["notes"] if "another order" in note]
+    assert [note for note in place.ship()["notes"] if "different order" in note]
     assert place.stored() == [dated(place, day * DAY) for day in (5, 4, 3, 2)]
     assert place.keep_one() == [dated(place, 2 * DAY)]
 
