@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""An SFTP server for one directory. A copy of this file is the forced command of a key in ``authorized_keys``.
+"""An SFTP server confined to one directory, installed as a key's forced command in ``authorized_keys``.
 
 Usage: python3 -I FILE read|write DIRECTORY
 
-OpenSSH can confine an account, in the configuration of sshd, but not a single key. This server needs neither an account
-nor a change to sshd. It follows no symbolic link below the directory, and cannot create links or set modes. Open
-sessions end when this file is removed. It runs with Python 3.8 and imports only the standard library.
+The sshd configuration can confine an account but not an individual key. This server needs neither a dedicated account
+nor a change to sshd. It does not follow symbolic links below the directory, and cannot create links or set modes.
+Removing this file ends any open sessions. It runs on Python 3.8 and imports only the standard library.
 """
 
 from __future__ import annotations
@@ -76,7 +76,7 @@ def _denied(why: str) -> OSError:
 
 
 def _resolve(path: bytes) -> list[bytes]:
-    """Return the names in an absolute path. ``..`` is resolved here, so that the kernel never sees it."""
+    """Split an absolute path into components, resolving ``..`` here so that the kernel never sees it."""
     names: list[bytes] = []
     for name in path.split(b"/"):
         if name == b"..":
@@ -87,12 +87,12 @@ def _resolve(path: bytes) -> list[bytes]:
 
 
 def _is_hidden(name: bytes) -> bool:
-    """Return whether an entry of the top directory is closed, as ``.ssh`` must be. Unfinished copies are not."""
+    """Return whether to hide a top-level entry, such as ``.ssh``. Unfinished copies remain visible."""
     return name.startswith(b".") and not name.endswith(b".incoming")
 
 
 class Directory:
-    """The directory that is served. Every path of a client goes through :meth:`locate`."""
+    """The directory being served. Every client path is checked by :meth:`locate`."""
 
     def __init__(self, path: bytes, is_writable: bool) -> None:
         self._path = path
@@ -103,7 +103,7 @@ class Directory:
         return b"/" + b"/".join(self._names + self.split(path))
 
     def split(self, path: bytes) -> list[bytes]:
-        """Return the names that lead from this directory to a path."""
+        """Return a path's components relative to this directory. Paths outside it and hidden paths are denied."""
         names = _resolve(path if path.startswith(b"/") else self._path + b"/" + path)
         above, below = names[: len(self._names)], names[len(self._names) :]
         if above != self._names or any(map(_is_hidden, below[:1])):
@@ -112,7 +112,7 @@ class Directory:
 
     @contextlib.contextmanager
     def locate(self, path: bytes, writes: bool = False) -> t.Iterator[tuple[bytes, int]]:
-        """Yield the last name of a path, and a descriptor of the directory that has it."""
+        """Yield a path's last component and a descriptor for its parent directory."""
         if writes and not self._is_writable:
             raise _denied("may only read")
         *directories, name = self.split(path) or [b"."]
@@ -267,7 +267,7 @@ class Requests:
 
 
 def _receive(stream: t.BinaryIO) -> t.Iterator[_Fields]:
-    """Yield the packets of a client until it ends, or sends something else."""
+    """Yield a client's packets until it disconnects or sends an invalid packet."""
     while True:
         length = int.from_bytes(stream.read(4), "big")
         packet = stream.read(length) if length <= _LONGEST_PACKET else b""

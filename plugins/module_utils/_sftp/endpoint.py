@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Places that backups are read from: hosts over SFTP, and directories of this host (drop boxes)."""
+"""Endpoints from which backups are read: SFTP hosts and local directories (drop boxes)."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ class TransferFile(t.NamedTuple):
 
 
 class ReadSession(t.Protocol):
-    """Reads files at a source. Errors of a file are OSError, those of the connection :class:`DsmError`."""
+    """Reads files at a source. File errors raise OSError; connection errors raise :class:`DsmError`."""
 
     def lstat(self, path: str) -> FileAttributes:
-        """Attributes without following a symbolic link."""
+        """Return a path's attributes without following a symbolic link."""
 
     def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
         """Return the names and attributes of the entries of a directory, sorted by name."""
@@ -42,16 +42,16 @@ class ReadSession(t.Protocol):
         """Return the canonical path."""
 
     def read(self, path: str, limit: int) -> bytes:
-        """Read a file of at most so many bytes."""
+        """Read a file of at most ``limit`` bytes."""
 
     def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
-        """Yield the pieces that ``following`` hands out with their bytes. A long one may come in parts, in order."""
+        """Yield each piece supplied by ``following`` with its data. A long piece may arrive in consecutive parts."""
 
     def forget(self) -> None:
-        """Forget what was listed so far."""
+        """Discard any cached listings."""
 
     def close(self) -> None:
-        """End the connection."""
+        """Close the connection."""
 
 
 class TransferEndpoint(t.Protocol):
@@ -65,16 +65,16 @@ class TransferEndpoint(t.Protocol):
 
     @property
     def clock_skew(self) -> int | None:
-        """Seconds that its clock is ahead, if its answers have shown that."""
+        """Seconds by which the source's clock is ahead, or None if its responses have not revealed its time."""
 
     def connect(self) -> ReadSession:
         """Open a session."""
 
 
 class LocalSession:
-    """Files of this host, with the methods of :class:`SftpSession` that read.
+    """Reads local files through the same interface as :class:`SftpSession`.
 
-    A drop box may be hostile, so reading never follows a link or waits for a pipe.
+    A drop box may contain hostile entries, so reads never follow a link or block on a pipe.
     """
 
     def lstat(self, path: str) -> FileAttributes:
@@ -129,7 +129,7 @@ def _open_for_reading(path: str) -> int:
 
 
 class LocalEndpoint:
-    """This host."""
+    """The endpoint for directories on this host."""
 
     host = ""
     place = ""
@@ -142,7 +142,7 @@ class LocalEndpoint:
 
 
 class SftpEndpoint:
-    """Another host."""
+    """The endpoint for a remote host, read over SFTP."""
 
     cost_of_a_file = 0
     clock_skew = None
@@ -158,7 +158,7 @@ class SftpEndpoint:
 
 
 class ReconnectingLink:
-    """A connection that is opened when it is needed, and again after it broke."""
+    """A connection that is opened on demand and reopened after a failure."""
 
     def __init__(self, endpoint: TransferEndpoint, responded: bool = False) -> None:
         self.endpoint = endpoint
@@ -173,7 +173,10 @@ class ReconnectingLink:
         return self._session
 
     def retry(self, act: t.Callable[[], _Answer], attempts: int = 3, progress: t.Callable[[], int] = int) -> _Answer:
-        """Call ``act``, and again if the connection fails: ``attempts`` times while ``progress`` stays the same."""
+        """Call ``act``, retrying after connection failures.
+
+        Gives up after ``attempts`` consecutive failures during which the value of ``progress`` did not change.
+        """
         failures = 0
         before = progress()
         while True:

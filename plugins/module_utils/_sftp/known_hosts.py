@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The pinned keys of a host, from literal public keys or from OpenSSH's ``known_hosts``.
+"""Reads a host's pinned keys from literal public keys or an OpenSSH ``known_hosts`` file.
 
-``ssh-keygen`` searches that file: paramiko knows neither ``@revoked`` nor patterns, so a revoked key would pass.
+The file is searched with ``ssh-keygen`` because paramiko supports neither patterns nor ``@revoked``, and would
+therefore accept a revoked key.
 """
 
 from __future__ import annotations
@@ -26,9 +27,10 @@ _COMPARE = (
 
 
 class PinnedHostKeys:
-    """Host keys as objects of ``library`` (paramiko), from the ``text`` of the file or option ``where``.
+    """Host keys parsed from ``text`` into ``library`` (paramiko) objects.
 
-    Without a ``host``, each line is a key of it. ``portless``: keys for its name without the port.
+    ``where`` identifies the file or option in messages. If no ``host`` is given, every line is treated as one of the
+    host's keys. ``portless`` holds the keys listed under the host's name without the port.
     """
 
     def __init__(self, library: t.Any, where: str, text: str, host: str = "", port: int = 22) -> None:
@@ -44,7 +46,7 @@ class PinnedHostKeys:
         self.accepted = self.keys or self.portless
 
     def _find(self, host: str, port: int) -> t.Iterator[int]:
-        """Numbers of the lines for a host. ``ssh`` writes IP addresses in their canonical form."""
+        """Yield the numbers of the lines that match a host. ``ssh`` writes IP addresses in canonical form."""
         for name in sorted({host.lower(), normalise_name(host)}):
             argv = ["ssh-keygen", "-F", format_known_hosts_name(name, port), "-f", "/dev/stdin"]
             # pylint: disable-next=ansible-bad-function  # the SFTP client is independent of AnsibleModule
@@ -72,7 +74,7 @@ class PinnedHostKeys:
         return keys
 
     def check(self, place: str, shown: t.Any) -> None:
-        """Refuse the key that a host shows unless it is pinned."""
+        """Raise :class:`Refused` unless the key presented by the host is pinned."""
         has = "; ".join([*map(describe_ssh_key, self.keys), *self.unread[:3]])
         if shown in self.revoked:
             code = "HOST_KEY_REVOKED"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Counts the bytes of a run, and reports the progress."""
+"""Counts the bytes that a run transfers and reports progress."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .throttle import Throttle
 
 
 class TransferMeter:
-    """The figures of all transfers of a run. ``rate_limit`` is in bytes per second."""
+    """Statistics for all transfers in a run. ``rate_limit`` is in bytes per second."""
 
     def __init__(self, say: t.Callable[[str], None], rate_limit: int | None = None) -> None:
         self.say = say
@@ -40,7 +40,7 @@ class TransferMeter:
             self.seconds += time.monotonic() - self._began
 
     def count(self, count: int, connections: int = 1) -> None:
-        """Count transferred bytes. Says how far the transfer is, every ten seconds and at its end."""
+        """Count transferred bytes, and report progress every ten seconds and on completion."""
         self.bytes += count
         self._done += count
         self.workers = max(self.workers, connections)
@@ -53,7 +53,7 @@ class TransferMeter:
             self.say(f"{self._name}: {done}, {bytes_to_human(rate)}/s, about {left / rate / 60:.0f} min left")
 
     def returns(self) -> dict[str, t.Any]:
-        """Return the figures as return values of a module."""
+        """Return the statistics as module return values."""
         peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * 1024
         counted = {"bytes": self.bytes, "resent": self.resent, "workers": self.workers}
         return {**counted, "seconds": round(self.seconds, 3), "peak_rss": peak}

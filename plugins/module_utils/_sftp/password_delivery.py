@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Delivers a small file as DSM delivers a backup: with a password, by SFTP or scp."""
+"""Delivers a small test file the way DSM delivers a backup: by SFTP or scp, with password authentication."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ PASSWORD, ACCOUNT, DIRECTORY, HOST, SPACE = "password", "account", "directory", 
 
 
 class UndeliverableError(Exception):
-    """DSM could not deliver either. ``cause`` is one of the five above."""
+    """A failure that would also stop DSM's deliveries. ``cause`` is one of the five constants above."""
 
     def __init__(self, cause: str, why: str) -> None:
         super().__init__(why)
@@ -39,7 +39,7 @@ class UndeliverableError(Exception):
 
 
 class WriteSession(t.Protocol):
-    """Writes files on another host. Errors of a file are OSError."""
+    """Writes files on a remote host. File errors raise OSError."""
 
     def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
         """Write a file."""
@@ -48,15 +48,15 @@ class WriteSession(t.Protocol):
         """Remove a file."""
 
     def space(self, path: str) -> tuple[int, int] | None:
-        """Return the free bytes and inodes; None if the host does not tell."""
+        """Return the free bytes and inodes, or None if the host does not report them."""
 
 
 def deliver_trial_file(target: ssh.SshTarget, password: str, directory: str, needed: int) -> bool:
-    """Log in once, write :data:`TRIAL_FILE`, and return whether it could be removed again.
+    """Log in once, write :data:`TRIAL_FILE`, and return whether it could be removed afterwards.
 
-    :param needed: bytes that have to be free
-    :raises Undeliverable: if DSM would fail as well
-    :raises Refused: if nothing can be tried, because the host is out of reach, or its key is unknown
+    :param needed: the free space required, in bytes
+    :raises UndeliverableError: if DSM's delivery would also fail
+    :raises Refused: if the test cannot run, for example because the host is unreachable or its key is unknown
     """
     try:
         with open_password_session(target, password) as session:
@@ -81,7 +81,7 @@ def accepts_old_scp(target: ssh.SshTarget, password: str, directory: str) -> boo
 
 
 def _normalise_directory(directory: str) -> str:
-    """Both protocols begin a relative path in the home directory, and neither expands a tilde."""
+    """Make a ``~`` path relative. Both protocols start in the home directory, and neither expands a tilde."""
     return posixpath.normpath(f".{directory[1:]}" if f"{directory}/".startswith("~/") else directory)
 
 
@@ -114,14 +114,14 @@ def _remove(session: WriteSession, path: str) -> bool:
 
 @contextlib.contextmanager
 def open_password_session(target: ssh.SshTarget, password: str) -> t.Iterator[WriteSession]:
-    """Log in, and yield a session of SFTP, or else of scp."""
+    """Log in and yield an SFTP session, falling back to scp."""
     with _open_login(target, password) as connection:
         yield _start_sftp(connection) or _Scp(connection, password)
 
 
 @contextlib.contextmanager
 def _open_login(target: ssh.SshTarget, password: str) -> t.Iterator[ssh.SshConnection]:
-    """Check the key of the host, and only then log in."""
+    """Verify the host key before logging in, and yield the connection."""
     with contextlib.ExitStack() as connections:
         connection = connections.enter_context(_connect(target))
         methods = _list_methods(connection)
@@ -135,7 +135,7 @@ def _open_login(target: ssh.SshTarget, password: str) -> t.Iterator[ssh.SshConne
 
 @contextlib.contextmanager
 def _connect(target: ssh.SshTarget) -> t.Iterator[ssh.SshConnection]:
-    """Yield a connection to a host whose key is checked."""
+    """Yield a connection whose host key has been verified."""
     connection = ssh.SshConnection(ssh.load_paramiko(), target)
     # paramiko would wait forever for a program to start.
     timer = threading.Timer(target.connect_timeout + target.stall_timeout, connection.transport.close)
@@ -150,7 +150,7 @@ def _connect(target: ssh.SshTarget) -> t.Iterator[ssh.SshConnection]:
 
 
 def _check_host_key(connection: ssh.SshConnection) -> None:
-    """Accept a pinned key, or one of this host: only its own sshd can sign with that, whatever the address."""
+    """Accept a pinned key or one of this host's own keys, which only the local sshd can sign with."""
     library, target = connection.library, connection.target
     own = PinnedHostKeys(library, "this host", "\n".join(map(_read_keys, sorted(glob.glob(OWN_HOST_KEYS)))))
     pinned = PinnedHostKeys(library, target.known_hosts, _read_keys(target.known_hosts), target.host, target.port)
@@ -168,7 +168,7 @@ def _read_keys(path: str) -> str:
 
 
 def _log_in(connection: ssh.SshConnection, password: str, methods: list[str]) -> None:
-    """Send the password once, however often the host asks for it."""
+    """Send the password only once, even if the host prompts again."""
     transport, user = connection.transport, connection.target.user
     unsent = [password]
 
@@ -191,7 +191,10 @@ def _log_in(connection: ssh.SshConnection, password: str, methods: list[str]) ->
 
 
 def _list_methods(connection: ssh.SshConnection) -> list[str]:
-    """Return the ways to log in that the host offers. Asking is no failed login: ``ssh`` begins like this, too."""
+    """Return the authentication methods that the host offers.
+
+    The query does not count as a failed login; ``ssh`` starts the same way.
+    """
     try:
         return list(connection.transport.auth_none(connection.target.user))
     except connection.library.BadAuthenticationType as error:
@@ -211,7 +214,10 @@ def _explain_failed_login(connection: ssh.SshConnection, error: BaseException) -
 
 
 def _start_sftp(connection: ssh.SshConnection) -> SftpSession | None:
-    """Return a session of SFTP. Unlike ``Connection.open_sftp``, this keeps the login if there is none."""
+    """Return an SFTP session, or None if SFTP is unavailable.
+
+    Unlike :meth:`SshConnection.open_sftp`, this leaves the connection open on failure.
+    """
 
     def lost(error: BaseException) -> ConnectionLost:
         return ConnectionLost(f"The connection to {connection.target.label} was lost ({type(error).__name__}).")
@@ -228,7 +234,7 @@ def _start_sftp(connection: ssh.SshConnection) -> SftpSession | None:
 
 
 class _Scp:
-    """The session of an account that has no SFTP. paramiko has no client for scp, whose protocol is three messages."""
+    """A session for an account without SFTP. paramiko has no scp client, but the protocol needs only three messages."""
 
     def __init__(self, connection: ssh.SshConnection, password: str) -> None:
         self._connection = connection
@@ -269,7 +275,7 @@ class _Scp:
         raise OSError(errno.EACCES, "the account cannot run rm")
 
     def space(self, path: str) -> None:
-        """scp does not tell."""
+        """Return None, because scp cannot report free space."""
 
     def _run(self, *argv: str) -> t.Any:
         channel = self._connection.transport.open_session()
@@ -278,7 +284,7 @@ class _Scp:
         return channel
 
     def _await_consent(self, channel: t.Any) -> None:
-        """Read the response of scp: a zero, or another byte and a line with the error."""
+        """Read scp's response: a zero byte on success, otherwise a status byte and an error line."""
         first = channel.recv(1)
         if first == b"\0":
             return
@@ -293,9 +299,9 @@ class _Scp:
 
 
 class _ScpError(Exception):
-    """What scp on the other host has said against a file."""
+    """An error that the remote scp reported for a file."""
 
 
 def _escape_leading_dash(path: str) -> str:
-    """Return a path that is no option. Restricted shells may refuse ``--``."""
+    """Return a path that cannot be mistaken for an option. Restricted shells may reject ``--``."""
     return f"./{path}" if path.startswith("-") else path

@@ -4,8 +4,8 @@
 
 """Loads private keys in every format that ``ssh`` accepts: OpenSSH, PKCS#8 and traditional PEM, encrypted or not.
 
-paramiko cannot read PKCS#8, so cryptography reads the key and converts it to OpenSSH format, in memory only. For an
-encrypted key, cryptography cannot tell damage from a wrong passphrase, so its length is checked first.
+paramiko cannot read PKCS#8, so cryptography reads the key and converts it to OpenSSH format in memory. cryptography
+cannot distinguish a damaged encrypted key from a wrong passphrase, so the key's length is checked first.
 """
 
 from __future__ import annotations
@@ -97,8 +97,7 @@ def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
 
 
 def list_keys_to_offer(key: t.Any, path: str) -> list[t.Any]:
-    """Return what to offer at a login: the key with the certificate beside it, if that can be read, then the key
-    alone."""
+    """Return the keys to offer at login: first the key with its certificate, if readable, then the plain key."""
     certified = copy.copy(key)
     try:
         certified.load_certificate(f"{path}-cert.pub")

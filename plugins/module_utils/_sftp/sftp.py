@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""A client for SFTP version 3 over an SSH channel.
+"""An SFTP version 3 client that runs over an SSH channel.
 
-``paramiko.SFTPClient`` would read 2.5 times slower (measured), and a single name that is not UTF-8 breaks its listings.
-Specification: draft-ietf-secsh-filexfer-02, and OpenSSH's PROTOCOL for the extensions.
+``paramiko.SFTPClient`` was measured to read 2.5 times more slowly, and a single non-UTF-8 name breaks its listings.
+Specification: draft-ietf-secsh-filexfer-02, and OpenSSH's PROTOCOL file for the extensions.
 """
 
 from __future__ import annotations
@@ -40,12 +40,14 @@ _TYPES = {b"-": stat.S_IFREG, b"d": stat.S_IFDIR, b"l": stat.S_IFLNK}
 
 
 class FileAttributes(t.NamedTuple):
-    """Attributes of a file, with times in seconds since the epoch by the clock of its host.
+    """A file's attributes. Times are in seconds since the epoch, according to the host's clock.
 
-    ``changed_ns``: ctime in ns; 0 over SFTP, which does not have it. It cannot be set, so it reveals a replaced file of
-    the same size and mtime. The inode would not do: on some mounts the inode of a file may change at any time.
-    ``archived``: a bucket has it in a storage class that cannot be read at once.
-    ``key``, ``etag``: its exact name in a bucket, and what tells this version from others there.
+    ``changed_ns`` is the ctime in nanoseconds, or 0 over SFTP, which does not report it. Because ctime cannot be set,
+    it reveals a replacement with the same size and mtime. Inode numbers are unsuitable because some mounts change them
+    at any time.
+
+    ``archived`` means that the object is in a bucket storage class that cannot be read immediately. ``key`` is the
+    object's exact name in the bucket, and ``etag`` identifies its version.
     """
 
     size: int
@@ -58,7 +60,10 @@ class FileAttributes(t.NamedTuple):
 
 
 class FilePiece(t.NamedTuple):
-    """Bytes ``start`` to ``end`` of a file. ``copy``: its path in the stored backup; ``listed``: as it was seen."""
+    """Bytes ``start`` to ``end`` of a file.
+
+    ``copy`` is the file's path in the stored backup, and ``listed`` holds its attributes at the time of listing.
+    """
 
     path: str
     start: int
@@ -121,7 +126,7 @@ class _PacketBody:
 
 
 class _PendingReads:
-    """What is under way in one call of :meth:`Sftp.fetch`."""
+    """The requests in flight during one call to :meth:`SftpSession.fetch`."""
 
     def __init__(self) -> None:
         #: the handle of each file; empty while the server has not responded
@@ -138,13 +143,15 @@ class _PendingReads:
         return bool(self.handles.get(path))
 
     def has_room(self) -> bool:
-        """Return whether another piece may be begun."""
+        """Return whether another piece can be requested."""
         return len(self.received) < TOGETHER and sum(piece.end - piece.start for piece in self.received) < AHEAD
 
 
 class SftpSession:
-    """One SFTP session. Errors of a file are OSError with its path, those of the connection :class:`ConnectionLost`,
-    which ``lost`` makes of any exception."""
+    """One SFTP session. File errors raise OSError with the file's path.
+
+    Connection errors raise :class:`ConnectionLost`, which the ``lost`` callback builds from the original exception.
+    """
 
     def __init__(self, channel: t.Any, lost: t.Callable[[BaseException], ConnectionLost]) -> None:
         self._channel = channel
@@ -163,7 +170,7 @@ class SftpSession:
         self._extensions = bytes(body.rest)
 
     def forget(self) -> None:
-        """Nothing that was listed is kept."""
+        """Do nothing, because this session does not cache listings."""
 
     def close(self) -> None:
         """End the connection."""
@@ -182,7 +189,7 @@ class SftpSession:
             self._data = memoryview(b"".join(parts))
 
     def _skip_banner(self) -> None:
-        """Drop the text that the user's shell prints before it starts the server. A packet begins with a zero."""
+        """Discard any text that the user's shell prints before starting the server. Packets start with a zero byte."""
         self._fill(1)
         # If the session ends or stalls instead, that text says why.
         with contextlib.suppress(Exception):
@@ -229,7 +236,7 @@ class SftpSession:
             raise self._lost(error) from None
 
     def _expect(self, expected: int, kind: int, body: _PacketBody, path: str) -> _PacketBody:
-        """Raise the error in a response: :class:`EndOfFile`, OSError, or that of a broken connection."""
+        """Return a response's body, or raise its error as :class:`EndOfFile`, OSError or :class:`ProtocolError`."""
         if kind == _STATUS:
             code = body.number()
             if code == _EOF:
@@ -250,7 +257,7 @@ class SftpSession:
         return self._call(_LSTAT, encode_string(path), _ATTRS, path).attributes()
 
     def lstat(self, path: str) -> FileAttributes:
-        """Attributes without following a symbolic link."""
+        """Return a path's attributes without following a symbolic link."""
         found = self._lstat(path)
         above, name = posixpath.split(path.rstrip("/"))
         if stat.S_IFMT(found.mode) or not name:
@@ -305,7 +312,7 @@ class SftpSession:
         )
 
     def mkdir(self, path: str) -> None:
-        """Make a directory for this user only."""
+        """Create a directory that only this user can access."""
         self._call(_MKDIR, encode_string(path) + struct.pack(">II", 4, 0o700), _STATUS, path)
 
     def remove(self, path: str) -> None:
@@ -337,7 +344,7 @@ class SftpSession:
         return b"".join(self.stream(path, size, throttle))
 
     def stream_whole(self, path: str, throttle: Throttle) -> t.Iterator[bytes]:
-        """Yield the bytes that a file of any size has now, in order."""
+        """Yield a file's entire current content in order, whatever its size."""
         return self.stream(path, self._call(_STAT, encode_string(path), _ATTRS, path).attributes().size, throttle)
 
     def stream(self, path: str, size: int, throttle: Throttle = UNLIMITED) -> t.Iterator[bytes]:
@@ -360,10 +367,10 @@ class SftpSession:
                 at += len(early.pop(at))
 
     def fetch(self, following: t.Callable[[int], FilePiece | None]) -> t.Iterator[tuple[FilePiece, bytes]]:
-        """Read pieces of files, and yield each with its bytes. The order may change.
+        """Read pieces of files and yield each with its data, not necessarily in order.
 
-        Many requests are under way at the same time, and files are opened while others are read. ``following`` returns
-        the next piece, at best of so many bytes. Raises :class:`EndOfFile` if a file is shorter than its piece.
+        Requests are pipelined, and files are opened while others are being read. ``following`` receives the preferred
+        length and returns the next piece. Raises :class:`EndOfFile` if a file ends before its piece does.
         """
         reads = _PendingReads()
         while True:
@@ -393,7 +400,7 @@ class SftpSession:
                 self._request_data(reads, piece)
 
     def _request_more(self, reads: _PendingReads, following: t.Callable[[int], FilePiece | None]) -> None:
-        """Begin further pieces, until enough are under way or none is left."""
+        """Request more pieces until the pipeline is full or none remain."""
         while reads.has_room():
             piece = following(self._longest)
             if piece is None:
@@ -405,7 +412,7 @@ class SftpSession:
                 self._request_handle(reads, piece)
 
     def _request_handle(self, reads: _PendingReads, piece: FilePiece) -> None:
-        """Ask to open the file of a piece, unless that was done or it has to wait for another file."""
+        """Request a handle for a piece's file, unless already requested or another file must be closed first."""
         must_wait = self._one_at_a_time and reads.handles
         if piece.path in reads.handles or must_wait:
             return
@@ -415,13 +422,13 @@ class SftpSession:
         reads.requests[self._send(_OPEN, encode_string(piece.path) + struct.pack(">II", 1, 0))] = piece
 
     def _request_data(self, reads: _PendingReads, piece: FilePiece) -> None:
-        """Ask for the bytes that a piece still lacks."""
+        """Request a piece's remaining bytes."""
         offset = piece.start + len(reads.received[piece])
         request = reads.handles[piece.path] + struct.pack(">QI", offset, piece.end - offset)
         reads.requests[self._send(_READ, request)] = piece
 
     def _take_handle(self, reads: _PendingReads, path: str, kind: int, body: _PacketBody) -> None:
-        """Take the response to :meth:`_request_handle`, and ask for the pieces of that file. Raises OSError."""
+        """Process the response to :meth:`_request_handle` and request that file's pieces. Raises OSError."""
         try:
             reads.handles[path] = encode_string(self._expect(_HANDLE, kind, body, path).text())
         except OSError as error:
@@ -436,7 +443,7 @@ class SftpSession:
                 self._request_data(reads, piece)
 
     def _close_finished(self, reads: _PendingReads) -> None:
-        """Close the files of which no piece is under way."""
+        """Close the files that have no outstanding pieces."""
         for path in reads.handles.keys() - {piece.path for piece in reads.received}:
             self._send(_CLOSE, reads.handles.pop(path))
 
@@ -469,6 +476,6 @@ class SftpSession:
 
 
 def format_host_output(data: bytes) -> str:
-    """Return what a host printed, as part of a sentence."""
+    """Format a host's output for inclusion in a sentence."""
     line = " ".join(data.decode("utf-8", "replace").split())[:300]
     return "".join(character for character in line if character.isprintable()).rstrip(".")

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""SSH connections with pinned host keys. Only this module imports paramiko, and it only uses public interfaces.
+"""SSH connections with pinned host keys. This is the only module that imports paramiko, and it uses only public APIs.
 
-``paramiko.SSHClient`` is not used: it waits forever for a silent agent, and does not tell which step of a login failed.
+``paramiko.SSHClient`` is avoided because it waits forever for an unresponsive agent and does not report which login
+step failed.
 """
 
 from __future__ import annotations
@@ -115,7 +116,7 @@ def connect_ssh(target: SshTarget) -> SshConnection:
 
 
 class _BufferedSocket:
-    """A socket with a read buffer. paramiko reads each packet with two calls, and each lets other threads take over."""
+    """A socket with a read buffer. paramiko makes two calls per packet, each of which allows a thread switch."""
 
     def __init__(self, sock: socket.socket) -> None:
         self._sock = sock
@@ -159,7 +160,7 @@ class SshConnection:
         self.transport.banner_timeout = self.transport.auth_timeout = target.connect_timeout
 
     def negotiate(self, pinned: PinnedHostKeys) -> t.Any:
-        """Start the encryption. Returns the key of the host: if it has several, one of a type that is pinned."""
+        """Negotiate encryption and return the host key, preferring a pinned key type."""
         kinds = tuple(key.get_name().replace("ssh-rsa", "rsa-sha2") for key in pinned.accepted)
         options = self.transport.get_security_options()
         options.ciphers = sorted(options.ciphers, key=lambda name: name not in GCM)
@@ -312,7 +313,7 @@ def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
 
 
 def _read_agent_keys(target: SshTarget) -> list[t.Any]:
-    """Return the keys of the agent. A thread requests them, because the agent may never respond."""
+    """Return the agent's keys. They are requested in a thread because the agent may never respond."""
     found: list[t.Any] = []
 
     def ask() -> None:

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Limits the bytes per second of all connections of a run together.
+"""Limits the combined transfer rate of all connections in a run.
 
-A connection waits before it asks for bytes, never while they arrive. So no server waits for the store to read, and
-no time limit runs during a wait.
+A connection waits before requesting data, never while receiving it. Servers therefore never wait for the store to read,
+and waiting does not count towards any timeout.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ CATCHING_UP = 0.1
 
 
 class Throttle:
-    """A limit in bytes per second, or none. Any thread may use it."""
+    """An optional, thread-safe rate limit in bytes per second."""
 
     def __init__(self, rate: int | None = None) -> None:
         self._rate = rate
@@ -33,20 +33,20 @@ class Throttle:
         self._due = -math.inf
 
     def begin(self) -> None:
-        """Begin a transfer. It does not catch up the time before it."""
+        """Start a transfer. Idle time before it does not earn extra bandwidth."""
         with self._lock:
             self._due = max(self._due, time.monotonic())
 
     def cap_connections(self, wanted: int) -> int:
-        """Return how many of these connections to use."""
+        """Return how many of the ``wanted`` connections to use at this rate."""
         return min(wanted, max(1, self._rate // SMALLEST_BURST)) if self._rate else wanted
 
     def size_request(self, together: int) -> int:
-        """Return the most bytes for one request, on a connection that has so many requests under way."""
+        """Return the maximum request size for a connection that has ``together`` requests in flight."""
         return max(SMALLEST_BURST, int(self._rate * BURST)) // together if self._rate else sys.maxsize
 
     def wait_for(self, count: int) -> None:
-        """Wait until the rate allows so many more bytes."""
+        """Wait until the rate limit allows another ``count`` bytes."""
         if not self._rate:
             return
         with self._lock:

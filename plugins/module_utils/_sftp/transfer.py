@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Fetches the files of a backup over several connections, and hashes them while they land.
+"""Fetches a backup's files over several connections and hashes them as they arrive.
 
-The files are fetched in their order, in small pieces: each connection takes the next piece. The journal has the hash of
-the beginning of each file, as far as it has landed without a gap. A later run compares it before it goes on from there.
+Files are fetched in order, in small pieces, with each connection taking the next piece. The journal records the hash of
+each file's contiguous received prefix. A later run verifies that hash before resuming the transfer.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ JOURNAL_EVERY = 5.0
 
 
 class _IncomingFile:
-    """A file on this disk. Its first ``at`` bytes have landed without a gap, and are hashed."""
+    """A local file being received. Its first ``at`` bytes are complete and have been hashed."""
 
     def __init__(self, path: Path, size: int) -> None:
         self.path = path
@@ -56,7 +56,7 @@ class _IncomingFile:
             os.close(file)
 
     def resume(self, end: int, sha256: str) -> None:
-        """Use the bytes up to ``end`` that an earlier run has landed, if they and all before them reached the disk."""
+        """Reuse the first ``end`` bytes from an earlier run if they match the journal's hash."""
         if self.at == self.noted < end <= self.size:
             right = self.at, self.sha256.copy()
             self.hash_to(end)
@@ -101,7 +101,7 @@ class _IncomingFile:
 
 
 def _remove_arrived_piece(arrived: FilePiece, taken: set[FilePiece]) -> None:
-    """Remove a piece from those that are under way, or the beginning of a longer one."""
+    """Remove a received piece from the outstanding set, or trim it from the start of a longer piece."""
     if arrived in taken:
         taken.remove(arrived)
         return
@@ -111,7 +111,7 @@ def _remove_arrived_piece(arrived: FilePiece, taken: set[FilePiece]) -> None:
 
 
 class Transfer:
-    """The transfer of files into ``place``/data. It continues the one that an earlier run has left there."""
+    """A transfer of files into ``place``/data. It resumes any transfer that an earlier run left there."""
 
     def __init__(self, items: t.Sequence[TransferFile], place: Path, meter: TransferMeter) -> None:
         self.meter = meter
@@ -140,9 +140,9 @@ class Transfer:
         self.error: Exception | None = None
 
     def run(self, name: str, link: ReconnectingLink, most: int) -> dict[str, str]:
-        """Fetch what is missing over at most so many connections. Returns the SHA-256 of each file by its path.
+        """Fetch the missing data over at most ``most`` connections, and return each file's SHA-256 by path.
 
-        Raises OSError for a failure of this host's disk, and ``DsmError`` for one of the source.
+        Raises OSError if the local disk fails, and ``DsmError`` if the source fails.
         """
         # After it has freed such a block, glibc keeps the memory of pieces instead of returning it to the kernel each
         # time (M_MMAP_THRESHOLD in mallopt(3)). That saves a third of the processor time.
@@ -167,7 +167,7 @@ class Transfer:
         return {path: copy.sha256.hexdigest() for path, copy in self.copies.items()}
 
     def _help(self, link: ReconnectingLink) -> None:
-        """Fetch over another connection. If the host does not allow it, the others do the work."""
+        """Fetch over an additional connection. If the host refuses it, the other connections do the work."""
         try:
             with contextlib.closing(link):
                 link.retry(lambda: self._fetch(link), ATTEMPTS, lambda: link in self.connected and self.missing)
@@ -179,7 +179,7 @@ class Transfer:
                     self.lock.notify()
 
     def _fetch(self, link: ReconnectingLink, hashes: bool = False) -> None:
-        """Fetch pieces until none is left. Those that do not arrive are given back. Only one thread ``hashes``."""
+        """Fetch pieces until none remain, requeuing any that do not arrive. Only one thread sets ``hashes``."""
         taken: set[FilePiece] = set()
 
         def arriving() -> t.Iterator[tuple[FilePiece, bytes]]:
@@ -228,7 +228,7 @@ class Transfer:
         return piece
 
     def _hash(self) -> None:
-        """Hash what has landed, and write to the journal from time to time how far that is."""
+        """Hash the received data and periodically record progress in the journal."""
         for _written in range(len(self.unhashed)):
             self.unhashed.popleft().advance()
         if time.monotonic() - self.noted < JOURNAL_EVERY and not self.ended:

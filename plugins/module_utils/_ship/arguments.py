@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the options of ``backup_ship`` and ``backup_replicate``, and makes endpoints and sources of them."""
+"""Validates the ``backup_ship`` and ``backup_replicate`` options, and builds endpoints and sources from them."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ FORMER_SITE_TIMEOUT = 5.0
 
 
 def require_valid_options(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[str]) -> None:
-    """Refuse invalid numbers and logins together with ``more`` mistakes (code BAD_OPTION)."""
+    """Raise BAD_OPTION for any invalid numbers or logins, and for the additional mistakes in ``more``."""
     require_python()
     found = list(more)
     if not 1 <= options["workers"] <= MAX_WORKERS:
@@ -107,7 +107,7 @@ def refuse_bad_path(path: str) -> None:
 
 
 def build_endpoint(login: Options, options: Options) -> TransferEndpoint:
-    """Return the bucket or the host of a login, or this host if it names neither."""
+    """Return the endpoint for a login's bucket or host, or the local endpoint if it specifies neither."""
     if login.get("bucket"):
         return BucketEndpoint(login["bucket"], options)
     given = {**options, **login}

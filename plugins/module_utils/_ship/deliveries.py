@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Waits for the deliveries at the sources, and chooses those that are complete and sound, each with its cluster."""
+"""Waits for deliveries at the sources, selects those that are complete and valid, and assigns each to a cluster."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def _compute_lowest_age(delivery: Delivery) -> float:
 
 
 def _merge_duplicates(deliveries: list[Delivery]) -> list[Delivery]:
-    """Return each delivery once, with the hashes of all sources that list it. It is refused if they contradict."""
+    """Deduplicate deliveries and merge their hashes. A delivery is refused if its sources' hashes conflict."""
     by_key: dict[str, Delivery] = {}
     for delivery in deliveries:
         first = by_key.setdefault(delivery.key, delivery)
@@ -131,7 +131,10 @@ class DeliveryCollector:
         return self.places[delivery.source].find_owner(self.written(delivery).earliest, self.created)
 
     def is_required(self, delivery: Delivery) -> bool:
-        """Return whether the run fails without a delivery. What a lost site has left half written must not stop it."""
+        """Return whether the run must fail without this delivery.
+
+        A lost site's partial deliveries must not block it.
+        """
         return self.find_owner(delivery) == self.mine and not self.places[delivery.source].is_spare
 
     def _is_sound(self, delivery: Delivery) -> bool:
@@ -155,7 +158,7 @@ class DeliveryCollector:
         return self.clock(delivery.source).skew_at(delivery.newest, later)
 
     def written(self, delivery: Delivery) -> BackupTime:
-        """Return between which times a delivery was written. If its source reports no times, that is now."""
+        """Return the time range in which a delivery was written, or the current time if its source reports no times."""
         if date := self.copies.get((delivery.source, delivery.name)):
             return BackupTime.at(date)
         files = [(item.path, item.attributes.mtime) for item in delivery.core]
@@ -170,7 +173,7 @@ class DeliveryCollector:
         return self.written(delivery).latest, copied_deliveries.build_natural_sort_key(delivery.name)
 
     def _find_copies(self, source: Source) -> None:
-        """Note which new deliveries of a source have the time of a copy, and warn of them."""
+        """Record and warn about new deliveries whose timestamps appear to come from a copy operation."""
         timed = [one for one in self.listed[source] if one.newest and not one.reasons and not self.is_later(one)]
         seen = [
             copied_deliveries.ListedDelivery(self.written(one).latest, one.name, one.key not in self.history.complete)
@@ -205,7 +208,7 @@ class DeliveryCollector:
             self.run.reasons.add("SOURCE_EMPTY", message, remedy)
 
     def _is_active(self, foreign: Source) -> bool:
-        """Return whether the cluster that a source belongs to runs, or has made a new delivery."""
+        """Return whether the cluster that owns a source is running or has made a new delivery."""
         has_delivered = any(delivery.key not in self.history.complete for delivery in self.listed.get(foreign, ()))
         return has_delivered or time.time() <= self.history.ran_until(self.places[foreign].rival)
 
@@ -220,7 +223,7 @@ class DeliveryCollector:
         return self.largest[directory]
 
     def _list(self, source: Source, *only: str) -> list[Delivery]:
-        """Return the deliveries at a source, each with all reasons against it."""
+        """Return the deliveries at a source, each with all reasons for refusing it."""
         refuse_bad_path(source.path)
         found = source.deliveries(*only)
         self.history.look_up({delivery.name for delivery in found})
@@ -256,7 +259,7 @@ class DeliveryCollector:
         return {reason.code for reason in split_by_acceptance(delivery.reasons, self.options["accept"])[0]}
 
     def _selected(self, source: Source) -> list[Delivery]:
-        """Return all backups of a source, or the newest and each one that may be newer, by the option ``select``."""
+        """Apply the ``select`` option: return all backups, or only the newest and any that may be newer."""
         found = self._without_remains(self.listed[source])
         if self.options["select"] == "newest":
             odd = [delivery for delivery in found if self._standing(delivery) & {*UNSEEN, "TOO_SMALL"}]
@@ -272,7 +275,7 @@ class DeliveryCollector:
         return self._without_archived([delivery for delivery in found if delivery.key not in self.history.gone])
 
     def _without_remains(self, found: list[Delivery]) -> list[Delivery]:
-        """Return the deliveries without those that are left of a backup that was shipped, and partly deleted since."""
+        """Filter out the remnants of backups that were shipped and later partly deleted at the source."""
         remains = {delivery: whole for delivery in found if (whole := self.history.find_backup_of_remains(delivery))}
         for delivery, whole in remains.items():
             self.run.notes.append(
@@ -282,7 +285,7 @@ class DeliveryCollector:
         return [delivery for delivery in found if delivery not in remains]
 
     def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
-        """Return the deliveries without archived ones that are older than another. Nothing depends on them."""
+        """Filter out archived deliveries that are older than a readable delivery. Nothing depends on them."""
         newest = max((delivery.newest for delivery in found if not delivery.is_archived), default=0)
         older = [delivery for delivery in found if delivery.newest < newest and delivery.key not in self.history.stored]
         self.superseded.update(delivery.key for delivery in older)
@@ -294,7 +297,7 @@ class DeliveryCollector:
 
     # -- waiting ----------------------------------------------------------------------------------------------------
     def _await_backup(self) -> None:
-        """List the sources. If a backup was requested, do so until it has arrived with all its parts."""
+        """List the sources. If a backup was requested, keep polling until all its parts have arrived."""
         before: dict[Source, list[Delivery]] = {}
         while True:
             may_wait = self.options["snapshot_started"] and time.monotonic() <= self.deadline
@@ -354,7 +357,7 @@ class DeliveryCollector:
         return done + young
 
     def _list_again(self, source: Source, watched: list[Delivery]) -> tuple[list[Delivery], list[Delivery]]:
-        """Return the watched deliveries of a source that are quiet or have vanished, and those to go on watching."""
+        """List a source again, and split its watched deliveries into settled (or vanished) and unsettled ones."""
         unseen = {delivery.name: delivery for delivery in watched if delivery.source is source}
         settled = []
         unsettled = []
@@ -377,9 +380,9 @@ class DeliveryCollector:
 
     # -- the requested backup, and those of other clusters ------------------------------------------------------------
     def is_later(self, delivery: Delivery) -> bool:
-        """Return whether a delivery arrived after the request.
+        """Return whether a delivery arrived after the backup request.
 
-        Without a list from before, the times of its files decide.
+        If the source was not listed before the request, the files' timestamps are used.
         """
         if not self.options["snapshot_started"] or self.places[delivery.source].is_foreign:
             return False
@@ -407,7 +410,10 @@ class DeliveryCollector:
         return ""
 
     def _find_requested(self, found: list[Delivery]) -> None:
-        """Take the newest one that came after the request. Even a later backup did not start before that time."""
+        """Treat the newest delivery that arrived after the request as the requested backup.
+
+        Even if it is a later backup, it cannot have started before the request.
+        """
         later = [delivery for delivery in found if self.is_later(delivery)]
         new = [delivery for delivery in later if delivery.key not in self.history.stored]
         sure = [delivery for delivery in later if not self._doubt(delivery)]
@@ -426,7 +432,7 @@ class DeliveryCollector:
             )
 
     def _read_clock(self, requested: Delivery) -> None:
-        """Take the time of a backup that has just arrived for the clock of its host, if that is clearly wrong."""
+        """Infer the host's clock skew from a newly arrived backup whose timestamp is clearly wrong."""
         now = round(time.time())
         started = parse_utc_time(self.options["snapshot_started"])
         is_plausible = started - MAX_SKEW <= requested.newest <= now + MAX_SKEW

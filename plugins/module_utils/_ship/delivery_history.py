@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Remembers which deliveries a store has stored, deleted or refused, so that none is transferred twice."""
+"""Tracks which deliveries a store has stored, deleted or refused, so that none is transferred twice."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _Row = t.TypeVar("_Row")
 
 
 class DeliveryExtent(t.NamedTuple):
-    """A delivery of several files that was not published, because the backup with this digest has them all."""
+    """A multi-file delivery that was not published because the backup with this digest contains all its files."""
 
     digest: str
     oldest: int
@@ -58,7 +58,7 @@ class WaitingDelivery(t.NamedTuple):
 
 
 class _KeySet:
-    """The keys of the deliveries that pass a test. Those of years are too many to list in each run."""
+    """A virtual set of delivery keys, defined by a test. Years of keys would be too many to list on every run."""
 
     def __init__(self, test: t.Callable[[str], object]) -> None:
         self._test = test
@@ -121,7 +121,7 @@ class DeliveryHistory:
             self._read(wanted)
 
     def _read(self, names: t.Sequence[str]) -> None:
-        """Read the manifests of more backups, and conclude again from all that were read."""
+        """Read more manifests and rebuild the indexes."""
         for name in names:
             self._unread.pop(name, None)
         added = self._store.entries(names) if names else ()
@@ -178,7 +178,7 @@ class DeliveryHistory:
         return was_deleted or key in self._passed_over
 
     def is_deleted(self, digest: str) -> bool:
-        """Return whether the last copy of a content was good when retention deleted it."""
+        """Return whether retention deleted the last copy of this content while it was still good."""
         return digest not in self._present_digests and bool(self._past.find_pruned_content(digest))
 
     def find_stored(self, key: str) -> Manifest | None:
@@ -193,7 +193,7 @@ class DeliveryHistory:
         )
 
     def find_containing_backup(self, part: Manifest) -> Manifest | None:
-        """Return a backup of which this is a fragment. One that is suspect or damaged keeps no delivery out."""
+        """Return a backup that contains this fragment, ignoring suspect and damaged backups."""
         if not all(file.sha256 for file in part.core):
             return None
         if self._wholes is None:
@@ -205,7 +205,7 @@ class DeliveryHistory:
         return None
 
     def find_backup_of_remains(self, delivery: Delivery) -> str:
-        """Return the id of the backup of which a delivery is what a deletion at its source has left, or ""."""
+        """If a delivery is the remnant of a backup partly deleted at its source, return that backup's ID, else ""."""
         is_one_file = any(item.source == delivery.name for item in delivery.items)
         is_fully_listed = not any(reason.hard for reason in delivery.reasons)
         if is_one_file or not is_fully_listed or delivery.key in self.complete:
@@ -238,7 +238,7 @@ class DeliveryHistory:
         return {text: math.inf if until is None else until for text, until in self._schedules.items()}
 
     def ran_until(self, cluster: str) -> float:
-        """Return until when a cluster may have run beside production, as far as shipments have seen it."""
+        """Return the latest time a cluster may have been running alongside production, as seen by shipments."""
         until = self._running.get(cluster, -math.inf)
         return math.inf if until is None else until
 
@@ -295,9 +295,9 @@ def _is_part_of(delivery: Delivery, manifest: Manifest) -> bool:
 
 
 def _fits_into(delivery: Delivery, backup_id: str, record: t.Mapping[str, t.Any]) -> bool:
-    """Return the same for a backup whose manifest is gone: the delivery is smaller, and no file of it is new.
+    """Like :func:`_is_part_of`, for a backup whose manifest is gone: the delivery is smaller and has no new files.
 
-    The record has the time of the first file, and the id that of the last.
+    The record holds the oldest file's time, and the backup ID holds the newest file's time.
     """
     is_as_old = (
         record.get("oldest_mtime", math.inf) <= delivery.oldest and format_id_time(delivery.newest) <= backup_id[9:]
@@ -330,7 +330,7 @@ def _read_numbers(table: object) -> Ends:
 
 
 def _update_end_times(ends: Ends, lasting: t.Collection[str]) -> Ends:
-    """Return the ends of things, of which these last now. The others have ended now at the latest."""
+    """Update end times: names in ``lasting`` have no end, and any other open entry ends now."""
     now = math.ceil(time.time())
     ended = {name: now if end is None else end for name, end in ends.items()}
     return {**ended, **dict.fromkeys(lasting)}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tests that a restored cluster could deliver its backups, and that the store could pull them."""
+"""Tests whether a restored cluster could deliver its backups and the store could pull them."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ _UNKNOWN_KEY = "the store does not have that host's key. ship_backups pins the h
 
 
 class Senders(t.NamedTuple):
-    """What is known about the nodes that would deliver, for which the store stands in."""
+    """Facts about the nodes that would deliver backups. The store runs the test on their behalf."""
 
     #: the output of ``ssh -V`` by node, which is empty if the node did not answer
     ssh_versions: t.Mapping[str, str] = {}
@@ -106,7 +106,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _
 
 
 def _judge_exclusions(place: str, senders: Senders) -> DeliveryTry | None:
-    """Return a result if sshd keeps out a node or the store. The store's own login would then mislead."""
+    """Return a result if sshd excludes a node or the store, because a test login would then be misleading."""
     of_nodes, of_store = senders.exclusions
     if of_nodes:
         settings = dict.fromkeys(setting for found in of_nodes.values() for setting in found)

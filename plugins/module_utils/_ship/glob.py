@@ -4,7 +4,8 @@
 
 """Finds the paths at a source that match a glob pattern.
 
-From the first wildcard on, links are not followed: a delivered link could make any file of that host count as a backup.
+Links at or below the first wildcard are not followed, because a delivered link could make any file on that host appear
+to be a backup.
 """
 
 from __future__ import annotations
@@ -42,11 +43,12 @@ def split_glob_pattern(pattern: str) -> tuple[str, list[str]]:
 
 
 class Glob:
-    """The ``matches`` of a pattern, and the links and unreadable directories on the way to them.
+    """A pattern's ``matches``, including links and unreadable directories found along the way.
 
-    Hidden names only match parts that start with a dot, and excluded names only parts that ask for them (``*.tmp``).
+    Hidden names match only pattern components that start with a dot. Excluded names match only components that
+    explicitly request them, such as ``*.tmp``.
 
-    :param within: a path that may match. Wildcards only stand for its parts, so that nothing beside it is listed.
+    :param within: restricts wildcards to this path's components, so that its siblings are not listed
     """
 
     def __init__(self, session: ReadSession, pattern: str, exclude: tuple[str, ...], within: str = "") -> None:
@@ -101,9 +103,9 @@ class Glob:
         return [(part, self._session.lstat(posixpath.join(directory, part)))]
 
     def _unreadable(self, directory: str, part: str, parts_below: int, error: OSError) -> list[GlobMatch]:
-        """Return the match that reports an error of :meth:`_candidates`; none if the path just does not exist.
+        """Convert an error from :meth:`_candidates` to a match that reports it, or to no match if the path is missing.
 
-        Raises :class:`Refused` for the top of the source, unless only a name without wildcards is missing there.
+        An error in the source's top directory raises :class:`Refused`, unless a literal name is simply missing there.
         """
         has_wildcard = bool(WILD & set(part))
         is_missing = isinstance(error, (FileNotFoundError, NotADirectoryError))

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The base of shipping and replication: checks the free space, transfers backups into a store, and collects errors.
+"""Shared code for shipping and replication: checks free space, transfers backups into a store and collects errors.
 
-A refusal only stops the backup that it is about. All refusals are raised together at the end.
+A refusal stops only the affected backup. All refusals are raised together at the end of the run.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class UnfitBackupError(Refused):
 
 
 def read_optional_json(path: Path) -> dict[str, t.Any]:
-    """Return a document that only saves work; empty if it cannot be read."""
+    """Read a JSON cache file, returning an empty dictionary if it is unreadable."""
     try:
         return parse_json_object(disk.read_bytes(str(path)), path.name)
     except (OSError, InvalidDocumentError, DsmError):
@@ -46,7 +46,7 @@ def read_optional_json(path: Path) -> dict[str, t.Any]:
 
 
 class IntakeRun:
-    """One run of a module. Unless ``write`` is set (check mode), it only says what would happen."""
+    """One module run. In check mode (``write`` is false), it only reports what would happen."""
 
     def __init__(self, module: str, options: Options, store: ClusterStore, write: bool) -> None:
         self.options = options
@@ -59,7 +59,7 @@ class IntakeRun:
         self.accepted = Reasons()
 
     def begin(self, copied: t.Callable[[list[Manifest]], t.Mapping[str, Options]] = lambda _all: {}) -> None:
-        """Finish what a killed run has left. ``copied`` adds to the records of backups, by their ids."""
+        """Clean up after an interrupted run. ``copied`` supplies extra event data for backups, keyed by ID."""
         chain = self.store.ledger.chain()
         known = self.store.ledger.state().backups
         if chain.problems:
@@ -79,7 +79,7 @@ class IntakeRun:
             )
 
     def passes(self, reasons: t.Sequence[Reason]) -> bool:
-        """Report reasons. Returns whether all of them are soft and accepted."""
+        """Record reasons, and return whether all of them have been overridden."""
         standing, accepted = split_by_acceptance(list(dict.fromkeys(reasons)), self.options["accept"])
         self.reasons += standing
         self.accepted += accepted
@@ -87,7 +87,7 @@ class IntakeRun:
 
     @contextlib.contextmanager
     def attempt(self, about: str = "") -> t.Iterator[None]:
-        """Report the error of a block, and go on after it. An OSError is a failure of this host's disk."""
+        """Record any error raised in the block and continue. An OSError is treated as a local disk failure."""
         try:
             yield
         except (DsmError, OSError) as caught:
@@ -129,10 +129,11 @@ class IntakeRun:
     def count_backups_that_fit(
         self, wanted: t.Sequence[tuple[str, str, str, DiskSpace]], spare: int, skip: bool
     ) -> int:
-        """Return how many backups (key, name, host, size; newest first) fit if ``spare`` more bytes count as free.
+        """Return how many backups (key, name, host, size; newest first) fit, counting ``spare`` bytes as free.
 
-        If none does, the event log records for pruning what the newest needs. With ``skip``, it records the older ones
-        that are left out for newer ones: they are never shipped later, because they would take the space of newer ones.
+        If none fits, the space needed by the newest is logged so that pruning can free it. With ``skip``, older backups
+        omitted in favour of newer ones are also logged. They are never shipped later, because they would displace newer
+        backups.
         """
         free, inodes = self.store.free()
         headroom = self.options["headroom"]
@@ -169,9 +170,10 @@ class IntakeRun:
     def landed(
         self, place: Path, note: Options, link: ReconnectingLink, items: t.Sequence[TransferFile]
     ) -> t.Iterator[dict[str, str]]:
-        """Transfer files into ``place``/data, and give their SHA-256 by path to a block that checks them.
+        """Transfer files into ``place``/data and yield their SHA-256 hashes, by path, for the caller to check.
 
-        After an error, the data is kept for a run with the same ``note``, unless it is useless or fills the disk.
+        After an error, the data is kept for a later run with the same ``note``, unless it is unusable or fills the
+        disk.
         """
         if read_optional_json(place / "source.json") != note:
             disk.remove_tree(str(place))

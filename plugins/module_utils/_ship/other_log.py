@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The event log of the other store during a replication, and its copy ``other.jsonl``. It may have any size."""
+"""Fetches and checks the other store's event log during replication, and maintains its local copy, ``other.jsonl``.
+
+The log may be of any size.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ _IN_MEMORY = 32 << 20
 
 @contextlib.contextmanager
 def fetch_other_log(other: RemoteDirectory, directory: str | None) -> t.Iterator[t.BinaryIO]:
-    """Fetch the log into a file without a name, in this directory or else in that for temporary files."""
+    """Fetch the log into an anonymous temporary file, in ``directory`` if one is given."""
 
     def take(pieces: t.Iterator[bytes]) -> None:
         file.seek(0)
@@ -50,8 +53,9 @@ def fetch_other_log(other: RemoteDirectory, directory: str | None) -> t.Iterator
 
 
 def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[CheckedChain, list[DocumentProblem]]:
-    """Return the other store's event log, and why it is not trusted: it is damaged, or lacks events that it had at the
-    last check (``seen``).
+    """Return the other store's event log and any reasons to distrust it.
+
+    The log is distrusted if it is damaged or lacks events that it had at the last check (``seen``).
     """
     chain = CheckedChain(lambda: contextlib.nullcontext(theirs))
     chain.read_on(theirs)
@@ -66,7 +70,7 @@ def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[Checked
 
 
 def keep_other_log(theirs: t.BinaryIO, size: int, path: str) -> None:
-    """Make the first ``size`` bytes of the fetched log the copy that the next replication compares with."""
+    """Save the first ``size`` bytes of the fetched log for the next replication to compare against."""
     with open_log(path) as seen:
         was_repaired = not begins_with(theirs, seen)
         has_grown = size > seen.seek(0, io.SEEK_END)

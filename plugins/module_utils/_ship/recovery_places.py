@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads from the variables where a restored cluster delivers its backups, and where the store pulls them. Pure."""
+"""Reads a restored cluster's backup destination and the store's pull sources from the variables. No side effects."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def describe_source(source: Known) -> str:
 
 
 def describe_destination(backup: t.Any) -> str:
-    """Return where a backup section delivers as ``user@host:directory``, or an empty text if that is no host."""
+    """Return a backup section's destination as ``user@host:directory``, or "" if it does not deliver to a host."""
     scp = read_scp_destination(backup)
     if not scp:
         return ""

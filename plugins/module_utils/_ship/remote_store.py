@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the store of another site, with the same strict checks as for the own store. Never writes to it."""
+"""Read-only access to another site's backup store, with the same strict checks as for the local store."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _Answer = t.TypeVar("_Answer")
 
 
 class RemoteDirectory:
-    """A directory of the other store. What is missing is empty or None, other errors are :class:`Unreadable`."""
+    """A directory in the other store. Missing paths read as empty or None; other errors raise :class:`Unreadable`."""
 
     def __init__(self, link: ReconnectingLink, path: str, throttle: Throttle = UNLIMITED) -> None:
         self.link = link
@@ -58,7 +58,7 @@ class RemoteDirectory:
         return self._ask(lambda: self._read_file(f"{self.path}/{name}", limit))
 
     def stream(self, name: str, take: t.Callable[[t.Iterator[bytes]], None]) -> None:
-        """Give the pieces of a file of any size to ``take``, and all of them again if the connection fails."""
+        """Stream a file of any size to ``take``, starting again from the beginning if the connection fails."""
         self._ask(lambda: take(self._stream_file(f"{self.path}/{name}")))
 
     def _stream_file(self, path: str) -> t.Iterator[bytes]:
@@ -97,7 +97,7 @@ def read_remote_identities(root: RemoteDirectory) -> dict[str, StoreIdentity]:
 
 
 def read_remote_manifest(backups: RemoteDirectory, name: str, identity: StoreIdentity) -> Manifest | None:
-    """Return the manifest of a backup; None if that is being published or deleted, or is no backup.
+    """Return a backup's manifest, or None if the entry is being published or deleted, or is not a backup.
 
     Raises :class:`InvalidDocumentError`.
     """

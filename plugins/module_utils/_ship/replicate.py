@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Replication: copies missing backups from another store, and repairs damaged ones with the copies there.
+"""Copies missing backups from another store, and repairs damaged backups from that store's copies.
 
-The other store is a source whose manifests are known. Each copy is checked against its manifest during the transfer,
-and read back from the disk. A backup is never deleted because the other site deleted it, and only a damaged copy is
-replaced, by an intact one of the same content.
+The other store is treated as a source with known manifests. Each copy is checked against its manifest during the
+transfer and then read back from disk. Deletions are never replicated. A local copy is replaced only if it is damaged,
+and only by an intact copy of the same content.
 """
 
 from __future__ import annotations
@@ -116,7 +116,7 @@ def replicate_store(options: arguments.Options, write: bool) -> tuple[State, Sta
 
 
 class Replication(IntakeRun):
-    """One run of :func:`replicate_store`. It does not begin if the other event log is damaged or was reset."""
+    """One run of :func:`replicate_store`. It refuses to start if the other event log is damaged or rolled back."""
 
     def __init__(
         self,
@@ -145,9 +145,9 @@ class Replication(IntakeRun):
         self.last_backups = dict(self._read_last_backups())
 
     def go(self) -> tuple[State, State, State]:
-        """Copy events, bundles and backups. Returns the same as :func:`replicate_store`.
+        """Copy events, bundles and backups, and return the same values as :func:`replicate_store`.
 
-        The newest backup comes first: if the run fails later, that one is here.
+        The newest backup is copied first, so that it is available even if the run fails later.
         """
         self.begin(self._note_origin)
         entries = {entry.id: entry for entry in self.store.entries() if BACKUP_ID.match(entry.id)}
@@ -191,12 +191,15 @@ class Replication(IntakeRun):
         return before, after, returns
 
     def _note_origin(self, manifests: t.Sequence[Manifest]) -> dict[str, arguments.Options]:
-        """Return what the records of backups have to add if their manifests follow events of the other store."""
+        """Return extra event data that marks backups as copied if their manifests refer to the other store's log."""
         theirs = select_recorded_hashes(self.chain.stream_lines(), {one.ledger["hash"] for one in manifests})
         return {one.id: {events.COPIED_FROM: self.site} for one in manifests if one.ledger["hash"] in theirs}
 
     def _read_last_backups(self) -> t.Iterator[tuple[str, pins.Annotation]]:
-        """Yield the backups that are pinned there as last backups, with that pin. It may come long after its backup."""
+        """Yield each backup that the other store has pinned as a last backup, with its pin.
+
+        A pin may be added long after the backup.
+        """
         for name in self.there:
             try:
                 document = self.other.read(f"backups/{name}/notes.json")
@@ -214,7 +217,10 @@ class Replication(IntakeRun):
                 yield name, notes.last_backup_pin
 
     def _take_pins(self, coming: t.Container[str]) -> list[str]:
-        """Pin the last backups here, too, and return their ids. Each is pinned once, so that a person can end that."""
+        """Copy last-backup pins and return the backup IDs.
+
+        Each pin is copied only once, so an operator can remove it.
+        """
         pinned = []
         for name, pin in sorted(self.last_backups.items()):
             entry = self.store.entry(name)
@@ -254,7 +260,7 @@ class Replication(IntakeRun):
         return self._wanted_for_repair(name, entry.manifest, record)
 
     def _keep(self, name: str, digest: str) -> None:
-        """Count a backup that needs no repair, or report that the other store has another one with its id."""
+        """Count a backup that needs no repair, or report that the other store has a different backup with its ID."""
         theirs = self.there.get(name, {})
         has_diverged = theirs.get("verdict") != "failed" and theirs.get("digest", digest) != digest
         if has_diverged:
@@ -357,7 +363,7 @@ class Replication(IntakeRun):
         self.record(("verified", name, {**verdict, "not_checked": checked.not_checked, **came}))
 
     def _take_late_sidecars(self, entries: t.Iterable[BackupEntry]) -> None:
-        """Copy checksum files and signatures that the newest backups have got there since they were copied."""
+        """Copy checksum files and signatures that reached the other store after its newest backups were replicated."""
         equal = [
             entry
             for entry in entries
@@ -372,9 +378,9 @@ class Replication(IntakeRun):
                 )
 
     def _take_events(self) -> int:
-        """Record new events, then copy the other event log. Returns their number.
+        """Record new events, copy the other event log, and return the number of new events.
 
-        After a kill in between, nothing is recorded twice.
+        If the run is killed between the two steps, no event is recorded twice.
         """
         if self.doubts:
             return 0
@@ -411,7 +417,7 @@ class Replication(IntakeRun):
                         yield f"{part}/{name}"
 
     def _close(self) -> None:
-        """Remove copies for repairs that are not needed any more, and remember how new the other site is."""
+        """Remove repair copies that are no longer needed, and record how up to date the other site is."""
         for name in set(self.store.repairs()) - set(self.lacking):
             with self.attempt():
                 remove_tree(os.path.join(self.store.repairs_path, name))
@@ -425,7 +431,7 @@ class Replication(IntakeRun):
         )
 
     def _leave(self, name: str, code: str, why: str) -> None:
-        """Report a backup for which nothing can be done. A failed copy there is the other site's problem."""
+        """Report a backup that cannot be copied or repaired. A failed copy at the other site produces only a note."""
         reason = Reason(code, f"{name}: {why}.", _REMEDIES.get(code, ""))
         self._report(name, "leave", [reason])
         if code == "OTHER_FAILED":

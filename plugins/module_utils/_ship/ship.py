@@ -2,14 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ships backups from the delivery hosts into the store.
+"""Ships backups from the delivery hosts into the backup store.
 
 1. :func:`ship_backups` locks the store.
-2. :meth:`Shipment.go` lists the sources and waits until their backups are complete (:mod:`deliveries`), and takes
-   the newest ones that fit.
+2. :meth:`Shipment.go` waits for complete deliveries (:mod:`deliveries`) and selects the newest that fit.
 3. :meth:`Shipment.bring` transfers each into ``incoming/``, checks it, publishes it in ``backups/`` and records it.
 
-A run may be killed at any point: a directory without a manifest is not a backup, and the next run continues it.
+A run can safely be killed at any point: a directory without a manifest is not a backup, and the next run resumes it.
 """
 
 from __future__ import annotations
@@ -108,9 +107,9 @@ def ship_backups(options: arguments.Options, write: bool, identify: Identify) ->
 
 
 def list_source_deliveries(options: arguments.Options) -> dict[str, t.Any]:
-    """List the deliveries at the sources, and read the beginning of the newest. This needs no store.
+    """List the deliveries at the sources and read the start of the newest. No store is required.
 
-    What a shipment would refuse for good is raised, and what it could be told to accept is in the notes.
+    Defects that cannot be overridden are raised. The other defects are returned as notes.
     """
     listed = []
     defects: list[Reason] = []
@@ -130,7 +129,7 @@ def list_source_deliveries(options: arguments.Options) -> dict[str, t.Any]:
 
 
 def _list_defects(found: t.Sequence[Delivery]) -> list[Reason]:
-    """Return what is wrong with the deliveries of a source: for each code, the reason of the newest that has it."""
+    """Return a source's delivery defects, keeping only the newest delivery's reason for each code."""
     largest: dict[str, int] = {}
     for delivery in sorted(found, key=lambda delivery: -delivery.size):
         beside = largest.setdefault(posixpath.dirname(delivery.name), delivery.size)
@@ -213,7 +212,7 @@ class Shipment(IntakeRun):
             other_clusters.report_other_cluster_backups(self, self.history, source, filed)
 
     def _note_waiting(self) -> None:
-        """Note the newest delivery that stays at each source, so that a failover knows of it if its host is lost."""
+        """Record the newest unshipped delivery at each source, so a failover knows about it if the host is lost."""
         for source, found in self.arrivals.listed.items():
             if not source.named_for:
                 continue
@@ -233,7 +232,7 @@ class Shipment(IntakeRun):
         return not any((filed.source, filed.name) == (delivery.source, delivery.name) for filed in self.filed)
 
     def list_waiting(self) -> list[dict[str, t.Any]]:
-        """Return the result ``waiting``. For a silent source, that is what the last shipment has seen."""
+        """Return the ``waiting`` result. For an unreachable source, it reflects the last shipment's listing."""
         found = []
         for source in self.arrivals.sources:
             if waiting := self.history.waiting.get(source.label):
@@ -252,7 +251,9 @@ class Shipment(IntakeRun):
         return bool(delivery.source.named_for) and delivery.key in self.history.unfit
 
     def _note_circumstances(self) -> None:
-        """Note the schedule, and the clusters that run beside production. Later deliveries may stem from this time."""
+        """Record the schedule and the clusters running alongside production, for use when later deliveries are
+        screened.
+        """
         if self.options["cron_schedule"]:
             self.history.note_schedule(self.options["cron_schedule"])
         running = self.options["running_clusters"]
@@ -317,7 +318,7 @@ class Shipment(IntakeRun):
             self.store.identity = opened.identity
 
     def _with_doubts(self, delivery: Delivery, manifest: Manifest) -> Manifest:
-        """Return a manifest as suspect if another cluster may have made the backup. Warns if that is switched off."""
+        """Mark a manifest as suspect if another cluster may have made it. Warn if only its timestamp rules that out."""
         doubts = self.doubts.check_delivery(delivery, manifest.content)
         rival = self.arrivals.places[delivery.source].rival
         is_identified = delivery is self.arrivals.requested or self.identify
@@ -388,7 +389,7 @@ class Shipment(IntakeRun):
         return count_fitting_backups(sizes, room, inodes, self.options["headroom"]) == len(sizes)
 
     def _report_suspects(self) -> None:
-        """One reason for all backups that are suspect in the same way."""
+        """Report one reason for each group of backups that are suspect in the same way."""
         kinds: dict[tuple[str, ...], list[Manifest]] = {}
         for manifest in self.suspect:
             kinds.setdefault(tuple(problem.code for problem in manifest.suspect), []).append(manifest)
@@ -448,12 +449,12 @@ class Shipment(IntakeRun):
     def _discard(
         self, notes: t.Mapping[str, arguments.Options], landed: t.Mapping[str, int], coming: list[Delivery], free: int
     ) -> int:
-        """Delete unfinished transfers: those that cannot be continued, then others while ``coming`` lacks space.
+        """Delete unfinished transfers that cannot be resumed, then others until ``coming`` fits.
 
-        Returns the bytes that are free afterwards.
+        Returns the free bytes afterwards.
 
-        :param notes: the note of each transfer, by its id
-        :param landed: the bytes of each transfer
+        :param notes: each transfer's note, by ID
+        :param landed: the bytes received for each transfer, by ID
         """
         need = add_headroom(sum(delivery.size for delivery in coming), self.options["headroom"])
         is_useful = {name: self._may_come(note, coming) for name, note in notes.items()}
@@ -479,7 +480,10 @@ class Shipment(IntakeRun):
             )
 
     def _may_come(self, note: arguments.Options, coming: list[Delivery]) -> bool:
-        """Return whether a later run may continue a transfer. An empty source proves nothing: it may not be mounted."""
+        """Return whether a later run could resume a transfer.
+
+        An empty source proves nothing, as it may be unmounted.
+        """
         for source, found in self.arrivals.listed.items():
             if found and (source.endpoint.place, source.path) == (note.get("place"), note.get("path")):
                 left = {delivery.name for delivery in found if delivery.key not in self.history.complete} - {
@@ -509,7 +513,7 @@ class Shipment(IntakeRun):
         return True
 
     def _find_twin(self, delivery: Delivery, manifest: Manifest) -> Manifest | None:
-        """Return the backup that this run has made of the same files, which it has reached through another source."""
+        """Return the backup that this run has already stored from the same files through another source."""
         alike = (filed for other, filed in self.filed.items() if _look_alike(delivery, other))
         return next((filed for filed in alike if self.write and filed.content == manifest.content), None)
 
@@ -523,7 +527,7 @@ class Shipment(IntakeRun):
             )
 
     def _check_unchanged(self, delivery: Delivery) -> None:
-        """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
+        """List a delivery again after a short delay, because a file can grow within a second without a new mtime."""
         time.sleep(max(0.0, delivery.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
         if not delivery.source.still_has(delivery):
             raise build_source_changed_error(delivery.name, "a second listing did not match the first")
@@ -572,7 +576,7 @@ class Shipment(IntakeRun):
         return {entry.manifest.digest: entry.manifest for entry in reversed(entries) if entry.manifest}
 
     def _check_order(self, delivery: Delivery, manifest: Manifest) -> None:
-        """Say if a new backup is older than the one that came from its source before it."""
+        """Warn if a new backup is older than the previous backup from the same source."""
         at = delivery.source.endpoint.host, delivery.source.path
         last = next(
             (other for other in reversed(self.history.manifests) if backup_owners.is_from_source(other.source, *at)),
@@ -660,7 +664,7 @@ class Shipment(IntakeRun):
         return _add_assumed_start(manifest, started, written.earliest)
 
     def _describe_cluster(self, fingerprint: str) -> dict[str, t.Any]:
-        """Return the release, the members and the sealed copies of the cluster that made a backup."""
+        """Return the DSM version, members and sealed key copies of the cluster that made a backup."""
         if fingerprint == self.arrivals.mine:
             return {**self.cluster, "sealed_for": self.options["sealed_for"]}
         recorded = self.arrivals.recall(fingerprint)
@@ -680,14 +684,16 @@ class Shipment(IntakeRun):
         return None if is_taken else started
 
     def _snapshot_source(self, delivery: Delivery) -> str:
-        """Return how the start of the snapshot is known. That is only so for the backup that this run waited for:
-        ``observed`` if the source was listed before it was requested, else ``attested``."""
+        """Return how the snapshot's start time is known, which applies only to the backup that this run requested.
+
+        The result is ``observed`` if the source was listed before the request, and otherwise ``attested``.
+        """
         if delivery is not self.arrivals.requested:
             return "unknown"
         return "attested" if self.options["there_before"] is None else "observed"
 
     def _may_have_another_release(self, cluster: arguments.Options, written: float) -> bool:
-        """Return whether the cluster had another DSM release at its last record before a time, or at a later one."""
+        """Return whether the last record before ``written``, or any later record, shows a different DSM version."""
         of_cluster = [event for event in self.observed if event.data.get("fingerprint") == cluster["fingerprint"]]
         records = [event for event in of_cluster if event.data.get("version")]
         earlier = sum(parse_utc_time(event.time) <= written for event in records)
@@ -723,9 +729,9 @@ class Shipment(IntakeRun):
 
 
 def _add_assumed_start(manifest: Manifest, started: str | None, written: float) -> Manifest:
-    """Add the earliest start of the snapshot, unless a node joined since: the backup would seem too old for it.
+    """Add the snapshot's earliest start time, unless a node joined since and the backup would seem too old for it.
 
-    The schedule does not prove that a node was a member at that time. Only a requested backup can prove it.
+    The schedule does not prove that a node was a member at that time. Only a requested backup can prove membership.
     """
     if started is None:
         return manifest
@@ -775,7 +781,7 @@ def _build_transfer_note(delivery: Delivery) -> dict[str, str]:
 
 @contextlib.contextmanager
 def _provide_safe_path(manifest: Manifest, data: Path) -> t.Iterator[str]:
-    """Yield the path of a backup for a command of the site. A file whose name could be code gets a link."""
+    """Yield a backup's path for use in a site command. A file with an unsafe name is passed through a link."""
     if manifest.archive is None:
         yield str(data)
         return

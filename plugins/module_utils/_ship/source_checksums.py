@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks backups with the checksum files at their source, and stores these and signatures beside the backups."""
+"""Verifies backups against their source's checksum files, and stores those files and any signatures with the backup."""
 
 from __future__ import annotations
 
@@ -31,9 +31,10 @@ _REMEDY = (
 def check_source_checksums(
     delivery: Delivery, files: t.Sequence[TransferFile], data: Path, sha256: t.Mapping[str, str]
 ) -> tuple[Reasons, dict[str, bytes]]:
-    """Compare the copy in ``data``, whose ``sha256`` is known by path, with its ``hashes`` and with checksum ``files``.
+    """Compare the copy in ``data`` with the delivery's ``hashes`` and the checksum ``files``.
 
-    Returns the contradictions, and the files that belong to the backup by name. Adds to its ``hashes`` what they say.
+    ``sha256`` holds the copy's hashes by path. Returns the mismatches, and the backup's sidecar files by name.
+    Confirmed SHA-256 values are added to ``delivery.hashes``.
     """
     paths = {item.source: item.path for item in delivery.items if item.path in sha256 and item not in files}
     all_claims = [("The source", file, {("sha256", value)}) for file, value in delivery.hashes.items() if file in paths]
@@ -64,7 +65,7 @@ def check_source_checksums(
 
 @functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
 def _read_sidecar(link: ReconnectingLink, item: TransferFile) -> bytes:
-    """Return a small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
+    """Read and cache a sidecar file, which may cover many backups. A link or unreadable file reads as empty."""
     with contextlib.suppress(OSError):
         if stat.S_ISREG(item.attributes.mode):
             return link.retry(lambda: link.session.read(item.source, sidecar_files.LARGEST_SUMS))

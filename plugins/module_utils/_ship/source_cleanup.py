@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which deliveries may be deleted at a source: those that are verified in the store and old enough. Pure."""
+"""Selects the deliveries that can be deleted at a source: those verified in the store and old enough.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -119,7 +122,7 @@ def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence
 
 
 def _format_kept_deliveries(deliveries: Iterable[Data]) -> Iterator[str]:
-    """Yield why deliveries stay. Many with the same reasons share a line."""
+    """Yield lines explaining why deliveries are kept. Large groups with the same reasons share a line."""
     explained = (("; ".join(reason["message"] for reason in one["reasons"]), one["name"]) for one in deliveries)
     for why, names in tables.group_by_key(explained).items():
         if len(names) > tables.FEW:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds out how far the clock of a source is ahead of the store's. Pure."""
+"""Calculates how far a source's clock is ahead of the store's clock. No side effects."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Result = t.Mapping[str, t.Any]
 
 
 def list_clock_hosts(managed: t.Sequence[Result], store: str) -> list[Result]:
-    """Return the hosts whose clocks are read one after the other: the sources, between two readings on the store."""
+    """Return the hosts in the order in which their clocks are read: the store, the sources, then the store again."""
     on_store = {"name": store, "address": ""}
     return [on_store, *managed, on_store] if managed else []
 
@@ -41,14 +41,14 @@ def _read_time(answer: Result) -> int | None:
 
 
 def compute_clock_skew(time: int, before: int, after: int) -> int:
-    """Return how far a clock is ahead at least, which was read between two times of the store."""
+    """Return the smallest skew consistent with a clock reading taken between two readings of the store's clock."""
     if time > after:
         return time - after
     return min(0, time - before)
 
 
 class ClockSkew(t.NamedTuple):
-    """How far a clock was ahead (s) when it dated a file. The two differ if it was set around that time."""
+    """Bounds on a clock's skew (s) when a file was written. They differ if the clock was adjusted around that time."""
 
     at_least: int
     at_most: int
@@ -64,11 +64,11 @@ class SourceClock(t.NamedTuple):
     now: float
 
     def skew_at(self, mtime: int, later: t.Iterable[int] = ()) -> ClockSkew | None:
-        """Return how far the clock was ahead when it dated a file, or None if it was never measured.
+        """Return the clock's skew when a file was written, or None if the clock was never measured.
 
-        Those differences count by which the file was written between the last shipment and now.
+        A measured skew is plausible if it places the write between the last shipment and now.
 
-        :param later: the higher times of other files at that source
+        :param later: the timestamps of files at that source that are dated later
         """
         known = [skew for skew in (self.measured, self.earlier) if skew is not None]
         if not known:
@@ -96,7 +96,7 @@ class SourceClock(t.NamedTuple):
 
 
 def describe_clock_skew(host: str, skew: int | None) -> str:
-    """Return a sentence about a clock that differs by more than synchronised clocks do, else an empty text."""
+    """Return a warning if the skew is too large for synchronised clocks, otherwise an empty string."""
     if skew is None or abs(skew) <= MAX_SKEW:
         return ""
     direction = "ahead of" if skew > 0 else "behind"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Hashes files at a source, and removes them if they did not change since. Links are not followed."""
+"""Hashes files at a source and removes them if they have not changed since. Links are not followed."""
 
 from __future__ import annotations
 
@@ -83,9 +83,10 @@ def check_source_file(file: SourceFile) -> DocumentProblem | None:
 def delete_delivery_files(
     name: str, files: t.Mapping[SourceFile, FileState | None], root: str
 ) -> list[DocumentProblem]:
-    """Remove the files of the delivery ``name``, then its own directories if they are empty. Returns what stopped it.
+    """Remove the files of delivery ``name``, then its empty directories, and return any problems.
 
-    ``files``: each with its state from before it was read. If one has changed or cannot be removed, the rest stays.
+    ``files`` maps each file to its state before it was read. If a file has changed or cannot be removed, the remaining
+    files are kept.
     """
     # The first pass only checks, so that a changed file keeps the whole delivery.
     for removing in (False, True):

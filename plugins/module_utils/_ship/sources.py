@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Groups the files at a source into backups, without assumptions about names or formats, and finds their defects.
+"""Groups a source's files into backups and finds their defects, without assuming particular names or formats.
 
 A backup may be a file, a directory, several files, or one directory per node.
 """
@@ -108,9 +108,9 @@ class Source:
         return self._listed(only)
 
     def still_has(self, delivery: Delivery) -> bool:
-        """Return whether a delivery is as it was.
+        """Return whether a delivery is unchanged.
 
-        Only if it seems to differ, the others beside it are listed as well.
+        Its siblings are listed only if it appears to have changed.
         """
         with contextlib.suppress(Refused):
             alone = self._listed([delivery.name], within=delivery.name)
@@ -179,7 +179,7 @@ def _match_sidecars(
 
 
 def _is_audit_log(path: str, pattern: str) -> bool:
-    """Return whether a wildcard has matched a backup of the audit log. A pattern with that word asks for such names."""
+    """Return whether a wildcard matched an audit log backup. Patterns that contain "audit" select them on purpose."""
     parts = zip(path.strip("/").split("/"), pattern.strip("/").split("/"))
     return any(suspects.is_audit_log(name) and "audit" not in part.lower() for name, part in parts)
 
@@ -228,7 +228,7 @@ class Delivery:
         self.reasons += self.check_merged_backups()
 
     def identity(self, items: t.Iterable[TransferFile]) -> str:
-        """Return the hash of its host and name, and of path, size and time of these files."""
+        """Return a hash of the delivery's host and name, and of each given file's path, size and mtime."""
         files = [[item.path, item.attributes.size, item.attributes.mtime] for item in items]
         return hash_json({"host": self.source.endpoint.place, "name": self.name, "files": files})
 
@@ -245,11 +245,11 @@ class Delivery:
 
     @property
     def is_archived(self) -> bool:
-        """Whether a bucket lists a part of it in a storage class that cannot be read at once."""
+        """Whether any of its files is listed in a bucket storage class that cannot be read immediately."""
         return any(item.attributes.archived for item in self.items)
 
     def proves_archived(self) -> bool:
-        """Return whether a bucket refuses to read it because it is archived. Not every such tier shows in a listing."""
+        """Return whether a read fails because the delivery is archived. Listings do not reveal every archive tier."""
         if not any(item.attributes.key for item in self.items):
             return False
         try:
@@ -291,7 +291,7 @@ class Delivery:
                 self._visit(path, attributes)
 
     def _visit(self, path: str, attributes: FileAttributes) -> None:
-        """Take a regular file, a link to one of the same backup, or all that is in a directory."""
+        """Collect a regular file, a link to a file in the same backup, or a directory's contents."""
         self._visited += 1
         relative = posixpath.relpath(path, self._base)
         problem = "reads like a command" if reads_like_a_command(relative) else check_relative_path(path.strip("/"))
@@ -380,7 +380,9 @@ class Delivery:
                     self.refuse("ZERO_LENGTH_PART", f"{path} has zero bytes")
 
     def _may_be_empty(self, path: str, table: t.Mapping[str, int]) -> bool:
-        """Return whether Cassandra's list of a table has this file. The size of the list usually shows this already."""
+        """Return whether an empty file is listed in its SSTable's TOC. The TOC's size usually settles this without a
+        read.
+        """
         contents = sstable.find_toc_path(path)
         if contents not in table or sstable.toc_lists_all_files(contents, table):
             return contents in table

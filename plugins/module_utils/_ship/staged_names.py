@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Gives the files of a backup names that are safe to pass to a command of the site. Pure.
+"""Gives a backup's files names that are safe to pass to a site's commands. No side effects.
 
-Whoever can deliver a file chooses its name, and a command may hand that name to a shell. So characters that mean
-something there become underscores. All others stay, because the vendor's restore may depend on them.
+Anyone who can deliver a file chooses its name, and a command may pass that name to a shell. Shell metacharacters are
+therefore replaced with underscores. Other characters are kept, because the vendor's restore may depend on them.
 """
 
 from __future__ import annotations

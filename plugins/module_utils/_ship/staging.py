@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Staging: the store copies a published backup to the node that will restore it. The node only needs sshd."""
+"""Stages a backup: the store copies a published backup to the node that will restore it. The node needs only sshd."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def find_newest_usable_backup(store: ClusterStore) -> str:
 
 
 def choose_backup(store: ClusterStore, wanted: str) -> str:
-    """Return the ID for which the option ``id`` stands."""
+    """Resolve the ``id`` option to a backup ID."""
     return find_newest_usable_backup(store) if wanted == "newest" else wanted
 
 
@@ -83,7 +83,7 @@ def stage_backup(options: arguments.Options, write: bool) -> tuple[bool, dict[st
 
 
 def build_staged_result(manifest: Manifest, directory: str) -> dict[str, t.Any]:
-    """Return the copy of a backup in a directory of the node, with the names that its files have there."""
+    """Describe a backup's staged copy in a directory on the node, using the staged file names."""
     names = staged_names.build_safe_file_names(manifest)
     files = [replace(file, path=names[file.path]) for file in manifest.files]
     archive = files[0] if manifest.archive else None
@@ -198,8 +198,10 @@ class _StagedCopy:
         return hasher.hexdigest() == self.files[path].sha256
 
     def _leftovers(self) -> t.Iterator[tuple[str, int]]:
-        """Yield unfinished copies of killed runs, with their bytes: of this backup, and of others after
-        :data:`_GRACE`."""
+        """Yield unfinished copies left by killed runs, with their sizes.
+
+        Copies of other backups are included only after :data:`_GRACE` has passed.
+        """
         if not self._exists(self.top):
             return
         for name, attributes in self.sftp.listdir(self.top):

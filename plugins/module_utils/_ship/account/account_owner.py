@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which cluster a recovery account belongs to. Pure.
+"""Determines which cluster owns a recovery account. No side effects.
 
-The owner is recorded in the account's comment, so that ``useradd`` creates both in one step and ``userdel`` removes
-both.
+The owner is recorded in the account's comment, so ``useradd`` creates the account and the record in one step, and
+``userdel`` removes both.
 """
 
 from __future__ import annotations

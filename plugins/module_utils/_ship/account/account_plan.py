@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Inspects the store, and finds what a recovery account lacks or why the cluster cannot have it."""
+"""Inspects the store to plan the changes that a recovery account needs, or to explain why it cannot be set up."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _ID_LENGTH = 16
 
 
 class AccountPlan(t.NamedTuple):
-    """The account as it is, and what it lacks."""
+    """The account's current state and the changes that it needs."""
 
     wanted: Destination
     account: Account | None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides whether a name and a directory can become the account to which a restored cluster delivers. Pure."""
+"""Checks whether a user name and directory are suitable for a restored cluster's delivery account. No side effects."""
 
 from __future__ import annotations
 
@@ -40,12 +40,12 @@ class Destination(t.NamedTuple):
 
     @property
     def home(self) -> str:
-        """The root of all that the account sees."""
+        """The account's home directory, which is also its chroot."""
         return posixpath.dirname(self.directory)
 
     @property
     def link(self) -> str:
-        """The link to that root, with which the directory has the same path inside and outside."""
+        """The link back to the chroot that gives the delivery directory the same path inside and outside it."""
         return self.home + self.home
 
     @property
@@ -84,7 +84,7 @@ class Account(t.NamedTuple):
 
 
 class HomeState(t.NamedTuple):
-    """What is at the place of a destination."""
+    """The existing contents and permissions of a destination's home directory."""
 
     entries: t.Sequence[str] = ()
     #: the home and its parents, as far as others than root can change them
@@ -94,7 +94,7 @@ class HomeState(t.NamedTuple):
 
 
 def check_scp_section(scp: Known, store_path: str) -> list[Reason]:
-    """Return why the section ``scp`` describes no account that can be created."""
+    """Return the reasons why an account cannot be created from the ``scp`` section."""
     if (scp["authmode"] or "password") != "password":
         remedy = (
             "set its authmode to password. For key authentication, create an account with dsm_drop_user "
@@ -133,10 +133,10 @@ def _explain_unfit_path(directory: str, store: str) -> str:
 def check_other_uses(
     wanted: Destination, account: Account | None, producing: t.Container[str], login_groups: t.Container[str]
 ) -> list[Reason]:
-    """Return a reason if a confinement or a new password could take the account away from somebody.
+    """Return a reason if confining the account or changing its password could disrupt another use.
 
-    :param producing: the accounts with which production delivers to this host
-    :param login_groups: those that sshd requires for a login
+    :param producing: the accounts that production uses to deliver to this host
+    :param login_groups: the groups that sshd requires for login
     """
     uses = ["production uses it to deliver backups"] if wanted.user in producing else []
     if account:
@@ -197,9 +197,9 @@ def _format_day(day: int) -> str:
 
 
 def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confined: bool) -> list[Reason]:
-    """Return a reason if the home has another use, or if sshd would not take it as a chroot.
+    """Return a reason if the home directory has another use or sshd would reject it as a chroot.
 
-    An account that is confined there may have more directories, such as that of an earlier recovery.
+    An account that is already confined there may have extra directories, for example from an earlier recovery.
     """
     expected = {posixpath.basename(wanted.directory), wanted.top_of_link, "lost+found"}
     foreign = [] if has_account and is_confined else sorted(set(home.entries) - expected)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads and creates an account of this host, its directories and its password."""
+"""Reads and creates a local account, including its directories and password."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def is_owned_by(account: Account | None, path: str) -> bool:
 
 
 def _is_free_for(account: Account | None, directory: str) -> bool:
-    """Whether a directory is that of the account, or as empty as a new file system and not another account's."""
+    """Whether a directory belongs to the account, or is empty (except for lost+found) and has no ordinary owner."""
     if os.path.islink(directory) or not os.path.isdir(directory):
         return False
     if is_owned_by(account, directory):
@@ -102,7 +102,10 @@ def has_directories(wanted: Destination, account: Account | None) -> bool:
 
 
 def has_password(account: Account | None, password: str) -> bool:
-    """Ask the library of the system, which knows each kind of hash that it writes. Python 3.13 has no ``crypt``."""
+    """Check the password with the system's libcrypt, which supports every hash type that the system writes.
+
+    The ``crypt`` module was removed in Python 3.13.
+    """
     if not account or not account.password_hash:
         return False
     crypt = ctypes.CDLL(ctypes.util.find_library("crypt")).crypt
@@ -112,7 +115,7 @@ def has_password(account: Account | None, password: str) -> bool:
 
 
 def create_account(runner: Runner, wanted: Destination, comment: str) -> None:
-    """Create it without a password. The one that it gets must not expire, because nobody would see that."""
+    """Create the account without a password. Ageing is disabled because an expired password would go unnoticed."""
     home = ["--no-create-home", "--home-dir", wanted.home]
     limits = ["--shell", "/usr/sbin/nologin", "--key", "PASS_MAX_DAYS=-1"]
     runner.run(["useradd", *home, *limits, "--comment", comment, wanted.user])

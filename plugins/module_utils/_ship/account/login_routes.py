@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the addresses from which nodes log in to this host, and whether sshd admits them."""
+"""Finds the addresses from which nodes log in to this host, and checks whether sshd allows them."""
 
 from __future__ import annotations
 

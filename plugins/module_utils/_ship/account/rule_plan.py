@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the sshd rule that a recovery account lacks, where it goes, and what speaks against it."""
+"""Plans the sshd rule that a recovery account needs: its content, its location and any reasons not to add it."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides whether sshd lets an account log in with a password from one address. Pure.
+"""Determines whether sshd allows an account to log in with a password from a given address. No side effects.
 
 ``sshd -T`` prints ``AllowUsers`` and the related lists without applying them, so their patterns are matched here.
 """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Queries sshd about its configuration, adds a rule to it, and removes that rule again."""
+"""Queries sshd's configuration, and adds or withdraws an account's rule."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def format_drop_in_path(user: str) -> str:
 
 
 def read_login(runner: Runner, path: str, user: str, client: str, server: str) -> Login:
-    """Return what a configuration applies to a login. sshd validates all of it on the way."""
+    """Return the settings that a configuration applies to a login. sshd also validates the whole configuration."""
 
     def query(host: str) -> Login:
         connection = f"user={user},host={host},addr={client},laddr={server},lport=22"

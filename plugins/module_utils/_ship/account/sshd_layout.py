@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the ``Match`` blocks in sshd's configuration, and decides where a new rule goes. Pure.
+"""Finds the ``Match`` blocks in sshd's configuration and decides where to put a new rule. No side effects.
 
-sshd takes each setting from the first ``Match`` that has it. A drop-in file is read first, so its rule could override
-an administrator's rule. A rule at the end of ``sshd_config`` cannot, but it changes the meaning of lines that are
-appended later. A drop-in file is therefore used only if it has nothing to override.
+sshd takes each setting from the first applicable ``Match`` that sets it. Drop-in files are read first, so a rule there
+could override an administrator's rule. A rule at the end of ``sshd_config`` cannot, but it changes the meaning of lines
+appended later. A drop-in file is therefore used only if it would not override anything.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The rule that confines an account, and what the output of ``sshd -T`` says about it. Pure."""
+"""Builds the sshd rule that confines an account, and checks it against ``sshd -T`` output. No side effects."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def allows_only_sftp(settings: Settings) -> bool:
 
 
 def is_confined(wanted: Destination, settings: Settings) -> bool:
-    """Whether a login gets SFTP in its home, or the forced command that the reference has for an old ``scp``."""
+    """Whether a login is limited to SFTP in its home directory, or to the documented forced command for old ``scp``."""
     root = settings.get("chrootdirectory", "").replace("%h", wanted.home).replace("%u", wanted.user).rstrip("/")
     takes_old_scp = f"exec scp -rt {wanted.directory};" in settings.get("forcecommand", "")
     return takes_old_scp or (root == wanted.home and allows_only_sftp(settings))
@@ -63,7 +63,7 @@ def format_missing_rule(wanted: Destination, logins: t.Sequence[Login], may_allo
 def check_logins(
     wanted: Destination, groups: t.Sequence[str], before: t.Sequence[Login], after: t.Sequence[Login]
 ) -> list[Reason]:
-    """Return the settings of the site that the rule would replace, that would beat it, or that keep the account out."""
+    """Return a reason listing existing settings that the rule would replace, that override it or that block login."""
     conflicts: list[str] = []
     addresses = []
     for old, new in zip(before, after):

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""A bucket of S3 or a container of Azure Blob Storage as a source. It is only listed and read.
+"""Read-only access to an S3 bucket or Azure Blob Storage container as a backup source.
 
-Its keys are paths, and their common beginnings directories. Unfinished uploads are not listed. The time of an object
-is the one that the server gave it. An ETag only tells versions apart, because it is no checksum.
+Keys are treated as paths, and their common prefixes as directories. Unfinished uploads are not listed. Object
+timestamps are assigned by the server. ETags are used only to distinguish versions, because they are not checksums.
 """
 
 from __future__ import annotations
@@ -95,9 +95,9 @@ class BucketEndpoint:
 
 
 class BucketSession:
-    """Reads a bucket like a file system. Everything below a directory is listed at once, until :meth:`forget`.
+    """Reads a bucket like a file system. Each directory tree is listed in one go and cached until :meth:`forget`.
 
-    It only needs the right to list the prefix of a directory with its slash, and to read the objects there.
+    This requires permission only to list the directory's prefix (with its trailing slash) and read the objects there.
     """
 
     def __init__(self, requests: BucketClient) -> None:
@@ -131,7 +131,7 @@ class BucketSession:
         return found
 
     def _look_up(self, path: str) -> FileAttributes | None:
-        """Return what is at a path, without listing what is beside it."""
+        """Return a path's attributes without listing its siblings."""
         keys = self._keys(path)
         if path not in self._directories:
             self._list_below(path, [f"{key}/" for key in keys])
@@ -146,7 +146,7 @@ class BucketSession:
         return None
 
     def _prefixes(self, directory: str) -> list[str]:
-        """Return how the keys in a directory may begin, the usual way first."""
+        """Return the possible key prefixes for a directory, with the usual form first."""
         return [""] if directory == "/" else [f"{key}/" for key in self._keys(directory)]
 
     def _keys(self, path: str) -> list[str]:
@@ -155,7 +155,7 @@ class BucketSession:
         return [longer + name for prefix in self._prefixes(above) for longer in self._with_more_slashes(prefix)]
 
     def _with_more_slashes(self, prefix: str) -> list[str]:
-        """Return a prefix, and the same with more slashes at its end as far as keys begin like that."""
+        """Return a prefix, followed by any variants with extra trailing slashes that existing keys use."""
         found = [prefix]
         while len(found) < MOST_SLASHES and self._is_in_use(f"{found[-1]}/"):
             found.append(f"{found[-1]}/")
@@ -171,7 +171,10 @@ class BucketSession:
         return prefix == "/"
 
     def _list_below(self, top: str, prefixes: t.Sequence[str]) -> None:
-        """List a directory by all its prefixes. A refusal of the usual one counts unless another has objects."""
+        """List a directory under all its prefixes.
+
+        If the server refuses the usual prefix, the error is raised only if no other prefix has objects.
+        """
         usual, *unusual = prefixes
         objects = []
         for prefix in unusual:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What S3 and Azure have in common: what is asked of them, and the route, the CAs and the time limits of a request."""
+"""Code shared by S3 and Azure: the service interface, and the proxy, CAs and timeouts for requests."""
 
 from __future__ import annotations
 
@@ -36,13 +36,13 @@ class ListingPage(t.NamedTuple):
 
 
 class BucketService(t.Protocol):
-    """One bucket. Any thread may use it.
+    """A thread-safe client for one bucket.
 
-    Nothing is repeated, and an error of the server is raised as :class:`RequestRejectedError`.
+    Requests are not retried. Server errors are raised as :class:`RequestRejectedError`.
     """
 
     def page(self, prefix: str, start: str, most: int) -> ListingPage:
-        """List at most so many objects whose keys have a prefix. ``start``: empty, or from the page before."""
+        """List at most ``most`` objects under a prefix. ``start`` is empty or the previous page's marker."""
 
     def read(self, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
         """Yield bytes of the listed version of an object, as they are stored."""
@@ -102,7 +102,7 @@ class BucketAccess:
 
     @property
     def proxy_headers(self) -> dict[str, str]:
-        """The login at the proxy, in UTF-8. The SDKs would fail at other characters than ASCII or Latin-1."""
+        """The proxy authentication header, encoded as UTF-8. The SDKs support only ASCII or Latin-1."""
         user, _colon, password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")
         login = unquote_to_bytes(f"{user}:{password}".encode("utf-8", "surrogateescape"))
         return {"Proxy-Authorization": f"Basic {base64.b64encode(login).decode()}"} if user else {}
@@ -121,7 +121,7 @@ class BucketAccess:
         return str(own)
 
     def quote_without_secrets(self, text: str) -> str:
-        """Return what a server or a library has said as a part of a sentence, without secrets."""
+        """Format a server or library message for inclusion in a sentence, with secrets removed."""
         signatures = parse_qs(self.credentials.get("sas_token", "")).get("sig", [])
         proxy_password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")[2]
         secrets = {*self.credentials.values(), *signatures, proxy_password, unquote(proxy_password)}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists and reads a container of Azure Blob Storage with azure-storage-blob. Only this module imports it."""
+"""Lists and reads an Azure Blob Storage container. This is the only module that imports azure-storage-blob."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def _read_blob_attributes(blob: t.Any) -> FileAttributes:
 
 @contextlib.contextmanager
 def _translate_http_errors() -> t.Iterator[None]:
-    """Raise what the server has refused as :class:`RequestRejectedError`."""
+    """Convert the SDK's HTTP errors to :class:`RequestRejectedError`."""
     from azure.core.exceptions import HttpResponseError
 
     try:

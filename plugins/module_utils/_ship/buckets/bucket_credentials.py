@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Takes the credentials of a bucket as people paste them, and says what is wrong with them. Pure."""
+"""Normalises and validates bucket credentials, allowing for common copy-and-paste errors. No side effects."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _SAS_FORM = (
 
 
 def clean_credentials(given: t.Mapping[str, t.Any]) -> Credentials:
-    """Return credentials without space around them, and a SAS token without line breaks, quotes and its URL."""
+    """Strip whitespace around credentials, and remove line breaks, quotes and any URL from a SAS token."""
     found = {name: str(value).strip() for name, value in given.items() if value}
     if "sas_token" in found:
         token = "".join(filter(str.isprintable, "".join(found["sas_token"].split()))).strip("\"'").replace("&amp;", "&")
@@ -32,7 +32,7 @@ def clean_credentials(given: t.Mapping[str, t.Any]) -> Credentials:
 
 
 def check_bucket_credentials(bucket: Bucket, credentials: Credentials) -> t.Iterator[tuple[str, str]]:
-    """Yield what is wrong with cleaned credentials, and what helps. The texts have no part of a value."""
+    """Yield each problem with cleaned credentials, and its fix. The messages never include credential values."""
     if bucket_settings.uses_instance_role(bucket):
         return
     if bucket["type"] == "s3":

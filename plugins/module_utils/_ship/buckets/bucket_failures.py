@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Says why a request to a bucket has failed, and what helps."""
+"""Explains why a bucket request failed and how to fix it."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _TO_THE_STORE = "Then run ship_backups from a controller to copy the credentials
 
 @dataclass(eq=False)
 class RequestRejectedError(Exception):
-    """The answer of a server that has not done what it was asked."""
+    """An error response from the server."""
 
     status: int
     code: str
@@ -45,7 +45,7 @@ class RequestRejectedError(Exception):
 
 
 def is_web_page(body: bytes) -> bool:
-    """Return whether an answer is for a browser, and so not from S3 or Azure."""
+    """Return whether a response is an HTML page, and therefore not from S3 or Azure."""
     return bool(_HTML.search(body[:1024]))
 
 
@@ -160,7 +160,7 @@ _REPLACED, _BUSY = (412, 416), (408, 429, 500, 502, 503, 504)
 
 @contextlib.contextmanager
 def explain_bucket_errors(access: BucketAccess, path: str, is_listing: bool) -> t.Iterator[None]:
-    """Raise what fails in a block as :class:`DsmError`, or as FileNotFoundError. The SDKs raise errors of any type."""
+    """Convert any error in the block to :class:`DsmError` or FileNotFoundError. The SDKs can raise any type."""
     try:
         yield
     except DsmError:
@@ -198,7 +198,7 @@ def _build_answer_error(
 def _classify_by_settings(
     bucket: bucket_settings.Bucket, answer: RequestRejectedError, is_listing: bool
 ) -> _FailureKind | None:
-    """Return the cause of an answer that would mean something else with other settings."""
+    """Return a more specific failure kind if the bucket's settings explain the response."""
     kind = _classify_answer(answer, is_listing)
     is_not_found = kind is _ADDRESS or (kind is _OTHER and answer.status in (400, 404))
     if is_listing and is_not_found and bucket_settings.is_named_twice(bucket):
@@ -248,7 +248,7 @@ def _build_connection_error(access: BucketAccess, path: str, error: BaseExceptio
 
 
 def _list_causes(error: BaseException) -> list[BaseException]:
-    """Return an error, the one that has led to it, and so on."""
+    """Return an error followed by its chain of causes."""
     found = [error]
     while (cause := _find_cause(found[-1])) and cause not in found:
         found.append(cause)

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Makes directories of the keys of a bucket.
+"""Builds directory listings from a bucket's keys.
 
-A key is any text. Uploaders double slashes, begin with one, and write empty objects that stand for folders.
+A key can be any string. Uploaders may use double or leading slashes, and create empty objects as folder markers.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ def _is_empty_folder(one: FileAttributes) -> bool:
 
 
 def _drop_duplicates(files: t.Iterable[FileAttributes]) -> t.Iterable[FileAttributes]:
-    """Return the first of all objects that have the same path and the same content."""
+    """Keep only the first of any objects that have the same path and content."""
     first: dict[tuple[str, int, str], FileAttributes] = {}
     for file in files:
         first.setdefault((convert_key_to_path(file.key), file.size, file.etag or file.key), file)

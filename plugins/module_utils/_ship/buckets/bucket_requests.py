@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Sends the requests to a bucket: it turns pages, limits the time, reads the server's clock and explains errors."""
+"""Sends bucket requests, handling pagination, deadlines, clock skew measurement and error messages."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _SERVICES: dict[str, t.Callable[[BucketAccess], BucketService]] = {"s3": S3Bucke
 
 
 class BucketClient:
-    """All sessions with a bucket share this. Only their links repeat a request that has failed."""
+    """The client shared by all sessions with a bucket. Retries are left to each session's link."""
 
     def __init__(self, access: BucketAccess) -> None:
         self._access = access
@@ -55,7 +55,7 @@ class BucketClient:
         raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects or an endless listing", prefix)
 
     def first(self, prefix: str) -> FileAttributes | None:
-        """Return the object with the lowest key that has a prefix."""
+        """Return the first object, in key order, under a prefix."""
         page = self._page(prefix, "", 1)
         # A page may be empty although others follow.
         found = self.objects(prefix) if page.following and not page.objects else page.objects
@@ -89,7 +89,7 @@ class BucketClient:
 
 
 def _call_with_deadline(seconds: float, ask: t.Callable[[], ListingPage]) -> ListingPage:
-    """Return a page, or raise TimeoutError. The time-outs of sockets end neither a slow answer nor a name look-up."""
+    """Return a page or raise TimeoutError. Socket timeouts do not limit a slow response or a DNS lookup."""
     answer: concurrent.futures.Future[ListingPage] = concurrent.futures.Future()
 
     def work() -> None:

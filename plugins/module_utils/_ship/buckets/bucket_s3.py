@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists and reads an S3 bucket with boto3 and botocore. Only this module imports them."""
+"""Lists and reads an S3 bucket. This is the only module that imports boto3 and botocore."""
 
 from __future__ import annotations
 
@@ -44,10 +44,10 @@ class BucketAddress(t.NamedTuple):
 
 
 class S3Bucket:
-    """One bucket. Its name is in the path of a request, or in the name of the host if the server needs that.
+    """One bucket, addressed in path style, or in virtual-hosted style if the server requires it.
 
-    The client of boto3 lists. Objects are read where that has worked, with the signer and the connections of botocore:
-    the processor time of the client would be most of what a small object costs.
+    Listings use the boto3 client. Objects are then read from the same address using botocore's signer and connections
+    directly, because the client's CPU overhead would dominate the cost of reading a small object.
     """
 
     def __init__(self, access: BucketAccess) -> None:
@@ -85,7 +85,10 @@ class S3Bucket:
         return names_the_bucket or answer.code in WANTS_VIRTUAL_HOST
 
     def _page_of_virtual_host(self, to_path: RequestRejectedError, prefix: str, start: str, most: int) -> ListingPage:
-        """List with the other style of address, and keep it if that works. ``to_path``: the answer to the first."""
+        """Retry a listing in virtual-hosted style, and keep that style if it works.
+
+        ``to_path`` is the error from the path-style request.
+        """
         client = self._new_client(bucket_settings.strip_bucket_name(self._endpoint, self._name), "virtual")
         try:
             found = self._page(client, prefix, start, most)
@@ -156,7 +159,7 @@ class S3Bucket:
         return self._connections.send(request.prepare())
 
     def _new_client(self, endpoint: str, style: str) -> t.Any:
-        """Return a client that knows only the settings of the bucket, and not those of the user of this process."""
+        """Return a client that uses only the bucket's settings and ignores the current user's AWS configuration."""
         import boto3.session
         import botocore.config
         import botocore.session
@@ -193,9 +196,9 @@ class S3Bucket:
 
 
 def _reject_foreign_answers(response_dict: t.Mapping[str, t.Any] | None, **_event: object) -> None:
-    """Reject answers that botocore misreads.
+    """Reject responses that botocore mishandles.
 
-    It takes a web page for HTTP 500. After a redirection without a region it asks for one, again and again.
+    It treats a web page as HTTP 500, and repeatedly queries the region after a redirect that does not specify one.
     """
     if response_dict is None:
         return
@@ -236,7 +239,7 @@ def _read_object_attributes(entry: t.Mapping[str, t.Any]) -> FileAttributes:
 def _require_requested_bytes(
     status: int, headers: t.Mapping[str, str], listed: FileAttributes, start: int, end: int
 ) -> None:
-    """Reject an answer with other bytes than were asked for: a server may ignore the condition or the range."""
+    """Reject a response that contains the wrong bytes. A server may ignore the If-Match or Range header."""
     etag = headers.get("ETag", "")
     # A weak ETag is that of a representation, such as an unpacked one.
     is_weak = etag.startswith("W/")

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Where a bucket is, and what is wrong with its settings. Pure."""
+"""Derives a bucket's address from its settings, and validates those settings. No side effects."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def read_bucket_region(bucket: Bucket) -> str:
 
 
 def build_server_url(bucket: Bucket) -> str:
-    """Return the URL that decides which proxy of the environment counts."""
+    """Return the URL used to select a proxy from the environment."""
     return str(bucket.get("endpoint") or f"https://{bucket['name']}.s3.{read_bucket_region(bucket)}.amazonaws.com")
 
 
@@ -54,12 +54,12 @@ def is_on_this_host(url: str) -> bool:
 
 
 def strip_bucket_name(endpoint: str, name: str) -> str:
-    """Return an endpoint without the name of the bucket, if the name of its host begins with that."""
+    """Remove the bucket name from the start of an endpoint's host name, if present."""
     return endpoint.replace(f"://{name}.", "://", 1)
 
 
 def is_named_twice(bucket: Bucket) -> bool:
-    """Return whether the path of the endpoint ends with the name. That is right if an account has the same name."""
+    """Return whether the endpoint's path ends with the bucket name. This is valid if the account has the same name."""
     return urlsplit(str(bucket.get("endpoint") or "")).path.rstrip("/").endswith(f"/{bucket['name']}")
 
 
@@ -69,7 +69,7 @@ def has_proxy_user(bucket: Bucket) -> bool:
 
 
 def add_proxy_password(proxy: str, password: str) -> str:
-    """Return the URL of a proxy with a password behind its user, if it has one."""
+    """Insert a password into a proxy URL that contains a user name."""
     return proxy.replace("@", f":{quote(password, safe='')}@")
 
 
@@ -78,7 +78,7 @@ def uses_instance_role(bucket: Bucket) -> bool:
 
 
 def check_bucket_settings(bucket: Bucket) -> t.Iterator[str]:
-    """Yield what is wrong with the settings of a bucket. The texts have no values, which might be secrets."""
+    """Yield each problem with a bucket's settings. The messages omit values, which might be secrets."""
     for key in bucket:
         if key not in _KEYS:
             near = difflib.get_close_matches(str(key), _KEYS, 1, 0.7)

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Gets the credentials of the store's machine from the metadata service of its cloud, for ``use_instance_role``.
+"""Fetches the store machine's credentials from its cloud metadata service, for ``use_instance_role``.
 
-The SDKs would take its address from the environment, and ask it through a proxy, which has another role.
+The SDKs would read the service's address from the environment and could query it through a proxy, which has a different
+role.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ _ROLES = "/latest/meta-data/iam/security-credentials/"
 
 
 def fetch_aws_role_credentials() -> dict[str, str]:
-    """Return temporary keys in the form that botocore refreshes. This is version 2 of the service."""
+    """Return temporary keys from IMDSv2, in the format of botocore's refreshable credentials."""
     with _explain_errors("Attach an instance profile to the machine"):
         token = _ask_metadata_service("PUT", "/latest/api/token", {"X-aws-ec2-metadata-token-ttl-seconds": "60"})
         session = {"X-aws-ec2-metadata-token": token}
@@ -43,14 +44,14 @@ def fetch_aws_role_credentials() -> dict[str, str]:
 
 
 class AzureToken(t.NamedTuple):
-    """What the SDK of Azure calls an AccessToken."""
+    """The equivalent of the Azure SDK's AccessToken."""
 
     token: str
     expires_on: int
 
 
 class ManagedIdentity:
-    """What the SDK of Azure calls a TokenCredential."""
+    """An implementation of the Azure SDK's TokenCredential interface."""
 
     def __init__(self) -> None:
         self._token = AzureToken("", 0)

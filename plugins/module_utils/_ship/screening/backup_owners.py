@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which cluster made a backup: the one that delivers to its directory, as the event log shows it. Pure."""
+"""Determines which cluster made a backup, using the event log to see who delivers to its directory. No side effects."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ REMEDY = (
 
 
 class SourceNaming(t.NamedTuple):
-    """The kinds of clusters for which the inventory names one source, and any source. Empty if a run is not told."""
+    """The cluster kinds that the inventory assigns to this source (``here``) and to any source (``anywhere``).
+
+    Both are empty if the run was not given this information.
+    """
 
     here: frozenset[str] = frozenset()
     anywhere: frozenset[str] = frozenset()
@@ -38,7 +41,10 @@ _UNNAMED = SourceNaming()
 
 
 class SourceOwnership:
-    """A source (``at``: host and path) in a run for the cluster ``mine``. ``shipped``: records, oldest first."""
+    """Determines which clusters deliver to a source, during a run for the cluster ``mine``.
+
+    ``at`` is the source's host and path. ``shipped`` holds the shipment records, oldest first.
+    """
 
     def __init__(
         self,
@@ -83,7 +89,7 @@ class SourceOwnership:
         self.is_required = is_current or not naming.here
 
     def _list_expected_users(self) -> list[str]:
-        """Return the cluster that delivers here by the inventory, before the store has a backup of it from here."""
+        """Return the cluster that the inventory expects to deliver here, if none of its backups has arrived yet."""
         if self._naming.here == {RECOVERY} and not self.is_used:
             return list_recoveries(self._log)[-1:]
         if self._naming.here == {FORMER} and not self._users:
@@ -93,14 +99,14 @@ class SourceOwnership:
         return []
 
     def _is_sent_elsewhere(self) -> bool:
-        """Return whether the inventory has another place for this cluster."""
+        """Return whether the inventory assigns this cluster a different delivery location."""
         recoveries_go_elsewhere = RECOVERY in self._naming.anywhere - self._naming.here
         return self._naming.here == {FORMER} or (recoveries_go_elsewhere and bool(self._log.restored(self._mine)))
 
     def find_owner(self, written: float, created: t.Mapping[str, str]) -> str:
-        """Return the cluster that made a backup which no run has requested: the last one here that existed by then.
+        """Return the owner of an unrequested backup: the latest candidate cluster that existed when it was written.
 
-        ``created``: when each recovery was restored.
+        ``created`` maps each restored cluster to its restore time.
         """
         candidates = self._others if self.describe_other_owner(written, created.get(self._mine, "")) else [self._mine]
         if RECOVERY in self._naming.here:
@@ -123,8 +129,11 @@ class SourceOwnership:
         return [record for record, previous, user in successions if user == self._mine and previous != self._mine]
 
     def _has_ended(self, cluster: str) -> bool:
-        """Return whether it is a cancelled recovery in our place, or was production and most of its nodes are in
-        ours."""
+        """Return whether a cluster can no longer deliver here.
+
+        This applies to a cancelled recovery whose location this cluster uses, and to a former production cluster most
+        of whose nodes have joined the current one.
+        """
         if self._log.is_called_off(cluster):
             return self.is_used
         present = {name for node in self._log.members() for name in list_node_aliases(node)}
@@ -132,9 +141,9 @@ class SourceOwnership:
         return self._log.is_retired(cluster) and is_majority(sum(moved), len(moved))
 
     def describe_other_owner(self, written: float, created: str) -> str:
-        """Return why a backup that this run did not request is another cluster's.
+        """Return why an unrequested backup belongs to another cluster, or an empty string.
 
-        ``created``: when this one was restored.
+        ``created`` is the time at which this cluster was restored.
         """
         if self.is_foreign:
             return f"only cluster {self.rival[:16]} delivers there"
@@ -145,17 +154,18 @@ class SourceOwnership:
         return ""
 
     def called_off(self, written: float, times: t.Mapping[str, str]) -> str:
-        """Return a recovery that has delivered here, and was not called off yet at a time.
+        """Return a cancelled recovery that delivered here and was still active at the time ``written``.
 
-        ``times``: when each one was.
+        ``times`` maps each cancelled recovery to its cancellation time.
         """
         return next(
             (cluster for cluster in self._others if cluster in times and written <= parse_utc_time(times[cluster])), ""
         )
 
     def check_shared_directory(self, name: str) -> list[Reason]:
-        """Return a reason if the rival is known to run: it is an open recovery, or has delivered here after this
-        cluster.
+        """Return a reason if the rival cluster is known to be running.
+
+        This is the case if it is an unfinished recovery or has delivered here more recently than this cluster.
         """
         returned = self.is_used and self._users[-1] == self.rival
         if not self.rival or (self._log.is_accepted(self.rival) and not returned):
@@ -168,14 +178,14 @@ class SourceOwnership:
 
 
 def list_recoveries(log: EventLog) -> list[str]:
-    """Return the clusters that were made to replace a production, oldest first."""
+    """Return the clusters that were created to replace production, oldest first."""
     return [record["fingerprint"] for record in log.generations if record.get("generation") != 1]
 
 
 def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record]:
-    """Return the records of a place, with those in front that another cluster wrote before an earlier one of ours.
+    """Reorder a location's records so that another cluster's late-arriving backups come first.
 
-    Their late arrival does not show that the other cluster is back.
+    A backup written before this cluster's previous backup does not prove that the other cluster is running again.
     """
     late: list[Record] = []
     others: list[Record] = []
@@ -202,9 +212,9 @@ def build_foreign_sources_reason(foreign_places: t.Sequence[str]) -> Reason:
 
 
 def is_from_source(source: Record | None, host: str, pattern: str) -> bool:
-    """Return whether the ``source`` of a backup is this place.
+    """Return whether a backup's ``source`` matches this host and pattern.
 
-    A backup of several nodes has the name of their directory.
+    A per-node backup is recorded under the name of the directory that contains its parts.
     """
     path = str((source or {}).get("path"))
     patterns = (

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Notices deliveries whose times are those of a copy, as after the migration of a bucket, and dates them. Pure.
+"""Detects and dates deliveries whose timestamps come from a copy, such as a bucket migration. No side effects.
 
-Backups that are taken in quick succession on purpose have close times, too, but their names count up with them.
+Backups deliberately taken in quick succession also have close timestamps, but their names increase in the same order.
 """
 
 from __future__ import annotations
@@ -67,7 +67,7 @@ class CopiedGroup(t.NamedTuple):
 
 
 def find_copied_deliveries(seen: t.Iterable[ListedDelivery]) -> t.Iterator[CopiedGroup]:
-    """Yield the groups of new deliveries of a source whose times tell nothing."""
+    """Yield groups of new deliveries whose timestamps do not show when they were taken."""
     oldest_first = sorted(seen, key=lambda one: (one.written, build_natural_sort_key(one.name)))
     quick = list(_find_quick_copies(oldest_first))
     yield from quick
@@ -77,10 +77,10 @@ def find_copied_deliveries(seen: t.Iterable[ListedDelivery]) -> t.Iterator[Copie
 
 
 def _find_out_of_order(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[tuple[ListedDelivery, float]]:
-    """Yield the copies, each with its date, if a new delivery was written after one with a later date in its name.
+    """Yield copied deliveries with their name dates, if a new delivery was written after one with a later name date.
 
-    These are the new deliveries up to there that were written after their date. For later ones, that has to be longer
-    than a time zone explains.
+    Up to the last such contradiction, every new delivery written after its name date counts as a copy. After that, the
+    gap must be larger than a time zone could explain.
     """
     if not any(one.is_new for one in oldest_first):
         return
@@ -103,7 +103,7 @@ def _find_out_of_order(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[t
 
 
 def _compute_date_end(date: float) -> float:
-    """Return the time that a date in a name is surely before. It may be only a day, and summer time may have ended."""
+    """Return an upper bound for a date in a name, allowing for date-only names and the end of summer time."""
     return date + (_CONTRADICTION if date % _DAY else _DAY)
 
 
@@ -138,7 +138,7 @@ def _split_at_pauses(oldest_first: t.Sequence[ListedDelivery], longest_pause: fl
 
 
 def _names_count_up(names: t.Sequence[str]) -> bool:
-    """Return whether names are in their order. For random ones that only shows in which order they were copied."""
+    """Return whether names are in ascending order. Random names never count, as their order only reflects the copy."""
     are_random = len({_NUMBER.sub("0", name) for name in names}) > 1 and all(map(_RANDOM.search, names))
     return not are_random and list(names) == sorted(names, key=build_natural_sort_key)
 

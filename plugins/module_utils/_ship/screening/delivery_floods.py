@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds deliveries that are far more than the schedule of the backups explains."""
+"""Detects far more deliveries than the backup schedule can explain."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ _DAY, _HOUR = 86400, 3600
 def check_delivery_flood(
     arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str, float]
 ) -> list[DocumentProblem]:
-    """Return a problem if far more backups came than were scheduled: since the last trusted one, or in a day.
+    """Return a problem if far more backups arrived than were scheduled, since the last trusted backup or within a day.
 
-    A sender can give new files any time, so only those of trusted backups and this clock count.
+    A sender can set any timestamp on new files, so only trusted backups' times and the local clock are used.
 
     :param arrived: the number of new deliveries at a source
-    :param trusted: the backups from there, oldest first
-    :param schedules: each schedule, with the time until which it was in force
+    :param trusted: the trusted backups from that source, oldest first
+    :param schedules: each schedule, with the time until which it applied
     """
     # The first shipment may have had any backlog.
     first_shipment = min(parse_utc_time(manifest.published_at) for manifest in trusted)
@@ -59,7 +59,10 @@ def check_past_delivery_flood(
 
 
 def _counts_for_the_day(manifest: Manifest, day_begins: float, last_before: Manifest) -> bool:
-    """Return whether a backup came today without a request or a person's word, and is no old one that has returned."""
+    """Return whether a backup counts towards the daily limit.
+
+    Requested backups, backups that were marked as suspect and redelivered old backups do not count.
+    """
     if (
         parse_utc_time(manifest.published_at) <= day_begins
         or manifest.snapshot_source == "observed"

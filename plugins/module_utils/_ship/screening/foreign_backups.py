@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds deliveries that may be backups of another cluster, which delivers to the same directory.
+"""Finds deliveries that may come from another cluster that delivers to the same directory.
 
-A backup does not show which cluster made it. One that is in doubt is kept as suspect, so that nothing relies on it.
+A backup does not identify its cluster. Doubtful backups are kept but marked as suspect, so that nothing relies on them.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _IN_A_ROW = 3600
 
 
 class ForeignBackupCheck:
-    """The doubts of one run. ``unasked``: the new deliveries that the run has not requested."""
+    """The ownership checks for one run. ``unasked`` holds the new deliveries that the run did not request."""
 
     def __init__(
         self, options: Options, history: DeliveryHistory, arrivals: DeliveryCollector, unasked: t.Sequence[Delivery]
@@ -82,7 +82,7 @@ class ForeignBackupCheck:
         return find_scheduled_start(self._schedule, written) if self._schedule else None
 
     def _about_requested(self, delivery: Delivery, content: str) -> str:
-        """The other cluster may have begun a backup before the request, which then arrives first."""
+        """Return why the requested delivery may be another cluster's, whose backup could have started earlier."""
         rival = self._arrivals.places[delivery.source].rival
         for backup in self._history.trusted:
             if backup.content == content and backup.fingerprint != self._mine:
@@ -101,9 +101,9 @@ class ForeignBackupCheck:
         return cluster == self._arrivals.production or time.time() <= self._history.ran_until(cluster)
 
     def _follows_a_request(self, delivery: Delivery) -> bool:
-        """Return whether a requested backup has just arrived, and no backup was due since its request.
+        """Return whether a requested backup arrived recently and no scheduled backup has been due since its request.
 
-        What the other cluster had begun before that request has arrived by now, so this delivery is not from there.
+        Any backup that the other cluster started before that request has arrived by now, so it cannot be this delivery.
         """
         now = time.time()
         for backup in reversed(self._from_same_place(delivery)):

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Notices when the path of a source makes one backup of several, such as ``/production/`` for ``/production/*``. Pure.
+"""Detects a source path that merges several backups into one. No side effects.
 
-The files of one backup are written in one go. Those of several are about as large, and far apart in time.
+An example is ``/production/`` instead of ``/production/*``. One backup's files are written together, whereas separate
+backups are similar in size and far apart in time.
 """
 
 from __future__ import annotations
@@ -44,9 +45,10 @@ def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by
 
 
 def find_separate_backups(files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[str]:
-    """Return the entries of a delivery that look like backups of their own, oldest first. It is empty if it is one.
+    """Return the entries that look like separate backups, oldest first, or an empty list for a single backup.
 
-    :param is_named_by_wildcard: whether the source tells backups apart at all. Then it takes three to doubt it.
+    :param is_named_by_wildcard: whether the source path already separates backups. If so, three entries are required
+        instead of two.
     """
     needed = 3 if is_named_by_wildcard else 2
     deepest = max((file.path.count("/") for file in files), default=0)
@@ -70,7 +72,7 @@ def _group_by_entry(files: t.Iterable[DeliveredFile], depth: int) -> dict[str, l
 
 
 def _select_large_entries(entries: t.Mapping[str, list[DeliveredFile]]) -> dict[str, list[DeliveredFile]]:
-    """Return the entries that could replace the largest one."""
+    """Return the largest entry, and the entries that could be another backup of the same data."""
     sizes = {name: sum(file.size for file in files) for name, files in entries.items()}
     if not any(sizes.values()):
         return {}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Files the deliveries of clusters other than the one that a run is for, and tells people of them."""
+"""Describes and reports deliveries from clusters other than the one that the run is shipping for."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ from ..sources import Source
 
 
 def read_recorded_cluster(log: LogSummary, fingerprint: str) -> dict[str, t.Any]:
-    """Return what a manifest needs of a cluster whose nodes were not asked, as it was last recorded.
+    """Return the last recorded manifest facts for a cluster whose nodes were not queried.
 
-    Its release is unknown: it may have been upgraded since.
+    The DSM version is left empty because the cluster may have been upgraded since.
     """
     facts = {"members": [], "sealed_for": [], **log.last_nodes.get(fingerprint, {})}
     return {**facts, "fingerprint": fingerprint, "version": ""}
@@ -31,9 +31,9 @@ def read_recorded_cluster(log: LogSummary, fingerprint: str) -> dict[str, t.Any]
 def report_other_cluster_backups(
     run: IntakeRun, history: DeliveryHistory, source: Source, filed: t.Sequence[Manifest]
 ) -> None:
-    """Name the new backups of another cluster from a source, which are given oldest first.
+    """Report another cluster's new backups from a source. ``filed`` is ordered oldest first.
 
-    It is a reason if nothing explains the last one, because production may have been told to deliver there.
+    If the latest backup is unexplained, the run fails, because production may have been configured to deliver there.
     """
     last = filed[-1]
     taken = read_manifest_time(last)

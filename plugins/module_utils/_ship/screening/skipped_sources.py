@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reports new deliveries at the ``skipped_sources``: DSM may have been told to deliver there again."""
+"""Reports new deliveries at the ``skipped_sources``, in case DSM has been configured to deliver there again."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _REMEDY = (
 
 
 def report_skipped_sources(run: IntakeRun, history: DeliveryHistory, arrivals: DeliveryCollector) -> None:
-    """Name deliveries there that the store lacks. It is a reason if they are newer than all of this cluster's."""
+    """Report unshipped deliveries at skipped sources. The run fails if they are newer than this cluster's backups."""
     if not run.options["skipped_sources"]:
         return
     own = [manifest for manifest in history.manifests if manifest.fingerprint == run.options["cluster"]["fingerprint"]]

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Notices when the path of a source makes a backup of each part of a split file."""
+"""Detects a source path that treats each part of a split file as a separate backup."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def _are_written_without_a_pause(parts: t.Iterable[Delivery]) -> bool:
 
 
 def _read_head(delivery: Delivery) -> bytes:
-    """Return the beginning of a file. One that cannot be read does not show that it is whole."""
+    """Return a file's first bytes. An unreadable file returns none, so it does not count as a complete backup."""
     try:
         return delivery.source.link.retry(delivery.head)
     except DsmError:

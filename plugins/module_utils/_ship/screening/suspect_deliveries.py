@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Compares new deliveries with the trusted backups of their source. :mod:`suspects` has the rules."""
+"""Compares new deliveries with their source's trusted backups. The rules are in :mod:`suspects`."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _UNDATED = DocumentProblem(
 
 
 class SuspectScreening:
-    """The suspicions of one run. ``new``: the deliveries that the store lacks, except one that the run requested."""
+    """The screening for one run. ``new`` holds the deliveries that are not yet stored, except the requested backup."""
 
     def __init__(
         self,
@@ -92,7 +92,7 @@ class SuspectScreening:
         return suspects.is_bloated(delivery.size, self._before(delivery.source))
 
     def trust(self, source: Source, manifest: Manifest) -> None:
-        """Compare later deliveries with a backup that this run has published."""
+        """Add a newly published backup to the baseline for later deliveries."""
         trusted = self._of(source)
         if not trusted or not backup_time.read_manifest_time(trusted[-1]).is_newer_than(
             backup_time.read_manifest_time(manifest)
@@ -102,10 +102,7 @@ class SuspectScreening:
         self._contents.add(manifest.content)
 
     def count_usual_files(self, source: Source, manifest: Manifest) -> int:
-        """Return how many files the backups before a trusted one have at least, if it is the newest and has fewer.
-
-        Otherwise 0.
-        """
+        """Return the previous backups' lowest file count if ``manifest`` is the newest and has fewer files, else 0."""
         trusted = self._of(source)
         fuller = backup_fragments.list_fuller_backups(trusted) if trusted[-1] is manifest else []
         return min((len(backup.core) for backup in fuller), default=0)
@@ -150,16 +147,16 @@ class SuspectScreening:
         return [self._shapes[manifest.id] for manifest in last]
 
     def _find_undated(self, new: t.Sequence[Delivery]) -> set[Delivery]:
-        """Return the deliveries of an unknown age that would count as newer than others, which came with them."""
+        """Return the deliveries of unknown age that would outrank dated deliveries from the same source."""
         skews = {delivery: self._arrivals.clock_skew(delivery) for delivery in new}
         undated = {delivery for delivery, skew in skews.items() if skew and skew.is_wrong}
         with_dated = {delivery.source for delivery in new if delivery not in undated}
         return {delivery for delivery in undated if delivery.source in with_dated}
 
     def _find_floods(self, source: Source, arrived: t.Sequence[Delivery]) -> None:
-        """Note which of the new deliveries of a source are one of too many.
+        """Record which of a source's new deliveries are part of a flood.
 
-        Old files that are touched or copied back do not count against those that continue the series of backups.
+        Old files that were touched or copied back do not count against deliveries that continue the backup series.
         """
         trusted = self._of(source)
         if not trusted:
@@ -213,7 +210,7 @@ def _read_heads(data: Path, manifest: Manifest) -> list[bytes]:
 
 
 def _peek_at_source(delivery: Delivery) -> list[bytes]:
-    """Return the beginning of the largest file at the source. If it cannot be read, the transfer says why."""
+    """Return the first bytes of the largest file at the source. Read errors are left for the transfer to report."""
     try:
         return [delivery.head()]
     except DsmError:
