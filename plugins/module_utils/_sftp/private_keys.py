@@ -60,7 +60,7 @@ def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
         mistaken = (explanation for begin, explanation in _MISTAKEN.items() if text.lstrip().startswith(begin))
         raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
     if not _is_complete(found):
-        raise refusal(f"is damaged: the block that starts at line {found.line} is incomplete", _AGAIN)
+        raise refusal(f"is damaged: a part is missing from the block that starts at line {found.line}", _AGAIN)
 
     # OpenSSH's own format looks like PEM, but needs another loader.
     own = found.content.startswith(_OWN)

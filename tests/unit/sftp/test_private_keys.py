@@ -149,10 +149,10 @@ def test_damage_is_never_blamed_on_the_passphrase(form: str, phrase: str, tmp_pa
         (" \n", "it is empty"),
         (text[: len(text) // 2], "it is cut off: the private key that begins in line 1 has no line with END"),
         ("".join(lines[8:]), f"its beginning is missing: the private key that ends in line {len(lines) - 8}"),
-        ("".join([*lines[:8], *lines[9:]]), "is incomplete"),
+        ("".join([*lines[:8], *lines[9:]]), "a part is missing"),
         ("".join([*lines[:8], "> " + lines[8], *lines[9:]]), "line 9 has the character '>'"),
     ):
         path.write_text(damaged)
-        if (form, phrase, why) == ("PEM", PHRASE, "is incomplete"):
+        if (form, phrase, why) == ("PEM", PHRASE, "a part is missing"):
             continue  # This format does not contain the length of the key.
         assert why in refused(path, phrase, "KEY_UNREADABLE"), (why, damaged[:40])
