@@ -1,0 +1,133 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Declares the variables for readiness and reports. No side effects."""
+
+from __future__ import annotations
+
+from ..declaration import (
+    ADJUSTMENT,
+    COUNT_AS_MISSING,
+    DURATION,
+    HIDDEN,
+    OPEN,
+    TYPE_ONLY,
+    USE_DEFAULT,
+    Check,
+    DerivedDefault,
+    IfUnreadable,
+    OneOf,
+    UsedBy,
+    Variable,
+    VariableScope,
+)
+
+VARIABLES = (
+    Variable(
+        "dsm_target_data_loss",
+        DURATION,
+        DerivedDefault("`3d`"),
+        OPEN,
+        "Recovery point objective (RPO). Set it to at least the time between two backups. A failover that gives up "
+        "more [asks first](recovery.md#the-check-for-data-loss), with `0` for any known loss. Elsewhere, `0` means "
+        "three days. If hosts have different values, the shortest one counts.",
+        used_by={UsedBy.FAILOVER, UsedBy.READINESS, UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_goals=("move", "rehearse"), needs_confirmation=True),
+        checks=TYPE_ONLY,
+        scope=VariableScope.STRICTEST,
+    ),
+    Variable(
+        "dsm_target_recovery_time",
+        DURATION,
+        None,
+        OPEN,
+        "Recovery time objective (RTO).",
+        used_by={UsedBy.FAILOVER, UsedBy.READINESS},
+        if_unreadable=USE_DEFAULT,
+        checks=[Check.BEFORE_FIRST_STEP],
+    ),
+    Variable(
+        "dsm_mail_to",
+        "list",
+        None,
+        ADJUSTMENT,
+        "Addresses to which the jobs of `schedule_jobs` mail their failures.",
+        used_by={UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_scheduling=True),
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_heartbeat_url",
+        "str",
+        None,
+        HIDDEN,
+        "URL that the controller requests when `report_readiness` succeeds with a verdict other than *not ready*. Use "
+        "one URL per cluster, and keep it in a vault. See [Heartbeat](schedule.md#heartbeat).",
+        used_by={UsedBy.SCHEDULING},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=[Check.SECRET_URL],
+    ),
+    Variable(
+        "dsm_fail_when",
+        "str",
+        "not_ready",
+        ADJUSTMENT,
+        "Least severe verdict at which `report_readiness` fails: `not_ready`, `at_risk` or `never`.",
+        used_by={UsedBy.READINESS},
+        if_unreadable=USE_DEFAULT,
+        checks=[OneOf(("not_ready", "at_risk", "never"))],
+    ),
+    Variable(
+        "dsm_attested",
+        "list",
+        None,
+        OPEN,
+        "Your answers to the questions of `report_readiness`, each with `code`, `subject`, `by` and `at` (in UTC). An "
+        "answer counts for 90 days.",
+        used_by={UsedBy.OTHER},
+        if_unreadable=USE_DEFAULT,
+        checks=[Check.ATTESTATION_KEYS],
+    ),
+    Variable(
+        "dsm_report_directory",
+        "str",
+        None,
+        OPEN,
+        "Directory on `dsm_control_host` for the HTML pages of `rehearse`, `fail_over` and `report_readiness`, and "
+        "for the files of `check_appliance` and `test_dr_node`.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=USE_DEFAULT,
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_evidence_key",
+        "str",
+        None,
+        OPEN,
+        "Path of an SSH private key on the controller, without a passphrase. Signs the event log and reports.",
+        used_by={UsedBy.FAILOVER, UsedBy.KIT_FILES},
+        if_unreadable=USE_DEFAULT,
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_readiness_metrics",
+        "str",
+        None,
+        OPEN,
+        "OpenMetrics file (`*.prom`) that `report_readiness` writes on the store.",
+        used_by={UsedBy.OTHER},
+        if_unreadable=USE_DEFAULT,
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_readiness_output",
+        "str",
+        None,
+        OPEN,
+        "JSON file that `report_readiness` writes on the store.",
+        used_by={UsedBy.OTHER},
+        if_unreadable=USE_DEFAULT,
+        checks=TYPE_ONLY,
+    ),
+)

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Declares the variables that every site needs. No side effects."""
+
+from __future__ import annotations
+
+from ..declaration import (
+    CLUSTER_GOALS,
+    COMMAND,
+    COUNT_AS_MISSING,
+    HIDDEN,
+    OPEN,
+    STEPS,
+    TYPE_ONLY,
+    Check,
+    IfUnreadable,
+    SameAs,
+    UsedBy,
+    Variable,
+    VariableScope,
+)
+
+VARIABLES = (
+    Variable(
+        "dsm_service_name",
+        "str",
+        None,
+        OPEN,
+        "Host name that clients use to reach DSM. The certificates must contain it.",
+        used_by={UsedBy.FAILOVER, UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True, stops_goals=CLUSTER_GOALS),
+        checks=[Check.BEFORE_PLAYBOOK],
+        scope=VariableScope.SITE,
+    ),
+    Variable(
+        "dsm_backup",
+        "dict",
+        None,
+        HIDDEN,
+        "Section `backup` of `config.yaml`, in the format of module `backup_config`. Sets the schedule and the "
+        "destination of DSM backups.",
+        used_by={UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_scheduling=True),
+        checks=[Check.BACKUP_SECTION],
+    ),
+    Variable(
+        "dsm_apply_config_argv",
+        COMMAND,
+        None,
+        HIDDEN,
+        "The vendor's command that applies a changed `config.yaml`. `{config}` is its path.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=TYPE_ONLY,
+        article="fortanix-data-security-manager-cluster-management-quick-reference",
+        placeholders=("config",),
+        runs_on="production",
+    ),
+    Variable(
+        "dsm_backup_now_argv",
+        COMMAND,
+        None,
+        HIDDEN,
+        "The vendor's command that starts a backup on a member. Must not end before the snapshot has started.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=TYPE_ONLY,
+        article="fortanix-dsm-passwordless-based-backup-and-restore-using-scp-sgx",
+        runs_on="production",
+    ),
+    Variable(
+        "dsm_api_key",
+        "str",
+        None,
+        HIDDEN,
+        "The API key of the DSM app that owns the canary keys. Keep it in a vault.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_restore_steps",
+        STEPS,
+        None,
+        HIDDEN,
+        "The vendor's restore procedure. It runs on the DR node. A step may have `key_error`, a regular expression "
+        "for the text that it prints when the master key in the backup does not decrypt.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=[Check.RESTORE_STEP_KEYS],
+        article="fortanix-dsm-restoration-guide-automated",
+        placeholders=("archive", "directory", "backup_id", "config", "kubeconfig", "run_id", "secrets"),
+        runs_on="dr",
+    ),
+    Variable(
+        "dsm_isolation",
+        "str",
+        None,
+        OPEN,
+        "`firewall` to isolate the DR node with its own firewall, or a file with your tasks. See "
+        "[Isolation](../options/isolation.md).",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_rehearsal_allowed",
+        "bool",
+        False,
+        OPEN,
+        "`true`, if rehearsals may start a working copy of the production keys on the DR node.",
+        used_by={UsedBy.FAILOVER, UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_scheduling=True),
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_open_service_steps",
+        STEPS,
+        None,
+        HIDDEN,
+        "What redirects clients to the restored cluster, such as `[{tasks: by_hand}]`. Each step is a [ready task "
+        "file, your own one, or a command](../options/redirection.md).",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=[Check.REDIRECTION_KEYS],
+        article="fortanix-data-security-manager-high-availability-concepts-on-prem-only",
+        runs_on="controller",
+        scope=VariableScope.ONE_HOST,
+    ),
+    Variable(
+        "dsm_recovery_backup",
+        "dict",
+        SameAs("dsm_backup"),
+        HIDDEN,
+        "Backup destination of the restored cluster, in the same format as `dsm_backup`. It must be complete, with "
+        "its password. With the default, readiness is at risk.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=[Check.BACKUP_SECTION],
+    ),
+    Variable(
+        "dsm_recovery_sources",
+        "list",
+        None,
+        HIDDEN,
+        "The places where a restored cluster delivers its backups. Each is like `dsm_backup_source`.",
+        used_by={UsedBy.FAILOVER},
+        if_unreadable=COUNT_AS_MISSING,
+        checks=[Check.SOURCE_KEYS],
+    ),
+)

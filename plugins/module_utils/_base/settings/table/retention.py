@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Declares the variables that determine which backups are kept. No side effects."""
+
+from __future__ import annotations
+
+from ..declaration import (
+    ADJUSTMENT,
+    DURATION,
+    OPEN,
+    STOP_DELETION,
+    TYPE_ONLY,
+    USE_DEFAULT,
+    Check,
+    IfUnreadable,
+    UsedBy,
+    Variable,
+)
+
+VARIABLES = (
+    Variable(
+        "dsm_max_age",
+        DURATION,
+        0,
+        ADJUSTMENT,
+        "Delete backups older than this. No age limit when 0.",
+        used_by={UsedBy.PRUNING, UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_deletion=True, stops_scheduling=True),
+        checks=[Check.RETENTION_AGE],
+    ),
+    Variable(
+        "dsm_max_copies",
+        "int",
+        0,
+        ADJUSTMENT,
+        "Delete a backup once this many newer verified copies exist. No limit when 0.",
+        used_by={UsedBy.PRUNING, UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_deletion=True, stops_scheduling=True),
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_keep",
+        "int",
+        3,
+        ADJUSTMENT,
+        "Number of newest verified copies that are always kept.",
+        used_by={UsedBy.PRUNING},
+        if_unreadable=STOP_DELETION,
+        checks=[Check.MISTYPED_NAME],
+    ),
+    Variable(
+        "dsm_keep_within",
+        DURATION,
+        0,
+        OPEN,
+        "`dsm_max_copies` deletes no backups that are newer than this.",
+        used_by={UsedBy.PRUNING},
+        if_unreadable=STOP_DELETION,
+        checks=[Check.RETENTION_AGE, Check.MISTYPED_NAME],
+    ),
+    Variable(
+        "dsm_keep_history",
+        "dict",
+        None,
+        OPEN,
+        "Numbers of `daily`, `weekly` and `monthly` backups that [stay after they have "
+        "expired](retention.md#thinned-history).",
+        used_by={UsedBy.PRUNING},
+        if_unreadable=STOP_DELETION,
+        checks=[Check.MISTYPED_NAME, Check.HISTORY_COUNTS],
+    ),
+    Variable(
+        "dsm_source_clean_older_than",
+        DURATION,
+        0,
+        ADJUSTMENT,
+        "Minimum age of backups that `clean_sources` deletes. Refused when 0.",
+        used_by={UsedBy.SOURCE_CLEANING, UsedBy.SCHEDULING},
+        if_unreadable=IfUnreadable(stops_deletion=True, stops_scheduling=True),
+        checks=[Check.RETENTION_AGE],
+    ),
+    Variable(
+        "dsm_source_clean_keep",
+        "int",
+        2,
+        ADJUSTMENT,
+        "Number of newest backups that `clean_sources` always keeps on a delivery host.",
+        used_by={UsedBy.SOURCE_CLEANING},
+        if_unreadable=STOP_DELETION,
+        checks=[Check.MISTYPED_NAME],
+    ),
+    Variable(
+        "dsm_object_counts",
+        "dict",
+        None,
+        OPEN,
+        "Expected number of `security_objects`, `groups`, `apps` and `accounts`. Used by `check_setup` to estimate "
+        "the size of a backup.",
+        used_by={UsedBy.OTHER},
+        if_unreadable=USE_DEFAULT,
+        checks=[Check.OBJECT_COUNT_KEYS],
+    ),
+)
