@@ -18,21 +18,16 @@ from ...module_utils._base.names import normalise_name
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
 from .._settings import host_variables
 from .._settings.setting_lookup import SELECTION
 
 #: Variables that have one value in a run
-_OF_RUN = (
-    *(name for name in variables.BY_NAME if name.endswith("_group")),
-    "dsm_dr_host",
-    "dsm_broken_node",
-    "dsm_new_node",
-    "dsm_move_to",
-)
-_GROUPS_OF_SITE = [name for name in _OF_RUN if name.endswith("_group") and name != "dsm_watch_group"]
+_OF_RUN = variables.list_with_check(Check.SAME_ON_ALL_HOSTS)
+_GROUPS_OF_SITE = [variable.name for variable in variables.VARIABLES if variable.if_unreadable.stops_host_selection]
 #: Variables that may differ between hosts. They select hosts only if they do not.
-_OF_HOST = ("dsm_confirm", "dsm_rehearsal_host", "dsm_also_dead", "dsm_api_host", "dsm_control_host")
+_OF_HOST = [name for name in variables.list_used_by(UsedBy.HOST_SELECTION) if name not in _OF_RUN]
 _NODES = "dsm_nodes_group"
 
 Variables = t.Mapping[str, t.Any]

@@ -16,6 +16,7 @@ from collections import Counter
 from ...module_utils._base import names as base_names
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import appliance, unreadable_variables
+from ...module_utils._base.settings.variables import BY_NAME
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
 from .._settings import derived_variables, host_variables, value_checks
@@ -442,19 +443,22 @@ def _select_readable(known: t.Mapping[str, t.Any], names: t.Collection[str]) -> 
 def _find_unreadable_names(known: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Return the message of Ansible for each variable that would count as not set, so that a check is skipped."""
     errors = host_variables.find_unreadable_variables([name for name in _READ_LENIENTLY if name in known], known.get)
-    # Earlier releases do not tell an undefined variable from braces in a text. The planner checks what a step needs.
-    needed = () if host_variables.BEFORE_2_19 else _NEEDED_BY_ALL
-    return {
-        name: error for name, error in errors.items() if name in needed or unreadable_variables.is_closed_vault(error)
-    }
+    # Earlier releases cannot distinguish an undefined variable from braces in a string. The planner checks each step.
+    detects_undefined = not host_variables.BEFORE_2_19
+    stopping = {}
+    for name, error in errors.items():
+        is_needed = detects_undefined and BY_NAME[name].if_unreadable.stops_playbooks
+        if is_needed or unreadable_variables.is_closed_vault(error):
+            stopping[name] = error
+    return stopping
 
 
-#: Variables that are read in a way that takes a failure for a variable that is not set
-_READ_LENIENTLY = (*value_checks.NAMES, *value_checks.HOSTS, "dsm_service_address", "dsm_api_ca", "dsm_backup_source")
-#: Those of them that say what a playbook acts on
-_NEEDED_BY_ALL = {*value_checks.NAMES, *value_checks.HOSTS} - {"dsm_layout", "dsm_serial"}
-
-
+#: Variables that would be treated as unset if reading them failed, so the inventory check must report the failure.
+_READ_LENIENTLY = [
+    name
+    for name, variable in BY_NAME.items()
+    if variable.if_unreadable.stops_playbooks or variable.if_unreadable.locked_vault_stops_playbooks
+]
 #: Where commands run, by the default name of the group
 RUNS_ON = {"dsm_nodes": "production", "dsm_dr_nodes": "dr"}
 #: Addresses that do not identify a host

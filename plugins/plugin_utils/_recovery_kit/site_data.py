@@ -17,6 +17,7 @@ import typing as t
 from ...module_utils._base import names
 from ...module_utils._base.process import site_commands
 from ...module_utils._base.settings import site_task_files, variables
+from ...module_utils._base.settings.declaration import UsedBy
 from ...module_utils._cluster import local_node
 from .._settings import controller_files, host_variables
 from . import kit_task_files
@@ -25,14 +26,7 @@ from .kit_values import OPTION, find_named_files, is_site_file, list_strings, no
 Hostvars = t.Mapping[str, t.Mapping[str, t.Any]]
 
 #: Variables that name a file or a directory on the controller.
-FILES = (
-    "ansible_ssh_private_key_file",
-    "dsm_api_ca",
-    "dsm_escrow_recipients",
-    "dsm_evidence_key",
-    "dsm_secrets_bundle",
-    "dsm_store_wheelhouse",
-)
+FILES = ("ansible_ssh_private_key_file", *variables.list_used_by(UsedBy.KIT_FILES))
 #: Variables that may contain paths: options of ssh, and commands that run on the controller by default
 COMMANDS = (
     "ansible_ssh_common_args",

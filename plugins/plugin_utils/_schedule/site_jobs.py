@@ -18,12 +18,11 @@ from ...module_utils._base.output.pasteable_commands import RunInvocation, is_de
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.parsers import cron, durations
 from ...module_utils._base.reasons import Reason
-from ...module_utils._base.settings.variables import THREE_DAYS
+from ...module_utils._base.settings.variables import THREE_DAYS, VARIABLES
 from .._inventory.safe_settings import HOURLY
 from .._settings.setting_lookup import Settings
 from .._settings.value_checks import check_variable_value
 
-_LIMITS = ("dsm_max_age", "dsm_max_copies", "dsm_source_clean_older_than")
 _REHEARSAL = ("dsm_rehearsal_allowed", "dsm_rehearsal_host")
 _HEARTBEAT_URL = "dsm_heartbeat_url"
 #: An address or a local account, which sendmail cannot take for an option, a file or a program
@@ -59,7 +58,7 @@ class SiteJobs(t.NamedTuple):
 
 def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJobs:
     """Return the jobs of the site with this store. Raises :class:`Refused` if a setting cannot be used."""
-    needed = ["dsm_mail_to", "dsm_service_name", "dsm_backup_schedule", "dsm_backup", *_LIMITS, *_REHEARSAL]
+    needed = [variable.name for variable in VARIABLES if variable.if_unreadable.stops_scheduling]
     reasons = list(settings.check_values(store, needed).values())
     refuse_unless_accepted(reasons, (), "A setting cannot be read.")
     members = settings.list_hosts("dsm_nodes_group")

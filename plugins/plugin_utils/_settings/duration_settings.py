@@ -22,6 +22,7 @@ from ...module_utils._base.errors import Refused
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.declaration import Check
 from ...module_utils._report import formatting
 from . import setting_lookup
 
@@ -37,7 +38,7 @@ OPTIONS = frozenset(
 #: The options that have one of those among their own
 WITH_OPTIONS = ("isolation",)
 #: What the steps of a plan read, some of them long after the first change: variables, and options of ``carry_out``
-_VARIABLES_OF_STEPS = ("dsm_backup_grace", "dsm_backup_quiet", "dsm_start_timeout", "dsm_target_recovery_time")
+_VARIABLES_OF_STEPS = variables.list_with_check(Check.BEFORE_FIRST_STEP)
 OPTIONS_OF_STEPS = (
     "carry_out_backup_wait",
     "carry_out_join_timeout",
@@ -97,12 +98,14 @@ def _list_refusals(given: Data, literals: Data) -> list[Reason]:
 
 def _build_refusal(name: str, value: t.Any, literals: Data) -> Reason:
     """Return the refusal of a value by the name of a public variable that has this very text, else by ``name``."""
-    holders = [
-        holder
-        for holder, text in literals.items()
-        if isinstance(text, str) and text == value and not holder.startswith("_")
-    ]
-    return durations.build_duration_refusal(name if name in holders or not holders else holders[0], value)
+    holders = []
+    for holder, text in literals.items():
+        is_public = not holder.startswith("_")
+        if is_public and isinstance(text, str) and text == value:
+            holders.append(holder)
+    if holders and name not in holders:
+        return durations.build_duration_refusal(holders[0], value)
+    return durations.build_duration_refusal(name, value)
 
 
 @setting_lookup.reads_undefined

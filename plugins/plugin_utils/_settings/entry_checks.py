@@ -10,7 +10,8 @@ import difflib
 import typing as t
 
 from ...module_utils._base.reasons import Reason, Reasons
-from ...module_utils._base.settings import site_task_files
+from ...module_utils._base.settings import site_task_files, variables
+from ...module_utils._base.settings.declaration import Check
 from .backup_size import GUIDELINE
 
 Known = t.Mapping[str, t.Any]
@@ -29,29 +30,20 @@ _SOURCE = AllowedKeys(
     ("name", "address", "port", "user", "layout", "host_key_file", "bucket", "audit_log"),
     {"layout": ("single", "per_node")},
 )
-_TIMER = AllowedKeys(("job", "calendar"), choices={"job": ("ship", "replicate", "verify", "prune")})
-#: What a step must have is checked with its command.
-_STEP = AllowedKeys((), ("name", "argv"))
-_REDIRECTION = AllowedKeys((), ("name", "argv", "become"))
 _WITH_TASKS = AllowedKeys(("tasks",), ("name", "settings"))
-_CREDENTIALS = AllowedKeys((), ("access_key_id", "secret_access_key", "session_token", "sas_token", "proxy_password"))
-_DICTIONARIES = {
-    "dsm_backup_source": _SOURCE,
-    "dsm_other_store": _SOURCE,
-    "dsm_fence_attested": AllowedKeys((), ("by", "reason")),
-    "dsm_object_counts": AllowedKeys((), tuple(GUIDELINE)),
-}
-_LISTS = {
-    "dsm_recovery_sources": _SOURCE,
-    "dsm_former_sources": _SOURCE,
-    "dsm_store_timers": _TIMER,
-    "dsm_second_store_timers": _TIMER,
-    "dsm_attested": AllowedKeys(("code", "subject", "by", "at")),
-    "dsm_restore_steps": AllowedKeys((), ("name", "argv", "key_error")),
-    "dsm_open_service_steps": _REDIRECTION,
-    "dsm_home_service_steps": _REDIRECTION,
-    "dsm_relabel_steps": _STEP,
-    "dsm_replication_steps": _STEP,
+#: The keys that each check allows. Steps have no required keys here, because the command check covers them.
+KEYS = {
+    Check.ATTESTATION_KEYS: AllowedKeys(("code", "subject", "by", "at")),
+    Check.CREDENTIAL_KEYS: AllowedKeys(
+        (), ("access_key_id", "secret_access_key", "session_token", "sas_token", "proxy_password")
+    ),
+    Check.FENCE_KEYS: AllowedKeys((), ("by", "reason")),
+    Check.OBJECT_COUNT_KEYS: AllowedKeys((), tuple(GUIDELINE)),
+    Check.REDIRECTION_KEYS: AllowedKeys((), ("name", "argv", "become")),
+    Check.RESTORE_STEP_KEYS: AllowedKeys((), ("name", "argv", "key_error")),
+    Check.SOURCE_KEYS: _SOURCE,
+    Check.STEP_KEYS: AllowedKeys((), ("name", "argv")),
+    Check.TIMER_KEYS: AllowedKeys(("job", "calendar"), choices={"job": ("ship", "replicate", "verify", "prune")}),
 }
 
 
@@ -59,22 +51,30 @@ def check_variable_keys(name: str, value: t.Any) -> list[Reason]:
     """Return the unknown and the missing keys of a variable. Messages contain no values."""
     if not value:
         return []
-    if name in _DICTIONARIES:
-        return _check_entry(name, value, _DICTIONARIES[name])
-    if name == "dsm_bucket_credentials":
-        entries = [(f"{name}.{bucket}", credentials, _CREDENTIALS) for bucket, credentials in value.items()]
-    elif name in _LISTS:
-        listed = value if isinstance(value, (list, tuple)) else [value]
-        # Task files are checked on the controller, with what they need there.
-        with_tasks = site_task_files.select_task_file_steps(value) if _LISTS[name] is _REDIRECTION else []
-        entries = [
-            (f"entry {number} of {name}", entry, _LISTS[name])
-            for number, entry in enumerate(listed, 1)
-            if entry not in with_tasks
-        ]
-    else:
-        return []
-    return [reason for entry in entries for reason in _check_entry(*entry)]
+    reasons = []
+    for check, allowed in KEYS.items():
+        if check in variables.BY_NAME[name].checks:
+            for place, entry in _list_entries(name, value, check):
+                reasons += _check_entry(place, entry, allowed)
+    return reasons
+
+
+def _list_entries(name: str, value: t.Any, check: Check) -> list[tuple[str, t.Any]]:
+    """Return the dictionaries to check in a variable, each with a phrase that locates it."""
+    if check is Check.CREDENTIAL_KEYS:
+        return [(f"{name}.{bucket}", credentials) for bucket, credentials in value.items()]
+    if variables.BY_NAME[name].type == "dict":
+        return [(name, value)]
+    # Task files are checked on the controller, together with their requirements.
+    task_file_steps = []
+    if check is Check.REDIRECTION_KEYS:
+        task_file_steps = site_task_files.select_task_file_steps(value)
+    listed = value if isinstance(value, (list, tuple)) else [value]
+    entries = []
+    for number, entry in enumerate(listed, 1):
+        if entry not in task_file_steps:
+            entries.append((f"entry {number} of {name}", entry))
+    return entries
 
 
 def check_task_step_keys(name: str, value: t.Any) -> list[Reason]:
@@ -112,7 +112,9 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
     for key, choices in shape.choices.items():
         if entry.get(key) and entry[key] not in choices:
             reasons.add("VARIABLE_TYPE", f"{key} in {place} is none of its choices", f"write {' or '.join(choices)}")
-    return reasons + (_check_source(place, entry) if shape is _SOURCE else [])
+    if shape is _SOURCE:
+        reasons += _check_source(place, entry)
+    return reasons
 
 
 def _check_source(place: str, source: Known) -> list[Reason]:

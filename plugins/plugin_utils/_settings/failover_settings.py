@@ -8,35 +8,32 @@
 
 from __future__ import annotations
 
-import itertools
 import typing as t
 
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
-from ...module_utils._plan import client_gate
-from ...module_utils._plan.rules import setting_rules
+from ...module_utils._base.settings.declaration import UsedBy, Variable
 from .setting_lookup import Settings
 
-OF_STEPS = sorted({*itertools.chain(*setting_rules.OF_STEP.values())})
-OF_GOALS = sorted({*itertools.chain(*setting_rules.OF_GOAL.values()), *client_gate.SETTINGS})
-#: A failover reads these, too. Their defaults put no data at risk, so clients do not wait for them.
-DISPENSABLE = (
-    *("dsm_api_ca", "dsm_api_host", "dsm_canary_name", "dsm_client_host", "dsm_control_host", "dsm_datacenter"),
-    *("dsm_isolate_host", "dsm_kubeconfig", "dsm_node_api_ca", "dsm_open_service_host", "dsm_secrets_path"),
-    *("dsm_backup_exclude", "dsm_backup_grace", "dsm_backup_min_ratio", "dsm_backup_quiet", "dsm_backup_schedule"),
-    *("dsm_backup_provenance", "dsm_backup_scheduled", "dsm_former_sources", "dsm_max_lag", "dsm_required_parts"),
-    *("dsm_bandwidth_limit", "dsm_cluster_id", "dsm_source_hashes", "dsm_store_key_file", "dsm_store_known_hosts"),
-    *("dsm_store_metrics", "dsm_store_path", "dsm_store_python", "dsm_store_venv", "dsm_store_wheelhouse"),
-    *("dsm_evidence_key", "dsm_recovery_kit_days", "dsm_rehearsal_allowed", "dsm_report_directory", "dsm_scenario"),
-    *("dsm_start_timeout", "dsm_target_recovery_time", "dsm_tries", "dsm_verify_slice"),
-)
-#: What the verdict of readiness itself goes by
-_OF_VERDICT = (
-    *("dsm_backup_grace", "dsm_backup_schedule", "dsm_fail_when", "dsm_master_key_rotated_at"),
-    *("dsm_recovery_kit_days", "dsm_required_parts", "dsm_target_data_loss", "dsm_target_recovery_time"),
-)
-#: Plans take these from any node that has one.
-_OF_ANY_NODE = ("dsm_backup_max_age", "dsm_disaster_at", "dsm_master_key_rotated_at")
+
+def _decides_a_goal(variable: Variable) -> bool:
+    return bool(variable.if_unreadable.stops_goals) or variable.if_unreadable.needs_confirmation
+
+
+def _is_dispensable(variable: Variable) -> bool:
+    """Return whether a failover reads a variable, but continues with the default if it is unreadable."""
+    effect = variable.if_unreadable
+    is_refused_by_planner = _decides_a_goal(variable) or bool(effect.stops_steps)
+    is_reported_elsewhere = effect.counts_as_missing or effect.stops_host_selection
+    return UsedBy.FAILOVER in variable.used_by and not is_refused_by_planner and not is_reported_elsewhere
+
+
+OF_STEPS = sorted(variable.name for variable in variables.VARIABLES if variable.if_unreadable.stops_steps)
+OF_GOALS = sorted(variable.name for variable in variables.VARIABLES if _decides_a_goal(variable))
+#: The defaults of these variables put no data at risk, so clients are not kept waiting for a correction.
+DISPENSABLE = sorted(variable.name for variable in variables.VARIABLES if _is_dispensable(variable))
+_OF_VERDICT = variables.list_used_by(UsedBy.READINESS)
+_OF_ANY_NODE = sorted(variable.name for variable in variables.VARIABLES if variable.is_from_any_node)
 
 
 class UnreadableSettings(t.NamedTuple):
@@ -53,9 +50,14 @@ def check_plan_settings(
 ) -> UnreadableSettings:
     """Return what a plan with these options has to know. A status only reports it, once for the whole site."""
     if params["goal"] == "status":
-        of_readiness = {} if params["host"] else _check_readiness_settings(settings, play_host, store)
-        return UnreadableSettings(of_readiness=of_readiness)
-    dispensable = {} if params["after"].get("done") else _check_dispensable_settings(settings, play_host, store)
+        is_about_one_host = bool(params["host"])
+        if is_about_one_host:
+            return UnreadableSettings()
+        return UnreadableSettings(of_readiness=_check_readiness_settings(settings, play_host, store))
+    dispensable = {}
+    is_first_plan = not params["after"].get("done")
+    if is_first_plan:
+        dispensable = _check_dispensable_settings(settings, play_host, store)
     return UnreadableSettings(
         of_goal=_check_goal_settings(settings, play_host, nodes),
         of_steps={node: settings.check_values(node, OF_STEPS) for node in nodes},
@@ -67,8 +69,9 @@ def _check_goal_settings(settings: Settings, play_host: str, nodes: t.Iterable[s
     """Return why settings of a goal or of the gate cannot be read, by their names."""
     found = settings.check_values(play_host, OF_GOALS)
     of_play = settings.read_for_play(_OF_ANY_NODE)
+    left_to_nodes = [name for name in _OF_ANY_NODE if name not in of_play]
     for node in nodes:
-        found.update(settings.check_values(node, [name for name in _OF_ANY_NODE if name not in of_play]))
+        found.update(settings.check_values(node, left_to_nodes))
     return found
 
 

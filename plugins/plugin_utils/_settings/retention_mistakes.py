@@ -17,13 +17,14 @@ import typing as t
 from ...module_utils._base.parsers.durations import parse_duration
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.declaration import Check
 
 Known = t.Mapping[str, t.Any]
 
 HISTORY = "dsm_keep_history"
-AGES = ("dsm_max_age", "dsm_keep_within", "dsm_source_clean_older_than")
+AGES = variables.list_with_check(Check.RETENTION_AGE)
 #: The variables that keep backups
-_KEEPING = ("dsm_keep", HISTORY, "dsm_keep_within", "dsm_source_clean_keep")
+_KEEPING = variables.list_with_check(Check.MISTYPED_NAME)
 _PERIODS = ("daily", "weekly", "monthly")
 #: Names that people know from other backup tools, and what they are here
 _FOREIGN_NAMES = {

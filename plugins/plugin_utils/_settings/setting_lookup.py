@@ -23,6 +23,7 @@ from ...module_utils._base.errors import Refused, refuse_unless_accepted
 from ...module_utils._base.parsers.durations import build_duration_refusal, is_invalid_duration, parse_duration
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.declaration import UsedBy
 from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
 from ...module_utils._base.settings.variables import SameAs, VariableScope
 from ...module_utils._lifecycle.reason_wording import format_reason
@@ -113,8 +114,10 @@ class Settings:
         found: dict[str, Reason] = {}
         for name in names:
             counts_everywhere = variables.BY_NAME[name].scope is VariableScope.STRICTEST
-            others = self._list_site_hosts() if counts_everywhere and not self._is_set_by_play(name) else []
-            for holder in (host, *others):
+            holders = [host]
+            if counts_everywhere and not self._is_set_by_play(name):
+                holders += self._list_site_hosts()
+            for holder in holders:
                 if reason := self._check_value(holder, name):
                     found.setdefault(name, reason)
         return found
@@ -156,10 +159,13 @@ class Settings:
     def read_for_module(self, host: str, name: str) -> t.Any:
         """Return a plain value or its default. One that cannot be read is refused, unless it is an undefined text."""
         given = self._readable([name], host).get(name)
-        error = "" if given else self.failures(host, [name]).get(name)
-        if error and not (variables.BY_NAME[name].type == "str" and "is undefined" in error):
+        if given:
+            return given
+        error = self.failures(host, [name]).get(name, "")
+        is_undefined_string = variables.BY_NAME[name].type == "str" and "is undefined" in error
+        if error and not is_undefined_string:
             refuse_unless_accepted([build_unreadable_reason(name, error)], (), "A setting cannot be read.")
-        return given or variables.find_variable_default(name)
+        return variables.find_variable_default(name)
 
     def failures(self, host: str, names: t.Iterable[str]) -> dict[str, str]:
         """Return the message of Ansible for each variable that a host has, and that cannot be read."""
@@ -232,7 +238,9 @@ class Settings:
 def _rank_duration(value: t.Any) -> float:
     """Return a key that sorts an unclear duration first, so that it is refused, and 0 last, which sets no limit."""
     seconds = parse_duration(value)
-    return -math.inf if seconds is None else seconds or math.inf
+    if seconds is None:
+        return -math.inf
+    return seconds or math.inf
 
 
 def _is_set(name: str, value: t.Any) -> bool:
@@ -285,6 +293,16 @@ def check_settings(context: t.Any, names: t.Iterable[str]) -> list[dict[str, t.A
     """Return why settings of the task cannot be read: ``['dsm_keep'] | kmsops.fortanix_dsm._check_settings``."""
     found = Settings(context, lambda value: value).check_values(context["inventory_hostname"], names)
     return [{**reason.as_dict(), "variable": name} for name, reason in found.items()]
+
+
+def list_settings_used_by(users: t.Iterable[str]) -> list[str]:
+    """Return the variables that any of these operations use: ``['timers', 'pruning'] | ..._list_settings_used_by``."""
+    return variables.list_used_by(*map(UsedBy, users))
+
+
+def list_settings_stopping_deletion(user: str) -> list[str]:
+    """Return the variables that must be readable before ``pruning`` or ``source_cleaning`` deletes backups."""
+    return variables.list_stopping_deletion(UsedBy(user))
 
 
 @reads_undefined

@@ -15,6 +15,7 @@ from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
+from ...module_utils._base.settings.declaration import Check, OneOf, Variable
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._lifecycle.firewall import firewall_policy
 from ...module_utils._plan.facts.backup_requests import (
@@ -29,30 +30,11 @@ from . import bandwidth, entry_checks, scenarios, typed_values
 Known = t.Mapping[str, t.Any]
 
 #: Variables that describe nodes, machines and data centres. Playbooks check them before they start.
-NAMES = (
-    "dsm_datacenter",
-    "dsm_node_name",
-    "dsm_serial",
-    "dsm_address",
-    "dsm_service_name",
-    "dsm_cluster_id",
-    "dsm_layout",
-    "dsm_also_dead",
-    "dsm_store_path",
-    "dsm_appliance",
-)
-#: Variables that users set for one run. They are checked before any host is contacted.
-HOSTS = ("dsm_confirm", "dsm_rehearsal_host", "dsm_broken_node", "dsm_new_node")
-TYPED = (*HOSTS, "dsm_backup_id", "dsm_disaster_at")
-
-_CHOICES = {
-    "dsm_backup_provenance": ("by_template",),
-    "dsm_drop_state": ("present", "absent"),
-    "dsm_fail_when": ("not_ready", "at_risk", "never"),
-    "dsm_probe_phase": ("prepare", "probe", "clean"),
-    "dsm_replicate_state": ("replicated", "repaired"),
-    "dsm_watch_state": ("present", "absent"),
-}
+NAMES = variables.list_with_check(Check.BEFORE_PLAYBOOK)
+#: Variables that operators set for a single run. They are checked before any host is contacted.
+TYPED = variables.list_with_check(Check.INVENTORY_HOSTS, Check.BACKUP_REQUEST, Check.ZONED_TIME)
+#: No similar host name is suggested for these variables, because that host is likely to be a healthy member.
+_WITHOUT_SUGGESTION = ("dsm_broken_node", "dsm_new_node")
 #: Entries of dictionaries that are text, even if they look like a number
 _TEXTS = (
     "address",
@@ -86,31 +68,38 @@ def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
 
     :param hosts: names of the hosts in the inventory and in Kubernetes
     """
-    found = Reasons()
+    found = []
     known = {names.normalise_name(host): host for host in hosts}
-    for name in HOSTS:
-        for value in names.parse_item_list(str(given.get(name) or ""), " ,\n"):
-            if names.find_matching_names(value, known):
-                continue
-            # The host with the most similar name is likely to be a healthy member.
-            may_guess = name not in ("dsm_broken_node", "dsm_new_node")
-            near = difflib.get_close_matches(names.normalise_name(value), known, 1, 0.6) if may_guess else []
-            found.add(
-                "HOST_UNKNOWN",
-                f"{name} is {value}, but the inventory has no host {value}",
-                f"write {known[near[0]]}" if near else "write the name as the inventory has it, or add the host",
-            )
-    found += check_backup_request(str(given.get("dsm_backup_id") or ""))
-    if given.get("dsm_disaster_at"):
-        try:
-            canary_rules.parse_iso_time(str(given["dsm_disaster_at"]))
-        except ValueError:
-            found.add(
-                "TIME_INVALID",
-                f"dsm_disaster_at is {given['dsm_disaster_at']}, which is not a time with a time zone",
-                f"write the time in UTC, with a Z at its end: {TIME_FORM}",
-            )
+    for name in variables.list_with_check(Check.INVENTORY_HOSTS):
+        for host in names.parse_item_list(str(given.get(name) or ""), " ,\n"):
+            found += _check_host_name(name, host, known)
+    for name in variables.list_with_check(Check.BACKUP_REQUEST):
+        found += check_backup_request(str(given.get(name) or ""))
+    for name in variables.list_with_check(Check.ZONED_TIME):
+        found += _check_zoned_time(name, given.get(name))
     return found
+
+
+def _check_host_name(name: str, host: str, known: t.Mapping[str, str]) -> list[Reason]:
+    """Check that a host exists. ``known`` maps normalised host names to their spelling in the inventory."""
+    if names.find_matching_names(host, known):
+        return []
+    remedy = "write the name as the inventory has it, or add the host"
+    similar = difflib.get_close_matches(names.normalise_name(host), known, 1, 0.6)
+    if similar and name not in _WITHOUT_SUGGESTION:
+        remedy = f"write {known[similar[0]]}"
+    return [Reason("HOST_UNKNOWN", f"{name} is {host}, but the inventory has no host {host}", remedy)]
+
+
+def _check_zoned_time(name: str, value: t.Any) -> list[Reason]:
+    if not value:
+        return []
+    try:
+        canary_rules.parse_iso_time(str(value))
+    except ValueError:
+        remedy = f"write the time in UTC, with a Z at its end: {TIME_FORM}"
+        return [Reason("TIME_INVALID", f"{name} is {value}, which is not a time with a time zone", remedy)]
+    return []
 
 
 #: The end of a name that people may guess for dsm_backup_id
@@ -119,9 +108,21 @@ _NAMES_A_CHOICE = re.compile(r"_(before|until|(restore|recovery|backup)_(id|poin
 
 def list_backup_id_typos(given: t.Iterable[t.Any]) -> list[str]:
     """Return the names of variables that no playbook reads, and that are similar to ``dsm_backup_id``."""
-    candidates = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
-    similar = [name for name in candidates if difflib.get_close_matches(name.lower(), ["dsm_backup_id"], 1, 0.8)]
-    return [name for name in candidates if name in similar or _NAMES_A_CHOICE.search(name.lower())]
+    typos = []
+    for name in _list_unknown_names(given, ("dsm",)):
+        if _is_similar(name, "dsm_backup_id") or _NAMES_A_CHOICE.search(name.lower()):
+            typos.append(name)
+    return typos
+
+
+def _list_unknown_names(given: t.Iterable[t.Any], prefixes: tuple[str, ...]) -> list[str]:
+    """Return the undeclared names that start with one of the prefixes, in any letter case."""
+    with_prefix = [name for name in map(str, given) if name.lower().startswith(prefixes)]
+    return [name for name in with_prefix if name not in variables.BY_NAME]
+
+
+def _is_similar(name: str, declared: str) -> bool:
+    return bool(difflib.get_close_matches(name.lower(), [declared], 1, 0.8))
 
 
 def check_backup_id_typos(similar: Known) -> list[Reason]:
@@ -138,12 +139,8 @@ def check_backup_id_typos(similar: Known) -> list[Reason]:
 
 def list_disaster_time_typos(given: t.Iterable[t.Any]) -> list[str]:
     """Return the names of variables that no playbook reads, and that are similar to ``dsm_disaster_at``."""
-    unknown = [
-        str(name)
-        for name in given
-        if str(name).lower().startswith(("dsm", "disaster")) and name not in variables.BY_NAME
-    ]
-    return [name for name in unknown if difflib.get_close_matches(name.lower(), ["dsm_disaster_at"], 1, 0.8)]
+    unknown = _list_unknown_names(given, ("dsm", "disaster"))
+    return [name for name in unknown if _is_similar(name, "dsm_disaster_at")]
 
 
 def check_disaster_time_typos(similar: Known) -> list[Reason]:
@@ -160,56 +157,71 @@ def check_variable_name(name: str) -> list[Reason]:
     if name in variables.BY_NAME:
         return []
     near = difflib.get_close_matches(name.lower().replace("-", "_"), variables.BY_NAME, 1, 0.8)
-    return [Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")] if near else []
+    if not near:
+        return []
+    return [Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")]
 
 
 def check_variable_value(name: str, value: t.Any) -> list[Reason]:
     """Return what is wrong with a value. Messages contain no values, except for numbers and words of commands."""
     if name not in variables.BY_NAME or value is None or value == "":
         return []
-    if name == bandwidth.VARIABLE:
-        return bandwidth.check_bandwidth_limit(value)
-    if name == "dsm_heartbeat_url":
-        return _check_secret_url(name, value)
-    kind = variables.BY_NAME[name].type
+    variable = variables.BY_NAME[name]
+    has_own_syntax = Check.BANDWIDTH in variable.checks or Check.SECRET_URL in variable.checks
+    if not has_own_syntax:
+        wrong_type = _check_type(variable, value)
+        if wrong_type:
+            return wrong_type
+    found = []
+    for check in variable.checks:
+        found += _apply_check(check, name, value)
+    return found + _check_quoting(variable, value)
+
+
+def _check_type(variable: Variable, value: t.Any) -> list[Reason]:
+    name, kind = variable.name, variable.type
     if kind == variables.DURATION:
-        return [durations.build_duration_refusal(name, value)] if durations.is_invalid_duration(value) else []
+        if durations.is_invalid_duration(value):
+            return [durations.build_duration_refusal(name, value)]
+        return []
     if kind in typed_values.TYPES:
         return typed_values.check_typed_value(name, kind, value)
     mistake = (
-        _find_command_mistake(name, kind, value)
+        _find_command_mistake(variable, value)
         or _find_misread_value(name, kind, value)
         or _find_type_mistake(name, kind, value)
     )
     if mistake:
         return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
-    if name == appliance.VARIABLE:
-        return appliance.check_appliance_keys(value)
-    if name == firewall_policy.VARIABLE:
-        return firewall_policy.check_allowed_destinations(names.parse_item_list(value))
-    if name == "dsm_keep_history":
-        remedy = f"write {name}: {{daily: 14, weekly: 8, monthly: 12}}"
-        return [
-            Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.check_history_counts(name, value)
-        ]
-    if name == "dsm_scenario":
-        return scenarios.check_scenario(value)
-    if name in _CHOICES and value not in _CHOICES[name]:
-        return [Reason("VARIABLE_TYPE", f"{name} is none of its choices", f"write {' or '.join(_CHOICES[name])}")]
-    if name in ("dsm_watch_metrics", "dsm_store_metrics"):
-        return watch_rules.check_metrics_path(name, str(value))
-    if name == "dsm_watch_references":
-        return watch_rules.check_reference_hosts([value] if isinstance(value, str) else value)
-    if name == "dsm_watch_notify_on":
-        return watch_rules.check_report_kinds(names.parse_name_list(value))
-    if name.endswith("_backup") and kind == "dict":
-        return _check_backup_section(name, value)
-    doubts = [
-        reason
-        for words in _list_argument_lists(name, kind, value)
-        for reason in unquoted_arguments.check_unquoted_arguments(name, words)
-    ]
-    return entry_checks.check_variable_keys(name, value) + list(dict.fromkeys(doubts))
+    return []
+
+
+def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Reason]:
+    """Apply one declared check. A check that needs more than the value is applied elsewhere, and finds nothing here."""
+    if isinstance(check, OneOf):
+        return _check_choice(name, value, check.choices)
+    if check in FORMAT_CHECKS:
+        return FORMAT_CHECKS[check](name, value)
+    if check in entry_checks.KEYS:
+        return entry_checks.check_variable_keys(name, value)
+    return []
+
+
+def _check_choice(name: str, value: t.Any, choices: t.Sequence[str]) -> list[Reason]:
+    if value in choices:
+        return []
+    return [Reason("VARIABLE_TYPE", f"{name} is none of its choices", f"write {' or '.join(choices)}")]
+
+
+def _check_history_counts(name: str, value: t.Any) -> list[Reason]:
+    remedy = f"write {name}: {{daily: 14, weekly: 8, monthly: 12}}"
+    return [Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.check_history_counts(name, value)]
+
+
+def _check_reference_hosts(_name: str, value: t.Any) -> list[Reason]:
+    if isinstance(value, str):
+        return watch_rules.check_reference_hosts([value])
+    return watch_rules.check_reference_hosts(value)
 
 
 def _check_secret_url(name: str, value: t.Any) -> list[Reason]:
@@ -220,39 +232,44 @@ def _check_secret_url(name: str, value: t.Any) -> list[Reason]:
     return [Reason("VARIABLE_TYPE", f"{name} is not an HTTP or HTTPS URL", remedy)]
 
 
-def _list_argument_lists(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
-    """Return the lists of arguments in a variable."""
-    if kind == variables.STEPS:
-        found = [step.get("argv") for step in value]
-    else:
-        found = [value] if kind == variables.COMMAND or name.endswith("_args") else []
-    return [words for words in found if isinstance(words, (list, tuple))]
+def _check_quoting(variable: Variable, value: t.Any) -> list[Reason]:
+    """Find command arguments that YAML may have changed because they are not quoted."""
+    commands = []
+    if variable.type == variables.STEPS:
+        commands = [step.get("argv") for step in value]
+    elif variable.type == variables.COMMAND or variable.name.endswith("_args"):
+        commands = [value]
+    found = []
+    for arguments in commands:
+        if isinstance(arguments, (list, tuple)):
+            found += unquoted_arguments.check_unquoted_arguments(variable.name, arguments)
+    return list(dict.fromkeys(found))
 
 
-def _find_command_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
+def _find_command_mistake(variable: Variable, value: t.Any) -> _Mistake | None:
     """Return why a command or a list of steps cannot be run, or None."""
-    if kind == variables.COMMAND:
+    name = variable.name
+    if variable.type == variables.COMMAND:
         if isinstance(value, str) and len(value.split()) > 1:
             remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
             return _Mistake("is a string, but a command must be a list of arguments", remedy)
         if not isinstance(value, str) and not _is_word_list(value):
             return _Mistake("must be a list of arguments", f"write {name}: [/path/of/the/program, argument]")
-    redirects = name.endswith("_service_steps")
-    if kind == variables.STEPS and not (isinstance(value, list) and all(_is_step(step, redirects) for step in value)):
-        remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
-        remedy += ", or [{tasks: FILE}]" if redirects else ""
-        return _Mistake("must be a list of steps", remedy)
-    return None
+    if variable.type != variables.STEPS:
+        return None
+    may_have_tasks = Check.REDIRECTION_KEYS in variable.checks
+    if isinstance(value, list) and all(_is_step(step, may_have_tasks) for step in value):
+        return None
+    remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
+    if may_have_tasks:
+        remedy += ", or [{tasks: FILE}]"
+    return _Mistake("must be a list of steps", remedy)
 
 
 def _find_misread_value(name: str, kind: str, value: t.Any) -> _Mistake | None:
     """Return how YAML or INI has read a value as something else than the user meant, or None."""
     if kind in ("str", "dict", "list") and _list_booleans(value):
-        read = "true" if any(_list_booleans(value)) else "false"
-        typed = "ON" if read == "true" else "NO"
-        verb = "is" if isinstance(value, bool) else "contains"
-        predicate = f"{verb} {read}, because YAML reads {typed} without quotes as {read}"
-        return _Mistake(predicate, f'put the name in quotes: "{typed}"')
+        return _describe_misread_boolean(value)
     if kind == "str":
         is_text = isinstance(value, str)
         is_secret = name.endswith(("password", "key"))
@@ -266,6 +283,15 @@ def _find_misread_value(name: str, kind: str, value: t.Any) -> _Mistake | None:
     if place:
         return _Mistake(f"has {place} as a number, a date or a truth value, not as text", "put it in quotes")
     return None
+
+
+def _describe_misread_boolean(value: t.Any) -> _Mistake:
+    read, typed = "false", "NO"
+    if any(_list_booleans(value)):
+        read, typed = "true", "ON"
+    verb = "is" if isinstance(value, bool) else "contains"
+    predicate = f"{verb} {read}, because YAML reads {typed} without quotes as {read}"
+    return _Mistake(predicate, f'put the name in quotes: "{typed}"')
 
 
 def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
@@ -291,13 +317,12 @@ def _check_backup_section(name: str, value: Known) -> list[Reason]:
     for key in ("scp", "settings", "secret_settings"):
         if value.get(key) and not isinstance(value[key], t.Mapping):
             reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "write its keys below it"))
-    option = {"state": "present", **value, "scp": scp if isinstance(scp, t.Mapping) else None}
-    if not reasons and option["state"] == "present" and value.get("cron_schedule"):
-        found = backup_config_rules.check_backup_blocks(
-            {"backup": backup_config_rules.build_desired_block(None, option)}
-        )
-        reasons += [reason for reason in found if reason.code.startswith("CRON_")]
-    return reasons
+    is_scheduled = value.get("state", "present") == "present" and value.get("cron_schedule")
+    if reasons or not is_scheduled:
+        return reasons
+    block = backup_config_rules.build_desired_block(None, {**value, "state": "present", "scp": scp or None})
+    found = backup_config_rules.check_backup_blocks({"backup": block})
+    return [reason for reason in found if reason.code.startswith("CRON_")]
 
 
 def _list_retyped_texts(place: str, value: t.Any) -> t.Iterator[str]:
@@ -324,3 +349,20 @@ def _is_word_list(value: t.Any) -> bool:
 
 def _is_step(value: t.Any, may_have_tasks: bool) -> bool:
     return isinstance(value, t.Mapping) and bool(value.get("argv") or (may_have_tasks and value.get("tasks")))
+
+
+#: The checks that need only a variable's name and value.
+FORMAT_CHECKS: dict[Check, t.Callable[[str, t.Any], list[Reason]]] = {
+    Check.APPLIANCE_KEYS: lambda _name, value: appliance.check_appliance_keys(value),
+    Check.BACKUP_SECTION: _check_backup_section,
+    Check.BANDWIDTH: lambda _name, value: bandwidth.check_bandwidth_limit(value),
+    Check.FIREWALL_DESTINATIONS: lambda _name, value: firewall_policy.check_allowed_destinations(
+        names.parse_item_list(value)
+    ),
+    Check.HISTORY_COUNTS: _check_history_counts,
+    Check.METRICS_PATH: lambda name, value: watch_rules.check_metrics_path(name, str(value)),
+    Check.REFERENCE_HOSTS: _check_reference_hosts,
+    Check.REPORT_KINDS: lambda _name, value: watch_rules.check_report_kinds(names.parse_name_list(value)),
+    Check.SCENARIO: lambda _name, value: scenarios.check_scenario(value),
+    Check.SECRET_URL: _check_secret_url,
+}

@@ -10,15 +10,24 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.reasons import Reason
+from ...module_utils._base.settings import variables
+from ...module_utils._base.settings.declaration import UsedBy, Variable
 from ...module_utils._report.retention_notes import format_warnings
 from .._settings import retention_mistakes, value_checks
 
 Data = t.Mapping[str, t.Any]
 
-#: The variables that only the job ``prune`` reads
-VARIABLES = ("dsm_keep", "dsm_keep_history", "dsm_keep_within", "dsm_max_age", "dsm_max_copies")
-#: All that decide which backups it keeps
-_KEEPING = (*VARIABLES, "dsm_master_key_rotated_at", "dsm_required_parts")
+
+def _is_checked_in_advance(variable: Variable) -> bool:
+    """Return whether a value is checked before the timer starts. The module itself checks free-form strings."""
+    is_free_form = variable.type in ("str", "list") and not variable.checks
+    return UsedBy.PRUNING in variable.used_by and not is_free_form
+
+
+#: The pruning variables for which an invalid value stops the timer.
+VARIABLES = sorted(variable.name for variable in variables.VARIABLES if _is_checked_in_advance(variable))
+#: The pruning variables for which an unreadable value stops the timer.
+_KEEPING = variables.list_stopping_deletion(UsedBy.PRUNING)
 _STOPPED = (
     "The pruning timer is stopped, because its settings could delete too much. All other jobs go on. "
     "Correct this, and run this playbook again to start the timer:"
@@ -35,12 +44,20 @@ def check_pruning_timer(
     :param unreadable: why variables cannot be read, each reason with its ``variable``
     """
     others = [timer for timer in timers if timer["job"] != "prune"]
-    left_out = {
-        reason["variable"]: Reason.from_dict(reason) for reason in unreadable if reason["variable"] not in given
-    }
-    found = [replace(reason, hard=False) for name, reason in left_out.items() if timers and name not in _KEEPING]
-    if len(others) < len(timers):
-        found += [reason for name, reason in left_out.items() if name in _KEEPING]
+    has_pruning_timer = len(others) < len(timers)
+    found = []
+    stopping = []
+    for problem in unreadable:
+        if problem["variable"] in given:
+            # The role's options supply a value instead.
+            continue
+        reason = Reason.from_dict(problem)
+        if problem["variable"] in _KEEPING:
+            stopping.append(reason)
+        elif timers:
+            found.append(replace(reason, hard=False))
+    if has_pruning_timer:
+        found += stopping
         found += retention_mistakes.check_retention_mistakes(sorted({*map(str, names), *given}), given)
         for name in VARIABLES:
             found += value_checks.check_variable_value(name, given.get(name))

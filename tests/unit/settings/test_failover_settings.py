@@ -11,8 +11,6 @@ import pytest
 from ansible.errors import AnsibleUndefinedVariable
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import setting_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import failover_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
@@ -43,7 +41,6 @@ def test_no_setting_that_the_roles_of_a_failover_read_is_forgotten():
     # Commands, secrets and permissions that cannot be read are missing, and each playbook checks the groups.
     others = {one.name for one in read if one.repeated not in (variables.HIDDEN, variables.DECISION)}
     assert {name for name in others - set(CHECKED) if not name.endswith("_group")} == {"dsm_isolation"}
-    assert setting_rules.OF_STEP.keys() <= STEP_KINDS.keys()
 
 
 @pytest.mark.parametrize("name", CHECKED)

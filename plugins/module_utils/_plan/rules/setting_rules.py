@@ -14,47 +14,25 @@ import typing as t
 from ..._base.output.rerun_offers import build_offer
 from ..._base.reasons import Reason
 from ..._base.settings import unreadable_variables, variables
-from ..goal_traits import GoalKind
 from ..messages.remedies import build_remedy
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
-
-_IDENTITY = ("dsm_address", "dsm_node_name", "dsm_serial")
-_SERVICE = ("dsm_service_address", "dsm_service_name")
-OF_GOAL: dict[GoalKind, tuple[str, ...]] = {
-    "fail_over": ("dsm_backup_id", "dsm_open_service", "dsm_start_over", *_SERVICE),
-    "open": ("dsm_backup_id", "dsm_start_over", *_SERVICE),
-    "abort": _SERVICE,
-    "expand": _SERVICE,
-    "move": ("dsm_target_data_loss", *_SERVICE),
-    "prepare": ("dsm_backup_max_age", "dsm_master_key_rotated_at", *_SERVICE),
-    "rehearse": ("dsm_backup_id", "dsm_target_data_loss", *_SERVICE),
-    "replace": _SERVICE,
-    "test_node": _SERVICE,
-}
-#: By the name of the step. The values of its own host count.
-OF_STEP = {
-    "create": (*_IDENTITY, "dsm_config_path", "dsm_prefix"),
-    "isolate": ("dsm_isolation_allow",),
-    "join": (*_IDENTITY, "dsm_join_extra_args"),
-    "join_as_guest": (*_IDENTITY, "dsm_join_extra_args"),
-    "reset": (*_IDENTITY, "dsm_keep_wiped_days"),
-    "restore": _IDENTITY,
-}
 
 
 def goal_can_read_settings(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """All settings that say what the goal is can be read."""
     for name, reason in site.unreadable:
-        if name in OF_GOAL.get(goal.kind, ()):
+        if goal.kind in variables.BY_NAME[name].if_unreadable.stops_goals:
             yield _refuse_setting(name, reason)
 
 
 def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All settings that guard the step, or that shape its result, can be read for its host. Every step has this."""
     node = site.nodes.get(step.host)
-    for name, reason in node.inventory.unreadable if node else ():
-        if name in OF_STEP.get(step.kind.name, ()):
+    if node is None:
+        return
+    for name, reason in node.inventory.unreadable:
+        if step.kind.name in variables.BY_NAME[name].if_unreadable.stops_steps:
             yield _refuse_setting(name, reason)
 
 
