@@ -20,6 +20,7 @@ from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
 from ...module_utils._cluster.parsers import versions
+from ...module_utils._plan.facts.missing_backups import BackupCause
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 from ...module_utils._store.backups.suspects import IN_DOUBT
@@ -27,6 +28,7 @@ from ...module_utils._store.backups.suspects import IN_DOUBT
 Result = t.Mapping[str, t.Any]
 #: Notes of a shipment that begin with these codes are repeated in its summary.
 _IN_SUMMARY = ("SOURCE_SKIPPED", "SOURCE_EMPTY", "FORMER_PRODUCTION_DELIVERS", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
+_CAUSES_IN_THE_CLUSTER = (BackupCause.PRODUCTION_DOWN, BackupCause.NOT_ENABLED, BackupCause.NOT_CONFIGURED)
 _OPENS = {
     "golden": "can decrypt it (taken while it was a member)",
     "proved": "has decrypted it",
@@ -318,6 +320,19 @@ def _build_no_hash_reason(source: Result, what: str, why: t.Any) -> Result:
 def _read_results(result: Result) -> Result:
     """Return the results of ``backup_ship``. After a failure, they are its ``details``."""
     return result.get("details") or result
+
+
+def explain_shipment_failure(result: Result, missing_backups: Result | None = None) -> str:
+    """Return the error and the fix for a failed run of ``backup_ship``.
+
+    The module sees only an empty directory. If the run has observed why it is empty, that cause replaces its advice.
+
+    :param missing_backups: the ``cause``, ``message`` and ``remedy`` from the plan of the shipment
+    """
+    is_empty = result.get("error_code") == "SOURCE_EMPTY"
+    if is_empty and missing_backups and BackupCause(missing_backups["cause"]) in _CAUSES_IN_THE_CLUSTER:
+        return f"{result['msg']} {missing_backups['message']} Fix: {missing_backups['remedy']}"
+    return f"{result['msg']} Fix: {result.get('remedy') or 'See the failed task above.'}"
 
 
 def build_shipment_report(

@@ -12,6 +12,7 @@ from ..._base.names import may_be_same_node
 from ..._base.parsers.json_documents import parse_utc_time
 from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address, is_healthy_member
+from ..facts.disaster_time import find_current_disaster_note
 from ..facts.site_facts import serves_clients
 from ..observe.host_reports import (
     ClusterView,
@@ -24,7 +25,7 @@ from ..observe.host_reports import (
 )
 from ..plan_types import Goal, Step
 from ..rules.goal_rules import list_recovery_hosts
-from ..site import NONE, InventoryHost, Site
+from ..site import NONE, RECOVERY, InventoryHost, Site
 
 
 class RunSettings(t.NamedTuple):
@@ -134,6 +135,18 @@ class ObservedRun:
             requested=self._requested_backup(),
         )
 
+    def judge_rehearsal_host(self) -> t.Literal["", "unreachable", "taken over", "isolated", "connected"]:
+        """Return the state in which a rehearsal would leave its host if it ended now, or "" for other goals."""
+        if self.goal.kind != "rehearse":
+            return ""
+        node = self.site.nodes.get(self.goal.host)
+        if node is None:
+            return "unreachable"
+        cluster = self.site.cluster_on(self.goal.host)
+        if cluster and (cluster.purpose == RECOVERY or cluster.generation):
+            return "taken over"
+        return "isolated" if node.isolated else "connected"
+
     def _requested_backup(self) -> str:
         """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
         if not self.goal.traits.is_failover or not self.goal.choice.is_recorded:
@@ -143,10 +156,15 @@ class ObservedRun:
         return f"before:{self.goal.choice.before_time}" if self.goal.choice.before_time else ""
 
     def build_limits_note(self) -> dict[str, list[float]]:
-        """Return what the host of a failover notes for the gate of later runs. It is empty if there is no news."""
+        """Return the times and the target that the DR node keeps for later runs, or nothing if they are unchanged."""
         site = self.site
-        node = site.nodes.get(self.goal.host)
-        if not self.goal.traits.is_failover or not node or node.inventory.identity_problems or site.now is None:
+        node = site.nodes.get(self.subject())
+        if not node or node.inventory.identity_problems or site.now is None:
+            return {}
+        earlier = {str(limit.name): [limit.value, limit.given_at] for limit in site.noted_limits}
+        if self.goal.kind == "abort" and find_current_disaster_note(site):
+            return {**earlier, "called_off": [site.now, site.now]}
+        if not self.goal.traits.is_failover:
             return {}
         cluster = site.cluster_on(self.goal.host)
         if cluster and (not cluster.purpose or serves_clients(cluster, site)):
@@ -158,7 +176,8 @@ class ObservedRun:
             "target": site.literal_target if site.target_is_typed else None,
         }
         news = {name: [value, site.now] for name, value in given.items() if value is not None}
-        earlier = {str(limit.name): [limit.value, limit.given_at] for limit in site.noted_limits}
+        if "disaster_at" in news:
+            earlier.pop("called_off", None)
         return {**earlier, **news} if news else {}
 
     def production(self) -> ProductionFacts:

@@ -431,6 +431,10 @@ def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
         "is_repeated": bool(move and move.redirected),
         "has_clients": _clients_have_arrived(run, step),
         "for_tasks": node_lists.build_redirection_nodes(run, step),
+        "dns": {
+            "addresses": [list(entry) for entry in run.site.service_addresses],
+            "known": [[run.address(host), host] for host in sorted({*run.site.nodes, *run.site.silent})],
+        },
     }
 
 

@@ -14,9 +14,11 @@ import typing as t
 from ..._base.reasons import Reason
 from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address
+from ..messages.backup_wording import explain_backup_obstacle
 from ..observe.host_reports import NodeReport, ReportedMember, Result, read_first_address, read_listed_members
 from ..rules.setup_rules import describe_enabling_backups
 from ..site import RECOVERY, Cluster, InventoryHost, Site
+from .missing_backups import find_backup_obstacle
 from .site_facts import lacks_last_backup
 
 Data = t.Dict[str, t.Any]
@@ -61,11 +63,17 @@ class ProductionSurroundings:
         watched = self.watched()
         return {
             "facts": self.facts(inventory),
+            "missing_backups": self.explain_missing_backups(),
             "standby": self.standby(inventory),
             "watchers": self.watchers(inventory),
             "watched": watched,
             "watcher_is_behind": bool(watched) and watched_before not in (None, watched),
         }
+
+    def explain_missing_backups(self) -> Data:
+        """Return the ``cause``, ``message`` and ``remedy`` to report if backups are missing or late."""
+        obstacle = find_backup_obstacle(self._site)
+        return {"cause": obstacle.cause.value, **explain_backup_obstacle(obstacle)._asdict()}
 
     def watched(self) -> Data:
         """Return the ``endpoints`` that the quorum watcher asks, and those of ``replaced`` productions.
@@ -110,6 +118,7 @@ class ProductionSurroundings:
             "datacenters": wanted,
             "stores": dict(inventory.stores),
             "has_shipped_all": self._site.unshipped == (),
+            "missing_backups": self.explain_missing_backups(),
             "delivers": self._production.makes_backups,
             "is_configured": self._is_configured(members),
             "to_enable_backups": self._to_enable_backups(self._production),

@@ -47,6 +47,17 @@ def production_works(site: Site) -> bool:
     return cluster.has_quorum or cluster.writes_unlisted if cluster else bool(list_writers_without_login(site))
 
 
+def list_read_only_survivors(site: Site) -> frozenset[str]:
+    """Return the members of production that may still serve reads although their cluster cannot write."""
+    if production_works(site):
+        return NONE
+    cluster = site.production_cluster()
+    if cluster and cluster.serves_reads and cluster.up:
+        return cluster.up
+    members = site.production().members - site.nodes_without(site.production().cluster)
+    return members & site.api_responds
+
+
 def is_production_inaccessible(site: Site) -> bool:
     """Return whether the members that may be up are a majority, and this run could ask none of them."""
     members = site.production().members

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..site import NONE, Site, Stage
+from ..site import NONE, ServiceAddress, Site, Stage
 from .host_reports import HealthReport, ReportedEndpoint, Result
 from .node_identities import NodeIdentities
 
@@ -65,7 +65,24 @@ class ObservedServiceName:
             balancer_has_no_node=self._has_no_node(),
             served_elsewhere=elsewhere,
             took_canary=self._took_canary(),
+            service_name=next((str(endpoint["name"]) for endpoint in self._of_service), ""),
+            service_addresses=self._list_addresses(site, is_direct),
         )
+
+    def _list_addresses(self, site: Site, is_direct: bool) -> tuple[ServiceAddress, ...]:
+        """Return the resolved addresses of the service name.
+
+        :param is_direct: false if the canary shows that clients do not reach the nodes recorded for these addresses
+        """
+        found = set()
+        for endpoint in self._of_service:
+            address = str(endpoint["address"])
+            if is_direct and self._is_node(endpoint):
+                found.add(ServiceAddress(address, site.find_host_name(self._known.name(address))))
+            elif address != endpoint["name"]:
+                # Otherwise the lookup has failed, and health_info has returned the name itself.
+                found.add(ServiceAddress(address))
+        return tuple(sorted(found, key=lambda entry: (entry.host, entry.address)))
 
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
         """Return the nodes that the records name, unless they work and the load balancer says that it has none."""

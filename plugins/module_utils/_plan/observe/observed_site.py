@@ -149,6 +149,7 @@ class _SiteBuilder:
             store_access=read_store_problem(self._reports, self._store_host),
             unset=unset | self._missing_files(),
             delivery_problems=read_delivery_problems(deliveries),
+            has_no_delivery=deliveries.get("error_code") == "SOURCE_EMPTY",
             target_data_loss=times.target_data_loss,
             allows_no_loss=times.allows_no_loss,
             target_is_typed=times.target_is_typed,
@@ -334,7 +335,7 @@ def _list_inventory_limits(times: TimeSettings) -> list[NotedLimit]:
     now = _parse_timestamp(times.now)
     if disaster_at is None or now is None:
         return []
-    return [NotedLimit("disaster_at", disaster_at, now)]
+    return [NotedLimit("disaster_at", disaster_at, now, is_from_inventory=True)]
 
 
 def _parse_timestamp(text: str) -> float | None:

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from ..._base.errors import DsmError, Refused, Unreadable
 from ..._base.filesystem.disk import read_in_chunks
 from ..._base.output import tables
-from ..._base.output.playbook_commands import CHECK_BACKUP_JOB, format_command
+from ..._base.output.playbook_commands import format_command
 from ..._base.parsers.cron import CronSchedule
 from ..._base.parsers.json_documents import DocumentProblem, hash_json
 from ..._base.reasons import Reason, Reasons, split_by_acceptance
@@ -35,9 +35,11 @@ from .manifest import Manifest
 
 #: Seconds after which unchanged verdicts are recorded during a run, so that a killed one has not read in vain
 _LONGEST_UNRECORDED = 3600
+#: Verification reads only the store, so it cannot tell whether DSM or the shipping job has stopped.
 _NOTHING_NEW = (
-    f"{CHECK_BACKUP_JOB}. If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age. "
-    "Override this only if no backup can arrive now, as while production is lost."
+    f"Ship any waiting backups. If there are none, that run reports why: {format_command('ship_backups')}. "
+    "If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age. "
+    "Override this only if no backup can arrive now, for example while production is lost."
 )
 _REMEDIES = {
     "NO_BACKUP": f"Ship one: {format_command('ship_backups')}.",
