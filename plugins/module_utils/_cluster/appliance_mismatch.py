@@ -21,7 +21,7 @@ _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 def describe_appliance_remedy(*keys: str) -> str:
     """Return what to do about keys that may be wrong."""
-    return f"set {format_appliance_keys(*keys)}. This prints the value: {format_command('check_appliance')}"
+    return f"set {format_appliance_keys(*keys)}. To find the correct value, run: {format_command('check_appliance')}"
 
 
 def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Reason]:
@@ -44,11 +44,11 @@ def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[R
     if not pods or quorum.is_majority(nodes_without_pod, ready_nodes):
         which = "most nodes have no pod" if pods else "there is no pod"
         where = _describe_namespace(settings)
-        message = f"{which}{where} that is called {settings.database_pods}, so the database cannot be read"
+        message = f"{which}{where} named {settings.database_pods}, so the database cannot be read"
         return [Reason("DATABASE_PODS_UNKNOWN", message, _describe_pod_remedy("database_pods", settings))]
     namespaces = sorted({pod.namespace for pod in pods})
     if len(namespaces) > 1:
-        message = f"the namespaces {' and '.join(namespaces)} both have pods that look like the database"
+        message = f"the namespaces {' and '.join(namespaces)} each contain what appear to be database pods"
         return [Reason("NAMESPACE_AMBIGUOUS", message, describe_appliance_remedy("namespace"))]
     if not cluster.ring_known and any(pod.ready for pod in pods):
         problem = cluster.ring_problem or "no response"
@@ -79,7 +79,7 @@ def check_api_port(member: Member | None, port: int, is_connected: bool) -> list
     return [
         Reason(
             "API_PORT_CLOSED",
-            f"its back end is ready, and its port {port} is closed",
+            f"its back end is ready, but port {port} is closed",
             describe_appliance_remedy("api_port"),
         )
     ]

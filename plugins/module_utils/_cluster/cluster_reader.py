@@ -80,7 +80,7 @@ class ClusterReader:
             raise ClusterUnavailable(
                 f"kubectl did not respond within {timeout or self._timeout:g} s.",
                 kubectl.NO_ANSWER,
-                "The control plane may have lost its quorum. Its state remains unknown.",
+                "The cluster state is unknown. Check whether the control plane has lost quorum.",
                 argv=error.details.get("argv"),
             ) from None
         if done.rc != 0:
@@ -102,11 +102,11 @@ class ClusterReader:
         until = read_kubeconfig_expiry(self._kubeconfig)
         if until is not None and until < datetime.now(timezone.utc):
             raise ClusterUnavailable(
-                f"The client certificate in {self._kubeconfig} expired on {until:%Y-%m-%d %H:%M UTC}, so "
-                "Kubernetes refuses kubectl.",
+                f"The client certificate in {self._kubeconfig} expired on {until:%Y-%m-%d %H:%M UTC}, so Kubernetes "
+                "is rejecting kubectl requests.",
                 kubectl.EXPIRED,
-                "Renew it on this host: kubeadm certs renew admin.conf (before Kubernetes 1.20: kubeadm alpha "
-                "certs). kubeadm certs check-expiration shows which others have expired.",
+                "Renew it on this host: kubeadm certs renew admin.conf (before Kubernetes 1.20: kubeadm alpha certs). "
+                "To find other expired certificates, run kubeadm certs check-expiration.",
             )
 
     def nodes(self) -> list[Member]:
@@ -263,7 +263,7 @@ def find_named_node(cluster: ClusterReading, name: str, former: Former = ()) -> 
         raise Refused(
             f"It is not clear whether {name} is {' or '.join(member.name for member in alike)}.",
             "NODE_AMBIGUOUS",
-            "Write the name as kubectl get nodes prints it, or use the address of the node.",
+            "Use the name shown by kubectl get nodes, or the node's address.",
         )
     return alike[0] if alike else None
 
@@ -285,9 +285,8 @@ def check_unknown_node_name(cluster: ClusterReading, name: str, former: Former) 
         return []
     return Reasons.of(
         "NODE_NAME_UNKNOWN",
-        f"no node is called {name}, and no former node had that name. Nodes: "
-        f"{', '.join(member.name for member in cluster.members)}.",
-        "Check the name, and write it as kubectl get nodes prints it. If that node has left the cluster, accept this.",
+        f"no current or former node is named {name}. Nodes: {', '.join(member.name for member in cluster.members)}.",
+        "Use the name shown by kubectl get nodes. If the node has already left the cluster, override this check.",
         hard=False,
     )
 
@@ -341,7 +340,7 @@ def poll_until_met(
             state = last if isinstance(last, dict) else {}
             why = f" ({state['why']})" if state.get("why") else ""
             raise TimedOut(
-                f"Not seen within {timeout:g} s: {what}{why}.",
+                f"Condition not met within {timeout:g} s: {what}{why}.",
                 remedy=state.get("remedy") or remedy,
                 last_state=last,
                 elapsed=round(elapsed, 3),

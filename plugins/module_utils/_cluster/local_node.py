@@ -150,7 +150,7 @@ def _read_certificate(kubeconfig: str, of: str, name: str) -> str | None:
     try:
         return text_encoding.decode_text(base64.b64decode("".join(str(entry[f"{name}-data"]).split()), validate=True))
     except binascii.Error:
-        raise Unreadable(f"The {name} in {kubeconfig} is not base64.", remedy="Restore that file.") from None
+        raise Unreadable(f"The {name} in {kubeconfig} is not valid base64.", remedy="Restore that file.") from None
 
 
 def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None:
@@ -169,7 +169,7 @@ def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None
         value = None
     if not isinstance(value, dict) or value.get("schema") != 1 or not value.get("run_id") or not value.get("host"):
         raise Unreadable(
-            f"{path} is not the marker of a rehearsal or recovery.",
+            f"{path} is not a valid rehearsal or recovery marker.",
             remedy="Check it manually, and delete it if it is obsolete.",
         )
     # Earlier releases recorded the hostname with its capitals.

@@ -32,15 +32,15 @@ def classify_own_membership(state_present: bool, answer: str, api_status: int | 
     if api_status == 204:
         if answer in OUT:  # a load balancer may have forwarded the health check to a member
             return MEMBER, (
-                "DSM responds at its address. If the node was removed, other nodes may be responding in its place: "
-                "block its connections to them, and run this again"
+                "DSM is responding at its address. If the node was removed, other nodes may be responding in its "
+                "place: block its connections to them, then rerun"
             )
         return MEMBER, "its DSM service reports that it is healthy"
     if not state_present:
-        return NONE, "it holds no data of a cluster"
+        return NONE, "it holds no cluster data"
     if answer in OUT:
-        return LEFTOVER, f"it holds data of a cluster, but is no longer a member ({answer})"
-    return UNKNOWN, f"it holds data of a cluster whose control plane does not respond ({answer})"
+        return LEFTOVER, f"it holds cluster data but is no longer a member ({answer})"
+    return UNKNOWN, f"it holds cluster data, but its control plane is not responding ({answer})"
 
 
 @dataclass(frozen=True)

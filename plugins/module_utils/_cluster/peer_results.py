@@ -183,6 +183,7 @@ def require_peer_results(params: t.Mapping[str, t.Any]) -> PeerResults:
         raise Refused(
             "This module only works through its action plugin, which supplies the state of the other cluster members.",
             "TESTIMONY_MISSING",
-            "Call it by its full name kmsops.fortanix_dsm.<module> in a play or with ansible, not as a script.",
+            "Call it by its fully qualified name (kmsops.fortanix_dsm.<module>) in a play or an ad hoc ansible "
+            "command. Do not run it as a script.",
         )
     return observations

@@ -20,7 +20,7 @@ from .database import replication
 _LABEL = re.compile(r"^[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?\Z")
 
 
-_WHERE = f"see where another node helps most: {format_command('simulate_quorum')}"
+_WHERE = f"find out where an extra node would help most: {format_command('simulate_quorum')}"
 #: What to do about a weak spot, by code. For all other codes, it is :data:`LOOK`.
 REMEDIES = {
     "FEWER_THAN_THREE_NODES": _WHERE,
@@ -28,13 +28,13 @@ REMEDIES = {
     "FEWER_THAN_THREE_DATACENTERS": _WHERE,
     "ONE_SITE_DECIDES": _WHERE,
     "UNLABELLED": (
-        f"set dsm_datacenter for each host of dsm_nodes, then label them: {format_command('label_datacenters')}"
+        f"set dsm_datacenter for each host in dsm_nodes, then label the nodes: {format_command('label_datacenters')}"
     ),
     "LABELLED_LATE": f"set dsm_relabel_steps, then move the databases: {format_command('label_datacenters')}",
     **replication.REMEDIES,
     "MIXED_VERSIONS": f"finish the upgrade, then prepare the DR node: {format_prepare_command()}",
 }
-LOOK = f"see what works and what to do next: {format_command('cluster_status')}"
+LOOK = f"check the cluster status for next steps: {format_command('cluster_status')}"
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPl
             reasons.add(
                 "RELABEL",
                 f"{name} holds data in {nodes[name].datacenter!r} and would move to {change[name]!r}.",
-                "Replica placement changes. Follow the vendor's data centre labelling article.",
+                "Follow the vendor's article on data centre labelling, because this will change replica placement.",
                 hard=False,
             )
     before = {name: member.datacenter for name, member in sorted(nodes.items())}
@@ -73,8 +73,8 @@ def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPl
     if bare and any(after.values()):
         reasons.add(
             "PARTIAL_LABELS",
-            f"nodes would remain without a data centre: {', '.join(bare)}.",
-            "Label all nodes: unlabelled ones are put into a default data centre and break the local quorum.",
+            f"these nodes would have no data centre label: {', '.join(bare)}.",
+            "Label all nodes. Unlabelled nodes are placed in a default data centre, which breaks local quorum.",
             hard=False,
         )
     return LabelPlan(before, after, change, overwrite, tuple(reasons))
@@ -98,13 +98,14 @@ def _match_labels_to_nodes(
         reasons.add(
             "NODE_NAME_UNKNOWN",
             f"no such node: {', '.join(unknown)}. Nodes: {', '.join(sorted(nodes))}.",
-            "Names are those of kubectl get nodes. Wait for the node object of a node that is joining.",
+            "Use the names shown by kubectl get nodes. If a node is still joining, wait until it is listed there.",
         )
     if unclear:
         reasons.add(
             "NODE_AMBIGUOUS",
-            f"names that match several nodes, or a node that already has another label: {', '.join(unclear)}.",
-            "Write each node once, as kubectl get nodes prints it.",
+            "these names match several nodes, or a node that was already given a different label: "
+            f"{', '.join(unclear)}.",
+            "List each node once, using the name shown by kubectl get nodes.",
         )
     return wanted, reasons
 
@@ -138,8 +139,8 @@ def check_label_syntax(names: t.Iterable[str]) -> list[Reason]:
         return []
     return Reasons.of(
         "NAME_INVALID",
-        f"not usable as a label: {', '.join(map(repr, invalid))}.",
-        "Use letters, digits, dashes, dots and underscores, at most 63 of them.",
+        f"these names are not valid labels: {', '.join(map(repr, invalid))}.",
+        "Use at most 63 letters, digits, hyphens, dots and underscores.",
     )
 
 
@@ -151,8 +152,8 @@ def check_label_case(names: t.Iterable[str]) -> list[Reason]:
     return [
         Reason(
             "NAME_SPELLING",
-            f"one data centre, spelled in several ways: {', '.join(sorted(group))}.",
-            "Use one spelling for each data centre, the one of the existing node labels.",
+            f"the same data centre is spelled in several ways: {', '.join(sorted(group))}.",
+            "Use one spelling for each data centre, matching the existing node labels.",
         )
         for group in folded.values()
         if len(group) > 1
@@ -172,7 +173,10 @@ def _find_weak_spots(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
     for name in list_mislabelled_nodes(cluster):
         yield (
             "LABELLED_LATE",
-            f"{name} was labelled after its database had started in another data centre: it may fail to restart.",
+            (
+                f"{name} may fail to restart because it was labelled after its database had started in another data "
+                "centre."
+            ),
         )
     if not cluster.ring_known:
         yield "RING_UNKNOWN", f"the database ring could not be read: {cluster.ring_problem or 'no pod'}."
@@ -181,7 +185,7 @@ def _find_weak_spots(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
         yield missing_copies
     kubelet_versions = {member.kubelet for member in cluster.members if member.kubelet}
     if len(kubelet_versions) > 1:
-        yield "MIXED_VERSIONS", "nodes run different releases: an upgrade is in progress or was interrupted."
+        yield "MIXED_VERSIONS", "nodes are running different versions: an upgrade is in progress or was interrupted."
 
 
 def _check_layout(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
@@ -189,28 +193,34 @@ def _check_layout(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
     picture = cluster.count_quorum()
     size = picture.everything.size
     if size < 3:
-        yield "FEWER_THAN_THREE_NODES", f"{size} nodes tolerate no failure; at least 3 are needed."
+        yield (
+            "FEWER_THAN_THREE_NODES",
+            f"a {size}-node cluster cannot tolerate any failure; at least 3 nodes are needed.",
+        )
     elif size % 2 == 0:
         yield (
             "EVEN_COUNT",
             (
-                f"{size} nodes tolerate {quorum.count_tolerated_failures(size)} failures, "
-                f"no more than {size - 1} nodes would."
+                f"{size} nodes tolerate no more failures than {size - 1} nodes would "
+                f"({quorum.count_tolerated_failures(size)})."
             ),
         )
     has_labels = any(member.datacenter for member in cluster.members)
     if has_labels and len(picture.datacenters) < 3:
         yield (
             "FEWER_THAN_THREE_DATACENTERS",
-            f"fewer than three data centres ({len(picture.datacenters)}): losing the largest one stops all writes.",
+            (
+                f"there are fewer than three data centres ({len(picture.datacenters)}), so losing the largest will stop "
+                "all writes."
+            ),
         )
     bare = [member.name for member in cluster.members if not member.datacenter]
     if bare:
-        yield "UNLABELLED", f"no data centre label, so no read-only mode: {', '.join(bare)}."
+        yield "UNLABELLED", f"read-only mode is unavailable on nodes without a data centre label: {', '.join(bare)}."
     if len(picture.datacenters) > 1:
         name, largest = max(picture.datacenters.items(), key=lambda item: item[1].size)
         if not quorum.is_majority(size - largest.size, size):
-            yield "ONE_SITE_DECIDES", f"losing {name} ({largest.size} of {size} nodes) loses the global quorum."
+            yield "ONE_SITE_DECIDES", f"losing {name} ({largest.size} of {size} nodes) will break the global quorum."
 
 
 def _check_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str]]:
@@ -223,10 +233,10 @@ def _check_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str
     if ring_known and member.ring is None:
         yield "NODE_WITHOUT_RING", f"{member.name} is not in the database ring."
     elif member.ring is not None and not member.ring.normal:
-        yield "RING_NOT_NORMAL", f"{member.name} is {member.ring.code} in the database ring."
+        yield "RING_NOT_NORMAL", f"{member.name} has status {member.ring.code} in the database ring."
     for app in MEMBER_APPS:
         if not member.has_ready_pod(app):
-            yield "POD_NOT_READY", f"{member.name} has no {app} pod that is ready."
+            yield "POD_NOT_READY", f"{member.name} has no ready {app} pod."
 
 
 def build_cluster_result(cluster: ClusterReading) -> dict[str, t.Any]:

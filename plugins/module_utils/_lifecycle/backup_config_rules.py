@@ -18,7 +18,9 @@ from .._cluster.parsers import versions
 #: Option -> key in config.yaml, from the article "Backup for Audit Log".
 BLOCKS = {"backup": "backup", "audit_backup": "auditBackup"}
 MIXED = "AUDIT_AMONG_BACKUPS"
-SEPARATE = "Give dsm_audit_backup a directory of its own outside of it, or name its files in dsm_backup_exclude."
+SEPARATE = (
+    "Give dsm_audit_backup its own directory outside the backup directory, or list its files in dsm_backup_exclude."
+)
 HIDDEN = "(hidden)"
 HIDDEN_NEW = "(hidden, new)"
 
@@ -64,10 +66,10 @@ def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
         return []
     return Reasons.of(
         "CONFIG_EMPTIED",
-        f"{path} has none of the settings of the cluster: it is empty, or only has backup sections. Applying it "
-        "could erase the configuration of the cluster",
-        "Restore the whole file from another member of the cluster or from the encrypted copy in the store "
-        "(docs/reference/backups.md says how to open it). Check that the disk is not full, then run this again.",
+        f"{path} contains no cluster settings: it is empty or has only backup sections. Applying it could erase the "
+        "cluster's configuration",
+        "Restore the complete file from another cluster member or from the encrypted copy in the backup store "
+        "(docs/reference/backups.md explains how to decrypt it). Check that the disk is not full, then rerun.",
     )
 
 
@@ -88,14 +90,15 @@ def check_backup_blocks(
         reasons.add(
             "AUDIT_LOG_LOST",
             "exclude_auditlog excludes the audit log from the backup, and no auditBackup is configured for it",
-            "Configure audit_backup, or accept that a restored cluster has no audit history.",
+            "Configure audit_backup, or override this check if a restored cluster does not need its audit history.",
             hard=False,
         )
     if exposed:
         reasons.add(
             "PASSWORD_EXPOSED",
-            "the file contains a password, and other users can read it",
-            "Change that password at the destination, then accept this. The file then gets mode 0600.",
+            "the file contains a password and is readable by other users",
+            "Change the password at the backup destination, then override this check. The file mode will be set to "
+            "0600.",
             hard=False,
         )
     return reasons
@@ -120,7 +123,7 @@ def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str
 def check_audit_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
     """Return a reason if backups of the audit log would be taken for backups of the database."""
     directory = find_shared_directory(blocks)
-    message = f"auditBackup delivers into {directory}, too, where its files would count as backups of the database"
+    message = f"auditBackup also delivers to {directory}, where its files would be mistaken for database backups"
     return [Reason(MIXED, message, SEPARATE, hard=False)] if directory else []
 
 
@@ -203,16 +206,18 @@ def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> lis
     try:
         cron.parse_cron_schedule("" if schedule is None else str(schedule))
     except cron.CronError as error:
-        reasons.add("CRON_INVALID", f"{key}.cron_schedule: {error}", "Write it as 10 * * * *, in UTC.")
+        reasons.add(
+            "CRON_INVALID", f"{key}.cron_schedule: {error}", "Use a cron expression in UTC, such as 10 * * * *."
+        )
     if cron.has_time_zone(str(schedule)) and not versions.is_before_release(version, _NO_ZONES):
         reasons.add(
             "CRON_TIME_ZONE",
-            f"{key}.cron_schedule has a time zone, which DSM 4.31 and newer cannot use: Kubernetes 1.29 refuses it",
+            f"{key}.cron_schedule specifies a time zone, which Kubernetes 1.29 (DSM 4.31 and newer) rejects",
             "Write the schedule in UTC, without TZ= or CRON_TZ=.",
             hard=bool(version),
         )
     if not isinstance(block.get("exclude_auditlog", False), bool):
-        reasons.add("EXCLUDE_INVALID", f"{key}.exclude_auditlog is neither true nor false", "Write true or false.")
+        reasons.add("EXCLUDE_INVALID", f"{key}.exclude_auditlog is neither true nor false", "Set it to true or false.")
     scp = block.get("scp")
     if scp is not None:
         required = ["server_ip", "username", "path"]
@@ -220,14 +225,14 @@ def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> lis
             required.append("password")
         missing = [name for name in required if not _coerce_mapping(scp).get(name)]
         if missing:
-            reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add what is missing.")
+            reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add the missing settings.")
     used = [key, *block, *_coerce_mapping(scp)]
     for name, since in _SINCE.items():
         if name in used and versions.is_before_release(version, since):
             reasons.add(
                 "VERSION_TOO_OLD",
-                f"{name} needs DSM {since[0]}.{since[1]}, this cluster runs {version}",
-                "Omit it, or upgrade first.",
+                f"{name} requires DSM {since[0]}.{since[1]}, but this cluster runs {version}",
+                "Remove the setting, or upgrade DSM first.",
             )
     return reasons
 

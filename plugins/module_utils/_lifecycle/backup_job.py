@@ -84,8 +84,8 @@ class BackupTrigger:
         after = backup.before if self._context.check_mode else self._reader.read()
         if backup.schema_before is None or backup.schema_after is None:
             self._context.warn(
-                f"SCHEMA_UNKNOWN: the versions of the database's schema are not known ({self._silent}). Cannot "
-                "determine whether the schema stayed the same while the snapshots were being taken."
+                f"SCHEMA_UNKNOWN: the database schema versions are unknown ({self._silent}). Cannot determine whether "
+                "the schema changed while the snapshots were being taken."
             )
         return ModuleOutcome(
             self._params["mode"] == "now",
@@ -106,7 +106,9 @@ class BackupTrigger:
         """Start a backup, and a second and last one if the schema changed meanwhile."""
         values = {"kubeconfig": self._params["kubeconfig"], "run_id": self._params["run_id"] or ""}
         article = self._params["article"]
-        argv = fill_argv_template(self._params["argv"], values, name="argv (what starts a backup)", article=article)
+        argv = fill_argv_template(
+            self._params["argv"], values, name=("argv (the command that starts a backup)"), article=article
+        )
         first = self._start(argv)
         if first.changed_reason is None:
             return first
@@ -117,7 +119,7 @@ class BackupTrigger:
             error.reasons = (*list_error_reasons(error), first.changed_reason)
             error.details["discarded"] = self._discarded
             raise
-        return self._fitting(second, "A backup was started twice, and neither can be used.")
+        return self._fitting(second, "Two backups were started, but neither can be used.")
 
     def _start(self, argv: list[str]) -> StartedBackup:
         """Start a backup once no other one runs, or attach to the one that an earlier call of this run started."""
@@ -142,7 +144,8 @@ class BackupTrigger:
             raise CommandFailed(
                 f"The backup command ended with {'no exit code' if done.rc is None else f'exit code {done.rc}'}.",
                 "BACKUP_NOT_STARTED",
-                "Read the output, and check whether a backup arrives anyway before you start another one.",
+                "Read the output. Before you start another backup, check whether this one is delivered despite the "
+                "error.",
                 rc=done.rc,
                 output_tail=done.output_tail,
             )
@@ -168,7 +171,7 @@ class BackupTrigger:
             versions = self._agreed(0.0, "")
             return StartedBackup(started, before, versions, versions)
         backup_schedule.sleep_until(firing - timedelta(seconds=_BEFORE_FIRING))
-        message = f"The scheduled backup of {started} cannot be used."
+        message = f"The backup scheduled for {started} cannot be used."
         versions = self._agreed(backup_schedule.count_seconds_until(firing), message)
         backup_schedule.sleep_until(firing)
         return self._fitting(StartedBackup(started, before, versions, self._ask()), message)
@@ -193,13 +196,16 @@ class BackupTrigger:
         try:
             versions: SchemaVersions | None
             _elapsed, versions = poll_until_met(
-                one_version, 0.0 if check else timeout, backup_schedule.POLL_SECONDS, "one schema"
+                one_version,
+                0.0 if check else timeout,
+                backup_schedule.POLL_SECONDS,
+                "all database nodes have the same schema",
             )
             return versions
         except TimedOut:
             reason = db_schema.build_schema_split_reason(splits[-1])
         if check:
-            self._context.warn(f"{reason.code}: {reason.message} This run will wait until they match.")
+            self._context.warn(f"{reason.code}: {reason.message} The real run will wait until the schemas match.")
         else:
             self._accepted += refuse_unless_accepted([reason], self._params["accept"], message)
         return splits[-1]

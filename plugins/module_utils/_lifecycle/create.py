@@ -47,8 +47,8 @@ _POLL = 2.0
 #: Seconds that a cluster gets to become complete after its command failed. A kubelet reports every ten seconds.
 _LAST_CHANCE = 15.0
 _IF_ISOLATED = (
-    "This node is isolated. If DSM attests online, add its attestation service to dsm_isolation_allow, or let it "
-    "through the firewall of your site."
+    "This node is isolated. If DSM uses online attestation, add the attestation service to dsm_isolation_allow, or "
+    "allow it through your site's firewall."
 )
 
 
@@ -74,9 +74,9 @@ class ClusterCreation:
         self._hint = ""
         if not _RUN_ID.match(self._params["run_id"]):
             raise Refused(
-                f"run_id {self._params['run_id']!r} is not usable as a file name.",
+                f"run_id {self._params['run_id']!r} cannot be used as a file name.",
                 "RUN_ID_INVALID",
-                "Use letters, digits, dashes, dots and underscores, at most 64 of them.",
+                "Use at most 64 letters, digits, hyphens, dots and underscores.",
             )
         self._path = f"{RUNS}/{self._params['run_id']}/config.yaml"
 
@@ -159,18 +159,18 @@ class ClusterCreation:
             self._derived = derived_config.derive_config(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
             if error.code == "CONFIG_MISSING" and self._context.appliance.derives_config:
-                error.remedy = f"Let a preparation make it: {format_prepare_command(self._host.name)}"
+                error.remedy = f"Prepare the DR node to generate it: {format_prepare_command(self._host.name)}"
             elif error.code == "CONFIG_MISSING" and path != params["config"]:
                 error.remedy = (
-                    "Put the config.yaml of the recovery there, "
-                    f"or correct {format_appliance_keys('recovery_config_path')}."
+                    "Copy the restored cluster's config.yaml to that path, or correct "
+                    f"{format_appliance_keys('recovery_config_path')}."
                 )
             return list_error_reasons(error)
         except ConfigTextError as error:
             return Reasons.of(
                 "CONFIG_INVALID",
                 f"{path}, line {error.line}: {error.problem}.",
-                "Correct it. Use spaces for indentation, and each key only once.",
+                "Correct the file. Indent with spaces and use each key only once.",
             )
         reasons = backup_config_rules.check_other_settings(path, list_other_keys(text, derived_config.BACKUP_BLOCKS))
         reasons += derived_config.check_derived_config(
@@ -239,8 +239,8 @@ class ClusterCreation:
                 ended,
                 "but the cluster is not complete",
                 "CREATE_INCOMPLETE",
-                f"{hint} Run the task again with the same run_id. If the error persists, reset the node with because: "
-                "own_trial, then create the cluster again.",
+                f"{hint} Rerun the task with the same run_id. If the error persists, reset the node with because: "
+                "own_trial, then recreate the cluster.",
                 last_state=error.details.get("last_state"),
             ) from None
         vendor_command.warn_of_exit_code(self._context, OPERATION, ended, "the cluster is complete")
@@ -252,7 +252,8 @@ class ClusterCreation:
         self._hint = " ".join(f"{reason.code}: {reason.message}; {reason.remedy}." for reason in found)
         if not found and member is not None and member.up(True):
             self._hint = (
-                f"If its back end needs data to start, set {format_appliance_keys('backend_starts_empty')} to false."
+                f"If the DSM back end cannot start without data, set {format_appliance_keys('backend_starts_empty')} "
+                "to false."
             )
             self._hint += f" If pods cannot read their files, set {format_appliance_keys('umask')}."
         return self._is_complete(member), member.as_dict() if member else None
@@ -268,7 +269,7 @@ class ClusterCreation:
         production = (self._observations.log.production, marker.get("production_fingerprint"))
         if fingerprint is not None and fingerprint in production:
             raise Refused(
-                "The cluster on this host has production's fingerprint.", "IS_PRODUCTION", "Do not change it."
+                "The cluster on this host has production's fingerprint.", "IS_PRODUCTION", "Do not modify this cluster."
             )
         changed = known is None or marker.get("fingerprint") != fingerprint
         if marker.get("fingerprint") != fingerprint and not self._context.check_mode:
@@ -305,7 +306,7 @@ def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
         return Reasons.of(
             "SELF_WITHOUT_MASK",
             f"self_address {self_address!r} has no prefix length.",
-            "Add the prefix length of its network, for example 192.0.2.11/24.",
+            "Add the network's prefix length, for example 192.0.2.11/24.",
         )
     try:
         address = str(ipaddress.ip_interface(self_address).ip)
@@ -313,12 +314,12 @@ def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
         return Reasons.of(
             "SELF_MALFORMED",
             f"self_address {self_address!a} is not an address with a prefix length.",
-            "Type it manually, for example 192.0.2.11/24: copied text may contain a typographic dash.",
+            "Retype the value, for example 192.0.2.11/24. Pasted text may contain a typographic dash.",
         )
     if address not in own:
         return Reasons.of(
             "SELF_NOT_HERE",
-            f"{address} is not an address of this host, which has {', '.join(own) or 'none'}.",
+            f"{address} is not one of this host's addresses ({', '.join(own) or 'none'}).",
             "Check that this is the right host.",
         )
     return []

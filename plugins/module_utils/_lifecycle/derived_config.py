@@ -67,8 +67,9 @@ def check_derived_config(
     if unknown:
         reasons.add(
             "BACKUP_KEY_UNKNOWN",
-            f"the file has unknown keys that may deliver backups: {', '.join(unknown)}.",
-            "Remove them, or accept this if they deliver nothing to the backup destinations of production.",
+            f"the file contains unknown keys that may configure backup delivery: {', '.join(unknown)}.",
+            "Remove these keys. If they do not send anything to production's backup destinations, you can override "
+            "this check instead.",
             hard=False,
         )
     return reasons
@@ -81,11 +82,13 @@ def _check_forbidden_paths(derived: DerivedConfig, forbidden: t.Sequence[str]) -
     if not named:
         return []
     if derived.redirected:
-        return Reasons.of("FORBIDDEN_PATH", f"the derived configuration names {named}.", "Use another drop_directory.")
+        return Reasons.of(
+            "FORBIDDEN_PATH", f"the derived configuration refers to {named}.", "Use a different drop_directory."
+        )
     return Reasons.of(
         "FORBIDDEN_PATH",
-        f"the derived configuration still names {named}.",
-        "These are the backup destinations of production. Remove them from the file.",
+        f"the derived configuration still refers to {named}.",
+        "These are production's backup destinations. Remove them from the file.",
     )
 
 
@@ -97,5 +100,5 @@ def _check_drop_directory(drop_directory: str | None, forbidden: t.Sequence[str]
     parents = [path for path in forbidden if directory.startswith(path + "/")]
     if not parents:
         return []
-    message = f"drop_directory lies in {', '.join(parents)}."
-    return Reasons.of("FORBIDDEN_PATH", message, "Use a directory that only this run uses.")
+    message = f"drop_directory is inside {', '.join(parents)}."
+    return Reasons.of("FORBIDDEN_PATH", message, "Use a directory dedicated to this run.")

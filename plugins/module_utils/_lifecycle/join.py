@@ -123,7 +123,7 @@ class NodeJoin:
         try:
             self._reader.label(member.name, GUEST_LABEL, "true" if guest else None)
         except ClusterUnavailable as error:
-            self._context.warn(f"The label {GUEST_LABEL} of {member.name} was not changed: {error.message}")
+            self._context.warn(f"Could not update the {GUEST_LABEL} label on {member.name}: {error.message}")
 
     def _check(self, standing: str, why: str, cluster: ClusterReading | None, under_way: bool) -> None:
         """Refuse with all reasons at once; a join that is already running was checked when it began."""
@@ -140,8 +140,9 @@ class NodeJoin:
             if cluster is None or cluster.member(self._peer) is None:
                 reasons.add(
                     "FOREIGN_MEMBER",
-                    f"this host is a member of a cluster to which {self._peer} does not belong: {why}.",
-                    "Find out which cluster it serves. Remove and reset it there before it joins another.",
+                    f"this host is a member of a cluster that does not include {self._peer}: {why}.",
+                    "Find out which cluster this host belongs to. Remove it from that cluster and reset it before "
+                    "joining another.",
                 )
         elif not under_way:
             reasons += self._reasons_to_begin(standing, why, {reason.code for reason in reasons})
@@ -164,13 +165,13 @@ class NodeJoin:
             reasons.add(
                 "LEFTOVER",
                 f"this host is not clean: {why}.",
-                "Old data can damage the database of the cluster. Reset this host with cluster_reset first.",
+                "Reset this host with cluster_reset first. Leftover data can corrupt the cluster's database.",
             )
         elif standing != NONE:
             reasons.add(
                 "MEMBERSHIP_UNKNOWN",
-                f"this host is not clean, and may be a live member: {why}.",
-                "Do not reset the host until this is clear. Repair its control plane, then run the task again.",
+                f"this host is not clean and may still be an active member: {why}.",
+                "Do not reset the host until its membership is known. Repair its control plane, then rerun the task.",
             )
         else:
             reasons += self._argument_reasons()
@@ -178,8 +179,8 @@ class NodeJoin:
         if meant and not any(try_connection(self._peer, port).outcome == "open" for port in params["peer_ports"]):
             reasons.add(
                 "PEER_UNREACHABLE",
-                f"{self._peer} does not respond on any of the ports {', '.join(map(str, params['peer_ports']))}.",
-                "Check that it is a member, that it is up, and that this host can reach these ports.",
+                f"{self._peer} is not responding on any of these ports: {', '.join(map(str, params['peer_ports']))}.",
+                "Check that the peer is a running cluster member and that this host can reach these ports.",
             )
         return reasons + vendor_command.check_conflicting_operations(self._context, OPERATION)
 
@@ -229,8 +230,8 @@ class NodeJoin:
             if status is not None and status.running and self._wants_approval(status):
                 return self._outcome("awaiting_approval", words=status.output_tail)
             error.remedy = (
-                "Run this again: it attaches to the running join instead of starting another one. If the join does not "
-                "advance, see why the database of the new node is down (kubectl get pods)."
+                "Rerun to attach to the running join; a second join will not be started. If the join makes no "
+                "progress, find out why the new node's database is down (kubectl get pods)."
             )
             error.details["output_tail"] = status.output_tail if status else ""
             raise
@@ -270,16 +271,16 @@ class NodeJoin:
             return
         self._context.operations.acknowledge(OPERATION)
         remedy = (
-            "Remove this node on another member (cluster_remove), wipe it (cluster_reset with because: removed), and "
-            "join again."
+            "Remove this node by running cluster_remove on another member, wipe it (cluster_reset with because: "
+            "removed), then join it again."
         )
-        by_playbook = build_offer("The playbook prepare_dr_node does all that if you add", dsm_also_dead=member.name)
+        by_playbook = build_offer("To let prepare_dr_node perform these steps, add", dsm_also_dead=member.name)
         offers = [by_playbook] if self._params["guest"] else []
         error = vendor_command.build_command_error(
             self._context,
             OPERATION,
             status,
-            f"and {member.name} is in the cluster, but did not become a full member within {HALF_DONE_AFTER:g} s",
+            f"and {member.name} is in the cluster but did not become a full member within {HALF_DONE_AFTER:g} s",
             "JOIN_HALF_DONE",
             " ".join([remedy, *(offer.text for offer in offers)]),
             node=member.as_dict(),
@@ -297,10 +298,10 @@ class NodeJoin:
             ended,
             "and this host is not a member",
             "JOIN_FAILED",
-            "Read the output above. Check whether the token has expired (kubeadm token list on a member), whether "
-            "the node has the release of the cluster, and whether attestation is reachable. Then run the same playbook "
-            "again, which cleans the node up and gets a new token. "
-            f"{vendor_command.format_settings_hint('join_args')} dsm_join_extra_args adds arguments, too.",
+            "Read the output above. Check that the token has not expired (run kubeadm token list on a member), that "
+            "the node runs the same DSM version as the cluster, and that the attestation service is reachable. Then "
+            "rerun the playbook, which will clean up the node and create a new token. "
+            f"{vendor_command.format_settings_hint('join_args')} You can also add arguments with dsm_join_extra_args.",
         )
 
     def _wants_approval(self, status: OperationResult) -> bool:
@@ -312,16 +313,16 @@ class NodeJoin:
         wanted = self._params["datacenter"]
         if member is not None and wanted and member.ring is not None and member.ring.datacenter != wanted:
             self._context.warn(
-                f"LABELLED_LATE: the database of {member.name} started in {member.ring.datacenter}, not in {wanted}. "
-                "See the vendor's article 'Data Center Labeling'."
+                f"LABELLED_LATE: the database on {member.name} started in data centre {member.ring.datacenter} "
+                f"instead of {wanted}. See the vendor's article 'Data Center Labeling'."
             )
         marker = self._params["trial"]
         if marker and cluster is not None and cluster.fingerprint != marker["fingerprint"]:
             raise Refused(
-                "This host joined another cluster than the one it was meant for.",
+                "This host joined the wrong cluster.",
                 "OTHER_CLUSTER",
-                "Its marker does not match its cluster, so it cannot be reset as own_trial. Find out which cluster the "
-                "peer belongs to.",
+                "Find out which cluster the peer belongs to. This host cannot be reset with because: own_trial, since "
+                "its marker does not match the cluster it joined.",
             )
         return ModuleOutcome(
             self._changed,
@@ -354,9 +355,9 @@ def _parse_token_expiry(moment: str | None) -> float | None:
         return parse_utc_time(moment)
     except ValueError as error:
         raise Refused(
-            f"token_expires cannot be read: {error}",
+            f"token_expires is not a valid time: {error}",
             "BAD_ARGUMENTS",
-            "Use the format of join_token, YYYY-MM-DDTHH:MM:SSZ, or omit it.",
+            "Use the format that join_token returns (YYYY-MM-DDTHH:MM:SSZ), or omit the option.",
         ) from None
 
 

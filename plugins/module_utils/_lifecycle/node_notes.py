@@ -31,7 +31,7 @@ NAMES = (
 def update_notes(notes: t.Mapping[str, t.Any], check_mode: bool) -> bool:
     """Write these notes in their order, remove those that are None, and return whether any was different."""
     if unknown := sorted(set(notes) - set(NAMES)):
-        raise Refused(f"There is no note {', '.join(unknown)}.", "BAD_ARGUMENTS", f"Use one of {', '.join(NAMES)}.")
+        raise Refused(f"Unknown note name: {', '.join(unknown)}.", "BAD_ARGUMENTS", f"Use one of {', '.join(NAMES)}.")
     wanted = {os.path.join(DIRECTORY, name): _encode_note(value) for name, value in notes.items()}
     changes = {path: content for path, content in wanted.items() if content != read_file(path)}
     if not check_mode:
@@ -71,7 +71,7 @@ def explain_write_errors() -> t.Iterator[None]:
     except OSError as error:
         message = f"{error.filename or 'A file'} cannot be written on this node: {error.strerror}."
         code = "NODE_FULL" if error.errno in (errno.ENOSPC, errno.EDQUOT) else "NOT_PERMITTED"
-        raise DsmError(message, code, "Repair that, then run this again.") from None
+        raise DsmError(message, code, "Fix the file system problem, then rerun.") from None
 
 
 def _encode_note(value: t.Any) -> bytes | None:

@@ -22,7 +22,7 @@ from .._cluster.log_records import NodeRecord
 from . import vendor_command
 from .guards import membership_guards
 
-REPEAT = "Read the state with cluster_info. Run the task again to complete the removal."
+REPEAT = "Check the cluster state with cluster_info, then rerun the task to complete the removal."
 
 
 def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
@@ -99,7 +99,13 @@ def run_remove_command(
     except errors.TimedOut as error:
         still = error.details.get("last_state") or {}
         raise vendor_command.build_command_error(
-            context, "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
+            context,
+            "remove",
+            ended,
+            f"but {name} is still in the cluster",
+            "REMOVE_INCOMPLETE",
+            remedy,
+            node=still.get("node"),
         ) from None
     vendor_command.warn_of_exit_code(context, "remove", ended, f"{name} was removed")
     cluster: ClusterReading = seen["cluster"]
@@ -122,8 +128,8 @@ def remove_node(context: module.ModuleContext) -> module.ModuleOutcome:
         return module.ModuleOutcome(False, before, before, state="absent", node=None, cluster=described, accepted=shown)
     if target is None:
         raise errors.Refused(
-            f"{params['node']} is not a node of Kubernetes, and the database ring could not be read: "
-            f"{cluster.ring_problem}. So it is unknown whether it was removed.",
+            f"Cannot determine whether {params['node']} was removed. It is not a Kubernetes node, but the database "
+            f"ring could not be read: {cluster.ring_problem}.",
             "RING_UNKNOWN",
             f"{REPEAT} {membership_guards.IF_NODETOOL_FAILS}",
         )

@@ -80,8 +80,9 @@ def run_reset_command(context: module.ModuleContext, note: dict[str, str]) -> No
     if left:
         found = f"but data remains in {', '.join(left)} ({', '.join(local_node.flatten_cluster_files(left))})"
         remedy = (
-            "Run the task again. If the error persists, check which process uses these files. If they are not of the "
-            f"cluster, narrow {appliance.format_appliance_keys('state_paths', 'database_path')}. "
+            "Rerun the task. If the error persists, check which process is using these files. If they do not belong "
+            "to the cluster, exclude them by narrowing "
+            f"{appliance.format_appliance_keys('state_paths', 'database_path')}. "
             f"{vendor_command.format_settings_hint('reset_args')}"
         )
         raise vendor_command.build_command_error(
@@ -114,8 +115,8 @@ def copy_and_wipe_node(context: module.ModuleContext, keeper: DatabaseKeeper, un
 def reset_node(context: module.ModuleContext) -> module.ModuleOutcome:
     params = context.params
     if params["keep_days"] < 0:
-        message = "keep_days (dsm_keep_wiped_days) is negative, so nothing was done."
-        raise errors.Refused(message, "BAD_ARGUMENTS", "Set it to a number of days, or to 0 for no copy.")
+        message = "keep_days (dsm_keep_wiped_days) must not be negative. No changes were made."
+        raise errors.Refused(message, "BAD_ARGUMENTS", "Set it to a number of days, or to 0 to keep no copy.")
     before = list_state_and_markers(context)
     under_way = bool(context.operations.running("reset"))
     clean: dict[str, list[str]] = {"state": [], "markers": []}

@@ -56,7 +56,7 @@ def build_restore_steps(params: Mapping[str, Any], candidate: RestoreCandidate) 
         "secrets": restore_secrets.choose_secrets_path(params),
     }
     if not steps:
-        fill_argv_template(None, values, name="steps (what restores a backup)", article=ARTICLE)
+        fill_argv_template(None, values, name="steps (the commands that restore a backup)", article=ARTICLE)
     filled = [
         RestoreStep(
             step["name"],
@@ -104,16 +104,16 @@ def build_no_candidate_error(
 ) -> Refused:
     """Return the error if :func:`choose_staged_backup` found no candidate."""
     # Another backup would not help if only the host's version is unknown, because its certificate is not trusted.
-    message = f"None of the candidates ({len(passed_over)}) can be restored onto {host.name}."
+    message = f"None of the candidate backups ({len(passed_over)}) can be restored onto {host.name}."
     reasons = [Reason.from_dict(reason) for entry in passed_over for reason in entry["reasons"]]
     code = "NO_CANDIDATE"
     remedy = ""
     answer = health.HealthAnswer(None) if host.version else api.ask_health("plain")
     if answer.why:
-        message += f" Its version could not be queried: {answer.why}."
+        message += f" The host's DSM version could not be queried: {answer.why}."
     if host.distrusted and {reason.code for reason in reasons} == {"VERSION"}:
         code = "API_CERTIFICATE"
-        remedy = f"{answer.remedy} To restore without knowing the version, accept VERSION."
+        remedy = f"{answer.remedy} To restore without knowing the DSM version, override VERSION."
     return Refused(
         message,
         code,
@@ -133,7 +133,7 @@ def apply_appliance_settings(params: dict[str, Any], settings: appliance.Applian
 def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: float, kept_path: str) -> list[Reason]:
     """Return hard reasons if a staged backup differs from the verified one or does not fit. Reads every byte."""
     if not os.path.exists(candidate.path):
-        return [Reason("NOT_STAGED", f"{candidate.id}: there is nothing at {candidate.path}", "Stage it again.")]
+        return [Reason("NOT_STAGED", f"{candidate.id}: {candidate.path} does not exist", "Stage it again.")]
     size, hashes = _hash_staged_backup(candidate.path)
     if size == 0:
         return [Reason("EMPTY", f"{candidate.id}: {candidate.path} is empty", "Stage it again.")]
@@ -141,27 +141,30 @@ def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: flo
     if candidate.sha256 not in hashes:
         reasons.add(
             "HASH",
-            f"{candidate.id}: {candidate.path} differs from the backup that was verified on the store",
+            f"{candidate.id}: {candidate.path} differs from the backup that was verified in the backup store",
             "Stage it again.",
         )
     try:
         free = shutil.disk_usage(data_path).free
     except OSError as error:
-        what = f"the space on {data_path} cannot be read: {error.strerror}"
+        what = f"cannot determine the free space on {data_path}: {error.strerror}"
         return [
             *reasons,
             Reason(
                 "NO_SPACE",
                 what,
-                f"Set data_path or {appliance.format_appliance_keys('database_path')} to where the database is.",
+                f"Set data_path or {appliance.format_appliance_keys('database_path')} to the database's location.",
             ),
         ]
     if free < factor * size:
         reasons.add(
             "NO_SPACE",
-            f"{candidate.id} has {size} bytes and {data_path} {free} free; {factor:g} times the size is needed",
-            f"Free space on {data_path}. If the database is elsewhere, "
-            f"set {appliance.format_appliance_keys('database_path')}."
+            f"{candidate.id} is {size} bytes and needs {factor:g} times that space, but {data_path} has only {free} "
+            "bytes free",
+            (
+                f"Free up space on {data_path}. If the database is stored elsewhere, set "
+                f"{appliance.format_appliance_keys('database_path')}."
+            )
             + kept_copies.describe_copies_taking_space(kept_path),
         )
     return reasons
@@ -248,15 +251,17 @@ def run_restore_steps(
             )
             how = "was interrupted" if result.rc is None else f"ended with exit code {result.rc}"
             if refused:
-                raise MasterKeyError(entry.get("candidate"), f"the restore step {name} {how} and says so", step=name)
+                raise MasterKeyError(
+                    entry.get("candidate"), f"the restore step {name} {how} and reported a key error", step=name
+                )
             raise CommandFailed(
                 f"HALF_DONE: the restore step {name} {how}. The restore is incomplete.",
                 "HALF_DONE",
-                "Read the output, and repair the cause. If that is the backup, choose an earlier one with "
-                "dsm_backup_id. The next run of the playbook wipes this cluster and restores "
-                "again; without one, use cluster_reset because: own_trial. If the vendor's support finishes this "
-                "restore by hand, go on with step 3 of the runbook instead, and accept "
-                f"HALF_DONE:{str(entry.get('fingerprint'))[:TYPED_LENGTH]} there.",
+                "Read the output and fix the cause. If the backup is at fault, choose an earlier one with "
+                "dsm_backup_id. Rerunning the playbook will wipe this cluster and restore again. If you are not using "
+                "a playbook, run cluster_reset with because: own_trial. If vendor support completes this restore "
+                "manually, continue with step 3 of the runbook instead and override "
+                f"HALF_DONE:{str(entry.get('fingerprint'))[:TYPED_LENGTH]} in that step.",
                 step=name,
                 rc=result.rc,
                 output_tail=result.output_tail,
@@ -271,8 +276,8 @@ class MasterKeyError(DsmError):
 
     default_code = "NOT_SERVING"
     default_remedy = (
-        "Reset this host (cluster_reset because: own_trial), create the cluster again, and restore a backup that was"
-        " taken while this node was a member of the cluster."
+        "Reset this host (cluster_reset with because: own_trial), recreate the cluster, and restore a backup taken "
+        "while this node was a cluster member."
     )
 
     def __init__(self, backup: Any, why: str, **details: Any) -> None:
@@ -302,21 +307,21 @@ def await_service(api: ApiClient, timeout: float, fingerprint: str) -> float:
 def _build_not_serving_error(api: ApiClient, answer: health.HealthAnswer, timeout: float, fingerprint: str) -> TimedOut:
     if answer.failure in health.NOT_VERIFIED:
         return TimedOut(
-            f"The restore commands succeeded, but their result could not be checked: the service on "
-            f"{api.endpoint.label} showed no certificate that is trusted.",
+            "The restore commands succeeded, but the result could not be checked because the service on "
+            f"{api.endpoint.label} did not present a trusted certificate.",
             answer.reasons[0].code if answer.reasons else "API_CERTIFICATE",
-            f"{answer.remedy or 'Check the certificate of the DSM API.'} Then run this again: no step is "
-            "repeated. There is no need to reset this host.",
+            f"{answer.remedy or 'Check the DSM API certificate.'} Then rerun; completed steps will not be repeated. "
+            "You do not need to reset this host.",
             answer.reasons,
             last_state=answer.as_dict(),
         )
-    again = Offer("Run this again: no step is repeated, and it continues to wait")
+    again = Offer("Rerun to keep waiting (completed steps will not be repeated)")
     give_up = build_offer("try another backup: add", dsm_accept=f"KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}")
     error = TimedOut(
         f"NOT_SERVING: the restore commands succeeded, but the service on {api.endpoint.label} is not up after "
         f"{timeout:.0f} s ({answer.status or answer.failure}). It may still be starting.",
         "NOT_SERVING",
-        f"{again.text}. Meanwhile, check the log of the DSM service. Only if that says that the master key cannot be "
+        f"{again.text}. Meanwhile, check the DSM service log. Only if the log shows that the master key cannot be "
         f"decrypted, let fail_over wipe this restore and {give_up.text}.",
         last_state=answer.as_dict(),
     )
@@ -332,10 +337,9 @@ def _require_not_running(operation: str, operations: DetachedOperations) -> None
     earlier = operations.status(operation)
     if earlier is not None and earlier.running:
         raise Refused(
-            f"The operation {operation} of an earlier restore has been running on this host since "
-            f"{earlier.started_at}.",
+            f"Operation {operation} from an earlier restore has been running on this host since {earlier.started_at}.",
             "OPERATION_CONFLICT",
-            "Wait for it to finish, then reset this host, create the cluster again, and restore again.",
+            "Wait for it to finish. Then reset this host, recreate the cluster and restore again.",
         )
 
 

@@ -31,17 +31,18 @@ ARTICLE = (
     " Fortanix DSM Restoration Using Script - Automated"
 )
 _AGAIN = (
-    "To wipe this cluster and restore again, rerun fail_over with -e dsm_start_over=true -e dsm_attested_by=YOUR-NAME."
-    " In your own playbook, reset this host (cluster_reset because: own_trial) and create the cluster again."
+    "To wipe this cluster and restore again, rerun fail_over with -e dsm_start_over=true -e "
+    "dsm_attested_by=YOUR-NAME. If you use your own playbook, reset this host (cluster_reset with because: own_trial) "
+    "and recreate the cluster."
 )
-NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was given", "Copy one from the store first.")
+NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
 #: Kubernetes secrets as YAML or JSON, one or a list of them
 _SECRET = re.compile(r"""\bkind["']?\s*:\s*["']?Secret(List)?\b""")
 #: Files that are taken for secrets by mistake, and what they are
 _MISTAKEN = (
-    (r"[\x00-\x08\x0e-\x1f]", "is not text, as after decryption with another key or certificate"),
-    (r"\bNAME +TYPE +DATA\b|^Data\s+====", "only names secrets, because kubectl printed it without -o yaml"),
-    (r"""\bkind["']?\s*:""", "has Kubernetes objects, but no Secret"),
+    (r"[\x00-\x08\x0e-\x1f]", "is not text, which can happen if it was decrypted with the wrong key or certificate"),
+    (r"\bNAME +TYPE +DATA\b|^Data\s+====", "lists only the secret names, because kubectl was run without -o yaml"),
+    (r"""\bkind["']?\s*:""", "contains Kubernetes objects, but none of kind Secret"),
     (r"^(backup|auditBackup):", "is a config.yaml"),
 )
 
@@ -62,20 +63,20 @@ def check_restore_steps(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
         reasons.add(
             "TEMPLATE_PLACEHOLDER",
             "no step uses {archive} or {directory}, so the selected backup would not be restored",
-            f"read the vendor article '{ARTICLE}' and use the placeholder for the path of the backup",
+            f"use one of these placeholders for the backup path (see the vendor article '{ARTICLE}')",
         )
     given = [str(step.get("name") or "") for step in steps]
     twice = sorted({name for name in given if name and given.count(name) > 1})
     if twice:
-        reasons.add("STEPS_INVALID", f"several steps are called {', '.join(twice)}", "give each step a unique name")
+        reasons.add("STEPS_INVALID", f"more than one step is named {', '.join(twice)}", "give each step a unique name")
     for step in steps:
         try:
             re.compile(str(step.get("key_error") or ""))
         except re.error as error:
             reasons.add(
                 "STEPS_INVALID",
-                f"key_error of step {step.get('name')} is not a regular expression: {error}",
-                "write the text that the command prints, with a backslash before special characters",
+                f"key_error in step {step.get('name')} is not a valid regular expression: {error}",
+                "use the text that the command prints, and escape special characters with a backslash",
             )
     return reasons
 
@@ -135,15 +136,15 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
         return Reasons.of(
             "TESTIMONY_MISSING",
             "no other host reported its state in this play",
-            "Call the module by its full name in a task, so that its action plugin gathers the state of the "
-            "other hosts.",
+            "Call the module by its fully qualified name in a task, so that its action plugin can collect the state "
+            "of the other hosts.",
         )
     reasons = Reasons()
     if host.role not in ROLES:
         reasons.add(
             "NOT_A_DR_HOST",
-            f"the inventory declares {host.name} to be {host.role}, not one of {', '.join(ROLES)}",
-            "Check the inventory groups, and that this is the host you mean.",
+            f"the inventory gives {host.name} the role {host.role}, but a restore requires one of: {', '.join(ROLES)}",
+            "Check that this is the intended host and that its inventory groups are correct.",
         )
     reasons.extend(_check_target_cluster(host))
     others = {
@@ -152,14 +153,14 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
     if host.fingerprint is not None and host.fingerprint in others | {observations.log.production}:
         reasons.add(
             "IS_PRODUCTION",
-            f"the cluster on {host.name} is production, or has other members",
-            "Production is never overwritten. Choose a prepared DR node, and create a cluster there.",
+            f"the cluster on {host.name} is production or has other members",
+            "Choose a prepared DR node and create a cluster on it. Production is never overwritten.",
         )
     if observations.log.production is None:
         reasons.add(
             "LEDGER_MISSING",
             "production's fingerprint was not read from the event log in this play",
-            "Run module ledger with state: read on the store before this. If the store is lost, accept this.",
+            "Run module ledger with state: read on the backup store first. If the store is lost, override this check.",
             hard=False,
         )
     return reasons
@@ -177,13 +178,13 @@ def check_candidate(
     reasons = []
     if cluster_id and candidate.cluster_id and candidate.cluster_id != cluster_id:
         message = (
-            f"{candidate.id} is a backup of the cluster {candidate.cluster_id}, the event log belongs to {cluster_id}"
+            f"{candidate.id} is a backup of cluster {candidate.cluster_id}, but the event log belongs to {cluster_id}"
         )
         reasons.append(_build_soft_reason("FOREIGN_BACKUP", message))
     if not candidate.verified:
-        reasons.append(_build_soft_reason("UNVERIFIED", f"{candidate.id} was never verified on the store"))
+        reasons.append(_build_soft_reason("UNVERIFIED", f"{candidate.id} was never verified in the backup store"))
     if host.distrusted:
-        reasons.append(_build_soft_reason("VERSION", "the version of this host is not known"))
+        reasons.append(_build_soft_reason("VERSION", "this host's DSM version is unknown"))
     record: BackupRecord = {
         "snapshot_started": _convert_to_utc(candidate.snapshot_started),
         "sealed_for": [
@@ -202,7 +203,7 @@ def check_candidate(
                     "VERSION", f"{candidate.id}: {describe_release_mismatch(host.name, evidence).message}"
                 )
             )
-        message = f"{candidate.id} does not record a master key that is sealed for {host.name}"
+        message = f"{candidate.id} has no record of a master key sealed for {host.name}"
         return [*reasons, _build_soft_reason("JOIN_UNKNOWN", message)]
     pair = classify_pair(copy, copy.sealed_for[-1].node, platform_id=host.serial or "", version=host.version or "")
     if pair.kind == "impossible":
@@ -219,40 +220,46 @@ def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str],
     if state == FAILED:
         return Reasons.of(
             "HALF_DONE",
-            f"a restore of {done} stopped in the step {journal.get('step')!r}, and its result is unknown",
+            f"a restore of {done} stopped in step {journal.get('step')!r}, and its result is unknown",
             _AGAIN,
         )
     if done not in ids:
         word = "was restored" if state in (DONE, RESTORED) else "is being restored"
-        return [Reason("ALREADY_RESTORED", f"{done} {word} here, and it is not one of the candidates", _AGAIN)]
+        return [
+            Reason(
+                "ALREADY_RESTORED", f"{done} {word} on this host, but it is not one of the candidate backups", _AGAIN
+            )
+        ]
     if state != RESTORED and list(journal.get("steps") or ()) != list(steps):
-        return [Reason("HALF_DONE", f"a restore of {done} with other steps was interrupted", _AGAIN)]
+        return [Reason("HALF_DONE", f"a restore of {done} that used different steps was interrupted", _AGAIN)]
     return []
 
 
 def _check_target_cluster(host: RestoreTarget) -> list[Reason]:
     reasons = Reasons()
     if host.fingerprint is None or not host.nodes:
-        return [Reason("NO_CLUSTER", f"no cluster responds on {host.name}", "Create it first (module cluster_create).")]
+        return [
+            Reason("NO_CLUSTER", f"no cluster is responding on {host.name}", "Create one first with cluster_create.")
+        ]
     if set(host.nodes) != {host.name}:
         reasons.add(
             "NOT_SINGLE_NODE",
-            f"the cluster on {host.name} has the nodes {', '.join(host.nodes)}; a restore needs a cluster with "
-            "this node only",
-            "Restore before expanding. A cluster with other members is never overwritten.",
+            f"the cluster on {host.name} consists of {', '.join(host.nodes)}, but a restore requires a cluster with "
+            "only this node",
+            "Restore the backup before you add nodes. A cluster with other members is never overwritten.",
         )
     marker = host.marker or {}
     if marker.get("host") != host.name or marker.get("fingerprint") != host.fingerprint:
         reasons.add(
             "FOREIGN_CLUSTER",
             f"the cluster on {host.name} was not created by this collection for a recovery",
-            "Create it with cluster_create: only such a cluster is known to be empty.",
+            "Create the cluster with cluster_create. A cluster created in any other way may contain data.",
         )
     return reasons
 
 
 def _build_soft_reason(code: str, message: str) -> Reason:
-    return Reason(code, message, f"Choose another candidate, or accept {code} to try it anyway.", hard=False)
+    return Reason(code, message, f"Choose another backup, or override {code} to try this one anyway.", hard=False)
 
 
 def _convert_to_utc(text: Any) -> str | None:

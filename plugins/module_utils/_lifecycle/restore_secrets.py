@@ -26,11 +26,11 @@ from . import restore_rules
 
 Params = t.Mapping[str, t.Any]
 _HOW_TO_GET_THEM = (
-    "Decrypt the newest bundle.cms below secrets/ in the store, and copy the result there with mode 0600: "
-    "openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml "
-    "(docs/options/without-sgx.md has all commands)."
+    "Decrypt the newest bundle.cms under secrets/ in the backup store, then copy the result to that path with mode "
+    "0600: openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml (see "
+    "docs/options/without-sgx.md for the full procedure)."
 )
-_HOW_TO_CORRECT_THEM = "Put the decrypted secrets into it (docs/options/without-sgx.md)."
+_HOW_TO_CORRECT_THEM = "Set it to the decrypted secrets (see docs/options/without-sgx.md)."
 #: The value of a secret, which Kubernetes writes in base64
 _VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
 
@@ -57,7 +57,7 @@ def check_restore_secrets(params: Params, entry: Params | None, host: str) -> li
         return [Reason("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _HOW_TO_GET_THEM)]
     found = Reasons()
     if mode & 0o077:
-        remedy = f"Run chmod 600 {shlex.quote(choose_secrets_path(params))} there."
+        remedy = f"Run chmod 600 {shlex.quote(choose_secrets_path(params))} on that host."
         found.add("SECRETS_EXPOSED", f"other users can access {where}", remedy)
     return [*found, *_check_secrets_content(data, where, _HOW_TO_GET_THEM)]
 
@@ -88,10 +88,24 @@ def _check_secrets_content(data: bytes, where: str, remedy: str) -> list[Reason]
         return [Reason("SECRETS_MISSING", f"{where} is empty", remedy)]
     if is_encrypted(data):
         message = f"{where} is still encrypted"
-        return [Reason("SECRETS_ENCRYPTED", message, f"{remedy} Accept this if a step decrypts it.", hard=False)]
+        return [
+            Reason(
+                "SECRETS_ENCRYPTED",
+                message,
+                f"{remedy} If a restore step decrypts it, override this check.",
+                hard=False,
+            )
+        ]
     if wrong := restore_rules.describe_wrong_secrets_file(data):
-        message = f"{where} has no Kubernetes secrets: it {wrong}"
-        return [Reason("SECRETS_INVALID", message, f"{remedy} Accept this if a step can read it.", hard=False)]
+        message = f"{where} contains no Kubernetes secrets: it {wrong}"
+        return [
+            Reason(
+                "SECRETS_INVALID",
+                message,
+                f"{remedy} If a restore step can read this format, override this check.",
+                hard=False,
+            )
+        ]
     return []
 
 

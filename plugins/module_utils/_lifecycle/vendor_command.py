@@ -88,7 +88,7 @@ def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Seq
     for name, words in given.items():
         lacking = vendor_help.list_missing_options(name, read_command_help(context, name), words)
         if lacking:
-            message = f"by its help, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
+            message = f"according to its help text, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
             to_add = " ".join(option.word or str(option) for option in lacking)
             remedy = f"Add {to_add} to {appliance.format_appliance_keys(f'{name}_args')}."
             reasons.append(Reason("ARGUMENT_MISSING", message, remedy, hard=False))
@@ -99,8 +99,8 @@ def format_settings_hint(*keys: str) -> str:
     """Return a sentence that names the keys which make a command fail if they are wrong."""
     others = appliance.format_appliance_keys("environment", "umask", "directory")
     return (
-        f"If the command lacks an argument or asks a question, set {appliance.format_appliance_keys(*keys)}. "
-        f"If it works by hand, set {others}."
+        f"If the command needs another argument or prompts for input, set {appliance.format_appliance_keys(*keys)}. "
+        f"If it works when you run it manually, set {others}."
     )
 
 

@@ -143,14 +143,14 @@ def test_rules_that_no_login_confirms_are_removed(site_with: Any) -> None:
     site.isolate(provisional=True)
     assert site.module(state="confirmed")["changed"]
     assert json.loads(site.node.sh(f"cat {record}"))["confirm_by"] == 0
-    assert site.node.sh(f"{GUARD} lift") == "The isolation is lifted.\n"
+    assert site.node.sh(f"{GUARD} lift") == "Network isolation has been removed.\n"
     assert site.passes("client", "node", 5696)
 
 
 @pytest.mark.parametrize(
     ("broken", "said"),
     [
-        ("iptables", "it has neither nft nor iptables"),
+        ("iptables", "neither nft nor iptables"),
         ("ip6tables-nft-restore", "ip6tables"),
         ("systemctl", "systemctl"),
     ],
@@ -160,7 +160,9 @@ def test_a_node_that_cannot_be_isolated_is_left_as_it_was(site_with: Any, broken
     before = site.rules()
     site.node.sh(f"ln -sf /bin/false /usr/local/sbin/{broken}")
     result = site.isolate()
-    assert result["failed"] and said in result["msg"] and "firewall of your site" in result["remedy"]
+    assert result["failed"]
+    assert said in result["msg"]
+    assert "docs/options/isolation.md" in result["remedy"]
     assert site.rules() == before
     assert site.node.sh("find /var/lib/kmsops /etc/systemd/system -type f") == ""
 
@@ -262,7 +264,7 @@ def test_a_saved_file_that_cannot_be_changed_is_named_and_the_node_is_opened(sit
     site = site_with("iptables-legacy")
     site.isolate()
     site.node.sh(f"{save_and_load(site)[0]}; mount --bind -o ro /etc/iptables /etc/iptables")
-    assert "/etc/iptables/rules.v4 has the rules of the isolation" in site.module(state="absent")["note"]
+    assert "/etc/iptables/rules.v4 contains the isolation rules" in site.module(state="absent")["note"]
     assert site.passes("client", "node", 5696)
 
 

@@ -209,7 +209,7 @@ def test_a_file_that_lost_the_settings_of_the_cluster_reaches_no_cluster(node: N
     for options in ({}, {"check": True}, {"backup": {"state": "absent"}}, {"accept": ["CONFIG_EMPTIED"]}):
         answer = node.call(apply=apply, **options)
         assert codes(answer) == ["CONFIG_EMPTIED"]
-        assert "another member" in answer.result["remedy"] + str(answer.result["reasons"])
+        assert "another cluster member" in answer.result["remedy"] + str(answer.result["reasons"])
     assert node.files() == before and node.operations.started == []
 
 
@@ -228,7 +228,7 @@ def test_a_missing_file_and_one_that_is_no_text(node: Node) -> None:
     for data, why in (
         (REST.encode("utf-16"), "saved as UTF-16"),
         (REST.encode("utf-16-le"), "saved as UTF-16"),
-        (REST.encode() + "a: 1\nb: \u00fc\n".encode("cp1252"), f"line {REST.count(chr(10)) + 2} has a letter"),
+        (REST.encode() + "a: 1\nb: \u00fc\n".encode("cp1252"), f"line {REST.count(chr(10)) + 2} contains a character"),
     ):
         node.path.write_bytes(data)
         answer = node.call().result

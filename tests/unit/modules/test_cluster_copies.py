@@ -130,7 +130,7 @@ def test_sizes_of_a_whole_keyspace_are_not_those_of_a_table(world):
 
 def test_what_is_not_understood_says_why(world):
     world.answers[in_pod(1, "tablestats")] = tablestats(0, 7).replace("Memtable data", "Memory")
-    assert "table dsm.one has no line 'Memtable data size'" in world.call().result["problem"]
+    assert "table dsm.one has no 'Memtable data size' line" in world.call().result["problem"]
 
 
 def test_a_ring_that_is_cut_off_after_a_node_is_not_the_ring(world):

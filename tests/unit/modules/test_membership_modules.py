@@ -646,7 +646,7 @@ def test_a_join_that_takes_too_long_tells_the_last_state(make):
     assert answer.result["error_code"] == "TIMED_OUT"
     assert answer.result["details"]["last_state"]["operation_running"] is True
     assert answer.result["details"]["output_tail"] == "attesting"
-    assert "attaches" in answer.result["remedy"]
+    assert "attach to the running join" in answer.result["remedy"]
 
 
 def test_a_join_that_failed_says_where_to_look(make):

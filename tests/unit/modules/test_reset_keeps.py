@@ -143,7 +143,7 @@ def test_zero_days_leave_nothing_and_fewer_are_refused(node):
     refused = node.call(keep_days=-1).result
     assert refused["error_code"] == "BAD_ARGUMENTS"
     assert "dsm_keep_wiped_days" in refused["msg"]
-    assert "0 for no copy" in refused["remedy"]
+    assert "0 to keep no copy" in refused["remedy"]
     assert node.call(keep_days=0).result["kept"] is None
     assert not node.place.exists()
 
@@ -191,7 +191,11 @@ def test_other_obstacles_are_refused_and_can_be_accepted(node, wrong):
     refused = node.call().result
     assert (refused["error_code"], node.operations.started) == ("NOT_KEPT", [])
     assert "dsm_appliance.database_path or dsm_appliance.kept_path" in refused["remedy"]
-    ends = {"missing": "has a cluster.", "only logs": "has a cluster.", "a file": f"File exists ({node.place})."}
+    ends = {
+        "missing": "belongs to a cluster.",
+        "only logs": "belongs to a cluster.",
+        "a file": f"File exists ({node.place}).",
+    }
     assert refused["reasons"][0]["message"].endswith(ends.get(wrong, "which the reset deletes."))
     assert refused["reasons"][0]["hard"] is False
     assert node.call(accept=["NOT_KEPT"]).failed
@@ -258,7 +262,7 @@ def test_a_node_without_a_database_is_wiped_if_an_earlier_reset_has_seen_where_t
     assert node.call(appliance=moved).result["error_code"] == "NOT_KEPT"
     node.fail_to_reset()
     assert node.call().result["kept"] is None
-    assert "has no database" in node.warned[-1]
+    assert "does not currently contain a database" in node.warned[-1]
 
 
 def test_a_reset_that_has_seen_no_database_proves_nothing(node):
@@ -340,7 +344,7 @@ def test_trying_a_copy_stops_no_wipe(node, full):
     node.make_own()
     result = node.call().result
     assert result["state"] == "clean"
-    assert "0 are free" in result["tried"].pop("problem")
+    assert "only 0 bytes are free" in result["tried"].pop("problem")
     assert result["tried"] == {"linked": 0, "wrong": ""}
 
 

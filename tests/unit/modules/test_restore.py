@@ -126,9 +126,9 @@ def test_secrets_that_a_site_may_have_are_taken(content: bytes) -> None:
 @pytest.mark.parametrize(
     ("content", "told"),
     [
-        (bytes(range(256)), "another key"),
-        (CONFIG_MAP.encode(), "no Secret"),
-        (b'{"apiVersion": "v1", "items": [], "kind": "List"}', "no Secret"),
+        (bytes(range(256)), "wrong key"),
+        (CONFIG_MAP.encode(), "none of kind Secret"),
+        (b'{"apiVersion": "v1", "items": [], "kind": "List"}', "none of kind Secret"),
         (b"NAME       TYPE     DATA   AGE\nkey-store  Opaque   1      9d\n", "-o yaml"),
         (b"Name:  key-store\nType:  Opaque\n\nData\n====\nseed:  32 bytes\n", "-o yaml"),
         (b"global: {}\nbackup:\n  scp:\n    password: hunter2\n", "config.yaml"),
@@ -288,7 +288,8 @@ def test_wrong_templates(node: Restore) -> None:
 def test_a_step_that_failed_is_half_done_and_never_goes_on(node: Restore, rc: int | None) -> None:
     node.operations.ends["restore-02-load"] = rc
     failed = node.call()
-    assert failed.result["error_code"] == "HALF_DONE" and "wipes this cluster" in failed.result["remedy"]
+    assert failed.result["error_code"] == "HALF_DONE"
+    assert "wipe this cluster" in failed.result["remedy"]
     assert node.journal["state"] == "failed" and node.ran == OPERATIONS[:2]
     node.operations.ends.clear()
     assert codes(node.call()) == ["HALF_DONE"]
@@ -358,7 +359,8 @@ def test_a_certificate_that_is_not_trusted_says_nothing_about_the_master_key(nod
     result = node.call(accept=["VERSION"]).result
     assert result["error_code"] == "API_CERTIFICATE", result
     assert "which is not trusted here" in result["msg"] and "master key" not in result["msg"] + result["remedy"]
-    assert "no need to reset" in result["remedy"] and node.journal["state"] == "steps_done"
+    assert "not need to reset" in result["remedy"]
+    assert node.journal["state"] == "steps_done"
     node.site.faults.clear()
     assert node.call().result["restored_id"] == "b1" and node.ran == OPERATIONS
 

@@ -445,7 +445,8 @@ def test_wrong_use_password_in_a_world_readable_file(make: Make, mode: int) -> N
     world.path.chmod(mode)
     world.operations.started.clear()
     answer = refused(world, ["PASSWORD_EXPOSED"])
-    assert BackupConfig.password not in answer.text and "Change that password" in answer.result["remedy"]
+    assert BackupConfig.password not in answer.text
+    assert "Change the password" in answer.result["remedy"]
 
 
 # -- templates ---------------------------------------------------------------------------------------------------------

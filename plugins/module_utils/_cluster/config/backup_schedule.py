@@ -33,16 +33,16 @@ def require_next_backup_time(params: dict[str, t.Any]) -> datetime:
         firing = cron.parse_cron_schedule(text).find_next_firing(now)
     except ValueError as error:
         raise Refused(
-            f"No schedule to wait for: {error}",
+            f"There is no valid backup schedule to wait for: {error}",
             "SCHEDULE_INVALID",
-            "Set schedule, or configure the backups first (module backup_config).",
+            "Set the schedule option, or configure backups first with the backup_config module.",
         ) from error
     if firing - now > timedelta(seconds=params["timeout"]):
         when = format_utc_time(firing.timestamp())
         raise Refused(
             f"The next scheduled backup is at {when}, which is more than {params['timeout']:g} s away.",
             "TOO_FAR_AWAY",
-            "Raise timeout, or start one now (mode: now).",
+            "Increase timeout, or start a backup immediately (mode: now).",
             next_firing=when,
         )
     return firing
@@ -81,10 +81,10 @@ def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> t
         time.sleep(POLL_SECONDS)
     reason = Reason(
         "BACKUP_IN_FLIGHT",
-        f"{', '.join(running)} has been running for {params['timeout']:g} s. Its snapshot is older than that of a new "
-        "backup would be, and the next backup to arrive could be either of them.",
-        "Find out why it does not finish (kubectl get cronjobs,jobs --all-namespaces). If it hangs, delete it. If it "
-        "is another kind of job, set scheduled to an expression that does not match it. Current value: "
+        f"{', '.join(running)} is still running after {params['timeout']:g} s. Its snapshot is older than a new "
+        "backup's would be, and either backup could be delivered next.",
+        "Find out why the job is not finishing (kubectl get cronjobs,jobs --all-namespaces). If it is stuck, delete "
+        "it. If it is not a backup job, set scheduled to an expression that does not match it. Current value: "
         f"{params['scheduled']}",
         hard=False,
     )

@@ -27,7 +27,7 @@ def decode_config_text(path: str, data: bytes) -> str:
         wrong = next(
             number for number, line in enumerate(data.splitlines(), 1) if text_encoding.detect_encoding(line) != "utf-8"
         )
-        why = f"line {wrong} has a letter in an old code page, such as Windows-1252"
+        why = f"line {wrong} contains a character in a legacy encoding such as Windows-1252"
     raise Unreadable(
         f"{path} is not UTF-8 text: {why}.",
         "CONFIG_UNREADABLE",
@@ -56,9 +56,9 @@ class ConfigFile:
             found = small_files.read_file_beginning(self.path)
         except FileNotFoundError as error:
             raise Refused(
-                f"There is no file {self.path} on this host.",
+                f"{self.path} does not exist on this host.",
                 "CONFIG_MISSING",
-                "Correct the path, or copy the escrowed config.yaml of the cluster there. It cannot be generated, "
+                "Correct the path, or copy the cluster's escrowed config.yaml to it. The file cannot be generated "
                 "because only the vendor knows its full content.",
             ) from error
         except PermissionError as error:
@@ -73,9 +73,9 @@ class ConfigFile:
             ) from error
         if not found.is_whole:
             raise Unreadable(
-                f"{self.path} has more than {small_files.LARGEST >> 20} MiB, which is too much for a config.yaml.",
+                f"{self.path} is larger than {small_files.LARGEST >> 20} MiB, which is too large for a config.yaml.",
                 "CONFIG_UNREADABLE",
-                "Check that dsm_config_path names the right file. If it is damaged, restore it from escrow.",
+                "Check that dsm_config_path points to the right file. If the file is damaged, restore it from escrow.",
             )
         self.mode = stat.S_IMODE(found.status.st_mode)
         return decode_config_text(self.path, found.data)

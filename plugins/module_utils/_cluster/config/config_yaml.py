@@ -82,7 +82,9 @@ def parse_top_level_blocks(text: str) -> list[YamlBlock]:
     has_document_start = False
     for number, line in enumerate(_split_lines(text)):
         if "\r" in line:
-            raise ConfigTextError(number + 1, "a line end of another system (CR) in the middle; save it with LF alone")
+            raise ConfigTextError(
+                number + 1, "unexpected carriage return (CR) within the line; save the file with LF line endings"
+            )
         stripped = line.strip()
         lead = _read_indentation(line)
         is_in_scalar = scalar_indent is not None and (not stripped or len(lead) > scalar_indent)
@@ -92,7 +94,7 @@ def parse_top_level_blocks(text: str) -> list[YamlBlock]:
             if not stripped or stripped.startswith("#"):
                 continue
             if "\t" in lead:
-                raise ConfigTextError(number + 1, "a tab in the indentation; YAML allows spaces only")
+                raise ConfigTextError(number + 1, "the indentation contains a tab, but YAML allows only spaces")
             if _DOCUMENT_MARK.match(line):
                 _require_first_document_start(line, number, is_first=not found and not has_document_start)
                 has_document_start = True
@@ -123,9 +125,9 @@ def _read_indentation(line: str) -> str:
 def _require_first_document_start(line: str, number: int, is_first: bool) -> None:
     """Raise :class:`ConfigTextError` unless a line with ``---`` or ``...`` only starts the first document."""
     if not is_first or line.startswith("..."):
-        raise ConfigTextError(number + 1, "a second document (or the end of the first) in the same file")
+        raise ConfigTextError(number + 1, "the file starts a second document or explicitly ends the first")
     if not _BEGINNING.match(line):
-        raise ConfigTextError(number + 1, "something follows ---; write it on a separate line")
+        raise ConfigTextError(number + 1, "unexpected text after ---; move it to a separate line")
 
 
 def _parse_top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | None:
@@ -136,7 +138,7 @@ def _parse_top_key(line: str, number: int, first_lines: Mapping[str, int]) -> st
         return None
     key = match.group("key").strip("\"'")
     if key in first_lines:
-        raise ConfigTextError(number + 1, f"the key {key} appears twice (first in line {first_lines[key]})")
+        raise ConfigTextError(number + 1, f"the key {key} appears twice (first on line {first_lines[key]})")
     return key
 
 
@@ -218,7 +220,7 @@ def _refuse_invisible(line: str, number: int) -> None:
     bare = _QUOTED_OR_COMMENT.sub("", line)
     odd = text_encoding.find_invisible_character(bare)
     if odd:
-        raise ConfigTextError(number + 1, f"an invisible character: {odd}. Write the line again with usual spaces")
+        raise ConfigTextError(number + 1, f"found an invisible character: {odd}. Retype the line using ordinary spaces")
 
 
 def _parse_block_entries(lines: list[str], block: YamlBlock) -> list[_Entry]:
@@ -234,16 +236,18 @@ def _parse_block_entries(lines: list[str], block: YamlBlock) -> list[_Entry]:
         return []
     indent = _count_indent(lines[first])
     if indent == 0:
-        raise ConfigTextError(first + 1, f"{block.key} holds something other than indented keys")
+        raise ConfigTextError(first + 1, f"{block.key} must contain only indented keys")
     entries, after = _parse_mapping(lines, first, block.end, indent, 1)
     if after != block.end:
-        raise ConfigTextError(after + 1, "indented less than the lines before it, but not a key of its own")
+        raise ConfigTextError(
+            after + 1, "the line is indented less than the preceding lines, but is not a top-level key"
+        )
     return entries
 
 
 def _parse_mapping(lines: list[str], start: int, limit: int, indent: int, depth: int) -> tuple[list[_Entry], int]:
     if depth > _DEEPEST:
-        raise ConfigTextError(start + 1, f"more than {_DEEPEST} levels of keys")
+        raise ConfigTextError(start + 1, f"keys are nested more than {_DEEPEST} levels deep")
     entries: list[_Entry] = []
     seen: dict[str, int] = {}
     position = start
@@ -255,14 +259,14 @@ def _parse_mapping(lines: list[str], start: int, limit: int, indent: int, depth:
         if _count_indent(line) < indent:
             return entries, found
         if _count_indent(line) > indent:
-            raise ConfigTextError(found + 1, "indented deeper than its neighbours")
+            raise ConfigTextError(found + 1, "the line is indented more than its neighbours")
         _refuse_invisible(line, found)
         match = _KEY.match(line.strip())
         if not match:
             raise ConfigTextError(found + 1, "expected 'key: value'")
         key = match.group("key").strip("\"'")
         if key in seen:
-            raise ConfigTextError(found + 1, f"the key {key} appears twice (first in line {seen[key]})")
+            raise ConfigTextError(found + 1, f"the key {key} appears twice (first on line {seen[key]})")
         seen[key] = found + 1
         entry = _parse_entry(lines, found, limit, indent, key, (match.group("rest") or "").strip(), depth)
         entries.append(entry)
@@ -278,14 +282,14 @@ def _parse_entry(lines: list[str], start: int, limit: int, indent: int, key: str
     )
     if literal or following is None or not deeper:
         if literal and following is not None and _count_indent(lines[following]) > indent:
-            raise ConfigTextError(following + 1, "a value over several lines; write it on one")
+            raise ConfigTextError(following + 1, "the value spans several lines; write it on one line")
         return _Entry(key, start, start + 1, indent, _parse_scalar(literal, start + 1), None, comment)
     if _is_item(lines[following]):
         items, end = _parse_sequence(lines, following, limit, _count_indent(lines[following]))
         return _Entry(key, start, end, indent, items, None, comment)
     children, _after = _parse_mapping(lines, following, limit, _count_indent(lines[following]), depth + 1)
     if _after < limit and _count_indent(lines[_after]) > indent:
-        raise ConfigTextError(_after + 1, "indented unlike any of its neighbours")
+        raise ConfigTextError(_after + 1, "the indentation does not match any neighbouring line")
     return _Entry(key, start, children[-1].end, indent, _as_dict(children), children, comment)
 
 
@@ -311,13 +315,13 @@ def _split_comment(rest: str, line: int) -> tuple[str, str]:
     if rest[:1] in ('"', "'"):
         quoted = _QUOTED.match(rest)
         if quoted is None:
-            raise ConfigTextError(line, "a quoted value that does not end on its line")
+            raise ConfigTextError(line, "a quoted value is not closed on the same line")
         after = rest[quoted.end() :].strip()
         if after and not after.startswith("#"):
-            raise ConfigTextError(line, "something follows the quoted value")
+            raise ConfigTextError(line, "unexpected text after the quoted value")
         return quoted.group(), after
     if "\t" in rest:
-        raise ConfigTextError(line, "a tab in the value; use spaces")
+        raise ConfigTextError(line, "the value contains a tab; use spaces")
     if rest.startswith("#"):
         return "", rest
     cut = rest.find(" #")
@@ -329,13 +333,15 @@ def _parse_scalar(literal: str, line: int) -> Any:
         try:
             return json.loads(literal, strict=False)
         except ValueError as error:
-            raise ConfigTextError(line, "a double-quoted value with an escape that JSON does not know") from error
+            raise ConfigTextError(
+                line, "a double-quoted value contains an escape sequence that is not valid in JSON"
+            ) from error
     if literal[:1] == "'":
         return literal[1:-1].replace("''", "'")
     if literal[:1] and literal[0] in "&*!|>%@`{[]},?":
-        raise ConfigTextError(line, "anchors, tags, flow style and values over several lines cannot be edited safely")
+        raise ConfigTextError(line, "anchors, tags, flow style and multi-line values cannot be edited safely")
     if ": " in literal or literal.endswith(":") or literal.startswith("- "):
-        raise ConfigTextError(line, "a plain value that would have to be quoted")
+        raise ConfigTextError(line, "this value must be quoted")
     return _resolve_plain_scalar(literal)
 
 
@@ -397,13 +403,13 @@ def _render_mapping(mapping: Mapping[str, Any], indent: int) -> list[str]:
 def _render_entry(key: str, value: Any, indent: int) -> list[str]:
     lead = " " * indent
     if not _KEY.match(key + ":"):
-        raise ConfigTextError(0, f"{key!r} cannot be a key of config.yaml")
+        raise ConfigTextError(0, f"{key!r} is not a valid key for config.yaml")
     key = key if isinstance(_resolve_plain_scalar(key), str) else json.dumps(key)
     if isinstance(value, Mapping):
         return [lead + key + ":", *_render_mapping(value, indent + 2)]
     if isinstance(value, (list, tuple)):
         if any(isinstance(item, (Mapping, list, tuple)) for item in value) or not value:
-            raise ConfigTextError(0, f"{key} may hold a list of plain values only, with at least one")
+            raise ConfigTextError(0, f"the list in {key} must be non-empty and contain only plain values")
         return [lead + key + ":", *(lead + "  - " + _render_scalar(item) for item in value)]
     return [lead + key + ": " + _render_scalar(value)]
 

@@ -83,9 +83,9 @@ def build_schema_split_reason(seen: SchemaVersions) -> Reason:
         "SCHEMA_SPLIT",
         f"the database nodes have different schemas: {_describe_versions(seen)}. "
         "Their snapshots would be inconsistent.",
-        "If an upgrade or a keyspace change is in progress, wait until it has finished, then run this again. "
-        "Otherwise compare nodetool describecluster in the database pods, and call the vendor about the node with "
-        "the outdated schema.",
+        "If an upgrade or a keyspace change is in progress, wait for it to finish, then rerun. Otherwise, compare the "
+        "output of nodetool describecluster across the database pods, and call the vendor about the node with the "
+        "outdated schema.",
         hard=False,
     )
 
@@ -97,8 +97,7 @@ def build_schema_change_reason(before: SchemaVersions, after: SchemaVersions, st
         f"the database schema changed while the snapshots of {started} were being taken. Before: "
         f"{_describe_versions(before)}. "
         f"After: {_describe_versions(after)}. The parts of that backup may be inconsistent.",
-        "Do not rely on the backup that arrives. Wait until the upgrade or keyspace change has finished, then start "
-        "another one.",
+        "Do not rely on this backup. Wait for the upgrade or keyspace change to finish, then start another backup.",
         hard=False,
     )
 

@@ -89,4 +89,4 @@ def choose_new_copy_path(place: str, fingerprint: str, now: float) -> str:
 def describe_copies_taking_space(place: str) -> str:
     """Return a sentence for a refusal that is about free space, or an empty text if the node keeps no copy."""
     copies = ", ".join(f"{copy.path} ({copy.bytes} bytes)" for copy in list_kept_copies(place))
-    return f" Copies of wiped databases take space there, and you may move them away: {copies}." if copies else ""
+    return f" These copies of wiped databases are using space and can be moved elsewhere: {copies}." if copies else ""

@@ -20,9 +20,9 @@ IGNORE_DC = "-Dcassandra.ignore_dc=true"
 _PLACEHOLDER = re.compile(r"(?<![$%])\{(node|datacenter)\}")
 _RING_UNKNOWN = Reason(
     "RING_UNKNOWN",
-    "the database ring cannot be read. A database that started in another data centre than its label says cannot "
-    "restart",
-    "run nodetool status in a Cassandra pod, and run this again once it works",
+    "the database ring cannot be read. A database cannot restart if its label differs from the data centre in which "
+    "it first started",
+    "run nodetool status in a Cassandra pod, and rerun once that command works",
     hard=False,
 )
 
@@ -72,10 +72,10 @@ def _build_missing_steps_reason(
     moves = ", ".join(f"{name} from {ring[name]} to {wanted[name]}" for name in moving)
     return Reason(
         "RELABEL_STEPS_MISSING",
-        f"databases must move to another data centre ({moves}), and dsm_relabel_steps is not set. With the "
-        f"label alone, they do not start again unless {IGNORE_DC} is set",
-        f"set dsm_relabel_steps to the steps of {ARTICLE}, or correct dsm_datacenter in the inventory. Accept "
-        "this only if you carry out these steps yourself, before any node restarts",
+        f"databases must move to another data centre ({moves}), but dsm_relabel_steps is not set. If only the label "
+        f"changes, they will not restart unless {IGNORE_DC} is set",
+        f"set dsm_relabel_steps to the steps in {ARTICLE}, or correct dsm_datacenter in the inventory. Override this "
+        "check only if you will carry out these steps yourself before any node restarts",
         hard=False,
     )
 
@@ -118,12 +118,12 @@ def _format_plan(change: t.Sequence[str], moving: t.Sequence[str], bare: t.Seque
     """Return a few lines that describe the plan."""
     lines = [
         f"Label: {', '.join(change) or 'nothing to do'}",
-        f"Move the database, one node after the other: {', '.join(moving) or 'nothing to do'}",
+        f"Move the database, one node at a time: {', '.join(moving) or 'nothing to do'}",
     ]
     if bare:
-        lines.append(f"Without a label, because their data centre is not in the inventory: {', '.join(bare)}")
+        lines.append(f"Not labelled (no data centre in the inventory): {', '.join(bare)}")
     if moving and by_hand:
-        lines.append(f"You move the databases yourself, before any of these nodes restarts: {ARTICLE}")
+        lines.append(f"Move the databases manually before any of these nodes restarts: {ARTICLE}")
     return lines
 
 

@@ -12,9 +12,11 @@ from ..cluster_model import ClusterReading
 
 _LOOK = "nodetool status KEYSPACE in a database pod must show 100 % for each node"
 REMEDIES = {
-    "NOT_ALL_DATA": "replicate each keyspace to all nodes and repair them: see the vendor's article on Cassandra "
-    f"replication in DSM. Then {_LOOK}",
-    "COPIES_UNKNOWN": f"look for each keyspace of DSM: {_LOOK}",
+    "NOT_ALL_DATA": (
+        "replicate each keyspace to all nodes and run a repair (see the vendor's article on Cassandra replication "
+        f"in DSM). Afterwards, {_LOOK}"
+    ),
+    "COPIES_UNKNOWN": f"check each DSM keyspace: {_LOOK}",
 }
 
 
@@ -30,7 +32,7 @@ def check_full_replication(cluster: ClusterReading) -> tuple[str, str] | None:
         message = f"not every node holds all data ({', '.join(lacking)})"
         return (
             "NOT_ALL_DATA",
-            f"{message}, so fewer failures than the number of nodes suggests stop writes or lose data.",
+            f"{message}, so it takes fewer failures to stop writes or lose data than the node count suggests.",
         )
     if cluster.replication is not None and not cluster.replication:
         return "COPIES_UNKNOWN", "the database does not report whether every node holds all data."

@@ -97,7 +97,7 @@ def _read_token_object(value: t.Any) -> BootstrapToken:
     token = value.get("token")
     usages = value.get("usages", [])
     if not isinstance(token, str) or not TOKEN.match(token) or not isinstance(usages, list):
-        raise _build_parse_error("an object has no well-formed token")
+        raise _build_parse_error("an object has no valid token")
     expires = value.get("expires")
     return BootstrapToken(
         token,
@@ -110,7 +110,7 @@ def _read_token_object(value: t.Any) -> BootstrapToken:
 def _parse_text(text: str) -> list[BootstrapToken]:
     lines = [line for line in text.splitlines() if line.strip()]
     if not _HEADER.match(lines[0]):
-        raise _build_parse_error("its first line is not the known header")
+        raise _build_parse_error("its first line is not the expected header")
     return [_parse_token_line(line) for line in lines[1:]]
 
 
@@ -121,9 +121,9 @@ def _parse_token_line(line: str) -> BootstrapToken:
     ttl = words[1]
     expires = words[2]
     if ttl not in ("<forever>", "<invalid>") and not _TTL.match(ttl):
-        raise _build_parse_error("a line has an unknown time to live")
+        raise _build_parse_error("a line has an unrecognised TTL")
     if (expires == "<never>") != (ttl == "<forever>"):
-        raise _build_parse_error("a line contradicts itself about its expiry")
+        raise _build_parse_error("a line's TTL and expiry time contradict each other")
     description = " ".join(words[4:-1])
     return BootstrapToken(
         words[0],
@@ -138,15 +138,18 @@ def _parse_expiry(value: t.Any) -> datetime.datetime:
     try:
         moment = datetime.datetime.fromisoformat(str(value).replace("Z", "+00:00"))
     except ValueError:
-        raise _build_parse_error("an expiry is not a time") from None
+        raise _build_parse_error("an expiry time is invalid") from None
     if moment.tzinfo is None:
-        raise _build_parse_error("an expiry has no time zone")
+        raise _build_parse_error("an expiry time has no time zone")
     return moment.astimezone(datetime.timezone.utc)
 
 
 def _build_parse_error(problem: str) -> Unreadable:
     return Unreadable(
-        f"The output of kubeadm token list cannot be understood: {problem}.",
-        remedy="Run it manually on that member, and report its version with the output (tokens removed).",
+        f"Cannot parse the output of kubeadm token list: {problem}.",
+        remedy=(
+            "Run the command manually on that member. Report the kubeadm version and the output, with any tokens "
+            "removed."
+        ),
         tool="kubeadm",
     )

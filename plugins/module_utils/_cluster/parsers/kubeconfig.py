@@ -62,7 +62,7 @@ def _build_unclear_error(text: str, known: bool, unknown: str) -> Unreadable:
         if odd:
             return Unreadable(
                 f"The kubeconfig cannot be read: line {number} has an invisible character: {odd}.",
-                remedy="Write that line again with usual spaces. 'kubectl config view' shows whether it is right.",
+                remedy="Retype that line using ordinary spaces, then check the result with 'kubectl config view'.",
             )
     if not known:
         return Unreadable(
@@ -72,7 +72,10 @@ def _build_unclear_error(text: str, known: bool, unknown: str) -> Unreadable:
     if unknown:
         return Unreadable(
             f"The kubeconfig has several clusters, and its current-context {unknown!r} is not one of its contexts.",
-            remedy="Choose one: 'kubectl config get-contexts' lists them, 'kubectl config use-context' sets one.",
+            remedy=(
+                "List the contexts with 'kubectl config get-contexts', then select one with 'kubectl config "
+                "use-context'."
+            ),
         )
     return Unreadable(
         "The kubeconfig has several clusters, and it is not clear which one to use.",

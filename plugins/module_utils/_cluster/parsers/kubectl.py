@@ -48,18 +48,25 @@ _FAILURES = (
 #: Log lines that kubectl prints before the error. They may be about an unrelated API.
 _LOG_LINE = re.compile(r"^[IWEF]\d{4} \d\d:\d\d:\d\d.*\n?", re.MULTILINE)
 
-_BY_HAND = "Run it manually on that member with the same KUBECONFIG."
+_BY_HAND = "Run the command manually on that member with the same KUBECONFIG."
 _REMEDIES = {
-    NOT_VERIFIED: "Check the clock, and whether certificates have expired: sudo kubeadm certs check-expiration. "
-    "Renew them as Fortanix support says, before any node is restarted.",
-    UNAUTHORIZED: "Kubernetes does not accept the login in that kubeconfig. A copy may be outdated, or that of another "
-    "cluster: on a member, use /etc/kubernetes/admin.conf.",
-    UNAVAILABLE: "The Kubernetes API server responds with 503, as it does while it starts. Wait a minute, then run "
-    "this again. If this persists, see the log of its container: crictl ps -a --name kube-apiserver.",
-    OVERLOADED: "The Kubernetes API server or its etcd has too many requests, or is still starting. Wait a minute, "
-    "then run this again.",
-    FULL: "The database of etcd is full, so nothing can be changed. Compact and defragment it: "
-    "https://etcd.io/docs/latest/op-guide/maintenance",
+    NOT_VERIFIED: (
+        "Check the system clock, and check for expired certificates: sudo kubeadm certs check-expiration. Before "
+        "you restart any node, renew them as advised by Fortanix support."
+    ),
+    UNAUTHORIZED: (
+        "Kubernetes rejected the credentials in that kubeconfig. If it is a copy, it may be outdated or belong to "
+        "another cluster. On a member, use /etc/kubernetes/admin.conf."
+    ),
+    UNAVAILABLE: (
+        "The Kubernetes API server is returning 503, which is normal during startup. Wait a minute, then rerun. "
+        "If the error persists, check the container's log: crictl ps -a --name kube-apiserver."
+    ),
+    OVERLOADED: "The Kubernetes API server or etcd is overloaded or still starting. Wait a minute, then rerun.",
+    FULL: (
+        "The etcd database is full, so no changes can be made. Compact and defragment it: "
+        "https://etcd.io/docs/latest/op-guide/maintenance"
+    ),
 }
 
 
@@ -88,7 +95,7 @@ def parse_nodes(text: str, rc: int = 0) -> list[Member]:
 def _read_nodes(items: list[dict[str, t.Any]]) -> list[Member]:
     nodes = [_read_node(item) for item in items]
     if not nodes:
-        raise _build_parse_error("nodes", "the list is empty, and a cluster without nodes does not exist")
+        raise _build_parse_error("nodes", "the list is empty, but a cluster always has at least one node")
     return nodes
 
 
@@ -115,7 +122,7 @@ def parse_cluster_objects(text: str, rc: int = 0) -> tuple[list[Member], list[Po
         None,
     )
     if not isinstance(uid, str) or not uid:
-        raise _build_parse_error(what, "there is no namespace kube-system, or it has no uid")
+        raise _build_parse_error(what, "the kube-system namespace is missing or has no uid")
     return _read_nodes(kinds["Node"]), [_read_pod(item) for item in kinds["Pod"]], uid
 
 
@@ -235,7 +242,7 @@ def _read_nested(value: t.Any, *path: str) -> t.Any:
 
 def _build_parse_error(what: str, problem: str) -> Unreadable:
     return Unreadable(
-        f"The output of kubectl get {what} cannot be understood: {problem}.",
+        f"Cannot parse the output of kubectl get {what}: {problem}.",
         remedy=_BY_HAND,
         tool="kubectl",
     )

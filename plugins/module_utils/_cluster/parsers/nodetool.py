@@ -67,7 +67,7 @@ def parse_ring_status(text: str) -> list[RingNode]:
         effective = effective or bool(_EFFECTIVE.match(line))
     _refuse_empty_datacenter(datacenter, ring)
     if not ring:
-        raise _build_parse_error("it names no node")
+        raise _build_parse_error("it lists no nodes")
     host_ids = [entry.host_id for entry in ring if entry.host_id]
     if len(set(host_ids)) != len(host_ids) or len({entry.address for entry in ring}) != len(ring):
         raise _build_parse_error("it lists a node twice")
@@ -115,7 +115,7 @@ def _parse_ring_node(datacenter: str | None, line: str) -> RingNode | None:
 
 def _refuse_empty_datacenter(datacenter: str | None, ring: list[RingNode]) -> None:
     if datacenter is not None and (not ring or ring[-1].datacenter != datacenter):
-        raise _build_parse_error(f"the block of {datacenter} is cut off")
+        raise _build_parse_error(f"the section for {datacenter} is cut off")
 
 
 def parse_schema_versions(text: str) -> SchemaVersions:
@@ -129,14 +129,14 @@ def parse_schema_versions(text: str) -> SchemaVersions:
     for line in _find_schema_section(text):
         match = _SCHEMA.match(line)
         if match is None:
-            raise _build_parse_error(f"a line is unknown: {line.strip()[:80]!r}", "describecluster")
+            raise _build_parse_error(f"it contains an unrecognised line: {line.strip()[:80]!r}", "describecluster")
         addresses = [address_of(address) for address in match.group("addresses").split(", ")]
         if None in addresses or match.group("version") in found:
-            raise _build_parse_error(f"a line is wrong: {line.strip()[:80]!r}", "describecluster")
+            raise _build_parse_error(f"it contains an invalid line: {line.strip()[:80]!r}", "describecluster")
         found[match.group("version")] = tuple(filter(None, addresses))
     unreachable = found.pop("UNREACHABLE", ())
     if not found:
-        raise _build_parse_error("it names no version of the schema", "describecluster")
+        raise _build_parse_error("it lists no schema version", "describecluster")
     named = [address for addresses in (*found.values(), unreachable) for address in addresses]
     if len(set(named)) != len(named):
         raise _build_parse_error("it lists a node twice", "describecluster")
@@ -171,7 +171,7 @@ def parse_keyspaces_with_data(text: str, also: str = "") -> dict[str, bool]:
     parts = _STATS_KEYSPACE.split(text)
     blocks = dict(zip(parts[1::2], parts[2::2]))
     if not blocks:
-        raise _build_parse_error("it names no keyspace", "tablestats")
+        raise _build_parse_error("it lists no keyspaces", "tablestats")
     found = {}
     for name, block in blocks.items():
         if "\n--------" not in block:
@@ -190,7 +190,7 @@ def _parse_table_size(keyspace: str, table: str, kind: str) -> float:
     size = re.search(rf"^\s+{re.escape(kind)}: (\d+(?:[.,]\d+)?)", table, re.MULTILINE)
     if size is None:
         name = table.partition("\n")[0].strip()
-        raise _build_parse_error(f"table {keyspace}.{name} has no line '{kind}'", "tablestats")
+        raise _build_parse_error(f"table {keyspace}.{name} has no '{kind}' line", "tablestats")
     return float(size.group(1).replace(",", "."))
 
 
@@ -202,7 +202,7 @@ def _find_schema_section(text: str) -> list[str]:
     lines = text.splitlines()
     heads = [number for number, line in enumerate(lines) if _SCHEMA_HEADER.match(line)]
     if len(heads) != 1:
-        raise _build_parse_error("it has no section of schema versions, or several", "describecluster")
+        raise _build_parse_error("it does not contain exactly one schema versions section", "describecluster")
     section: list[str] = []
     rest = [line for line in lines[heads[0] + 1 :] if line[:1] in ("", " ", "\t") or _NEXT_SECTION.match(line)]
     for line in rest:
@@ -217,7 +217,7 @@ def _find_schema_section(text: str) -> list[str]:
 
 def _build_parse_error(problem: str, command: str = "status") -> Unreadable:
     return Unreadable(
-        f"The output of nodetool {command} cannot be understood: {problem}.",
-        remedy=f"Run nodetool {command} manually in a database pod. This output is ignored here.",
+        f"Cannot parse the output of nodetool {command}: {problem}.",
+        remedy=f"Run nodetool {command} manually in a database pod. The unreadable output was ignored.",
         tool="nodetool",
     )

@@ -110,7 +110,10 @@ def require_free_space(files: t.Mapping[str, DatabaseFile], place: str, may_link
     reserve = copied if copied < capacity * _NEGLIGIBLE else capacity * _FREE_PERCENT // 100
     free = read_free_space(existing)
     if free is not None and free < copied + reserve:
-        why = f"it needs {copied} bytes and must leave {reserve} for Kubernetes, but {free} are free"
+        why = (
+            f"the copy needs {copied} bytes and must leave {reserve} bytes for Kubernetes, but only {free} bytes "
+            "are free"
+        )
         raise OSError(errno.ENOSPC, why)
 
 

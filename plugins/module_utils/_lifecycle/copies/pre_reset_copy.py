@@ -144,11 +144,12 @@ class DatabaseKeeper:
             if key == "reset_unlinks":
                 with contextlib.suppress(OSError):
                     database_copy.write_manifest(lost._replace(notes=("the reset has damaged it",)), lost.path)
-            setting = "to false" if key == "reset_unlinks" else "to a directory that the reset spares"
+            setting = "to false" if key == "reset_unlinks" else "to a directory that the reset does not delete"
             raise DsmError(
-                f"KEPT_COPY_LOST: {host} was wiped, and the reset has also deleted or changed the copy {lost.path}.",
+                f"KEPT_COPY_LOST: {host} was wiped, but the reset also deleted or modified the database copy "
+                f"{lost.path}.",
                 "KEPT_COPY_LOST",
-                f"Set {format_appliance_keys(key)} {setting} before another node is wiped, then run this again.",
+                f"Before you wipe another node, set {format_appliance_keys(key)} {setting}. Then rerun.",
             )
 
     def _last_note(self) -> t.Mapping[str, t.Any]:
@@ -170,12 +171,14 @@ class DatabaseKeeper:
             if any(reason.is_accepted(self._context.params["accept"]) for reason in (today, yesterday)):
                 return [today]
             message = (
-                f"{host} was not {fate}, because without a copy of its database that would be final: "
-                "keys that no backup and no other node has would be lost."
+                f"{host} was not {fate} because its database could not be copied first. Without a copy, any keys that "
+                "are not in a backup or on another node would be lost permanently."
             )
             raise Refused(message, today.code, reasons=[today]) from None
         if not self._kept:
-            self._context.warn(f"No copy was kept on {host}, because {self._source} has no database at present.")
+            self._context.warn(
+                f"No copy was kept on {host} because {self._source} does not currently contain a database."
+            )
         return []
 
     def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
@@ -203,7 +206,7 @@ class DatabaseKeeper:
             files = database_copy.list_database_files(self._source)
             has_data = database_copy.has_database_data(files)
             if not has_data and self._may_be_elsewhere(pods):
-                raise FileNotFoundError(errno.ENOENT, "it has no database, although the node has a cluster")
+                raise FileNotFoundError(errno.ENOENT, "it contains no database, although the node belongs to a cluster")
             earlier = self._earlier(fingerprint)
             # A copy that is tried out gets deleted, so it must be a new one.
             reusable = [copy for copy in earlier if terms.days != 0 and (terms.may_link or not copy.linked)]
@@ -213,7 +216,7 @@ class DatabaseKeeper:
                 return None
             database_copy.require_free_space(files, self._place, terms.may_link, may_write=not self._context.check_mode)
             if earlier:
-                notes += (f"if a wipe was interrupted, {earlier[0].path} has more",)
+                notes += (f"if a wipe was interrupted, {earlier[0].path} is more complete",)
             path = kept_copies.choose_new_copy_path(self._place, fingerprint, self._latest)
             wanted = KeptCopy(path, fingerprint, self._source, format_utc_time(self._latest), until, notes=notes)
             wanted = wanted._replace(last_backup=terms.last_backup)
@@ -230,7 +233,7 @@ class DatabaseKeeper:
         for wiped in (*state_paths, self._source):
             real = os.path.realpath(wiped)
             if os.path.commonpath([place, real]) in (place, real):
-                raise OSError(errno.EINVAL, f"that place overlaps with {wiped}, which the reset deletes")
+                raise OSError(errno.EINVAL, f"the destination overlaps with {wiped}, which the reset deletes")
 
     def _flush(self, pods: t.Sequence[Pod]) -> tuple[str, ...]:
         """Let the database write its memory to files. Return a note if it has not, which never stops the copy."""
@@ -240,7 +243,7 @@ class DatabaseKeeper:
             )
             if problem is None:
                 return ()
-        return ("the database was not flushed, so its last writes are in the commit log",)
+        return ("the database was not flushed, so its latest writes are in the commit log",)
 
     def _earlier(self, fingerprint: str) -> list[KeptCopy]:
         """Return the copies that may be of this cluster, the newest first. A half-done reset leaves no fingerprint."""
@@ -274,10 +277,9 @@ class DatabaseKeeper:
         message = self._why(error)
         if error.errno in FULL:
             remedy = (
-                "Free space there, "
-                f"or set {format_appliance_keys('kept_path')} to another directory that a reset spares. On the "
-                f"mount of {self._source}, "
-                f"the copy before a wipe needs little space.{kept_copies.describe_copies_taking_space(self._place)}"
+                f"Free up space, or set {format_appliance_keys('kept_path')} to another directory that survives a "
+                "reset. A copy made before a wipe needs little space if it is on the same mount as "
+                f"{self._source}.{kept_copies.describe_copies_taking_space(self._place)}"
             )
             return Reason("NO_SPACE", message, remedy, hard=False, about=about)
         remedy = (

@@ -156,7 +156,7 @@ def repair_rules(record: IsolationRecord, run: Run) -> None:
         listing = table.read_rules(run)
         if not table.is_whole_in(listing):
             table.load(run)
-            _print_line(f"The rules for {table.program} were not whole, and are loaded.")
+            _print_line(f"Loaded the {table.program} rules because they were missing or had been changed.")
         record_blocked_destinations(listing)
 
 
@@ -237,8 +237,8 @@ def remove_isolation(tables: t.Iterable[RuleTable], run: Run) -> str:
             _remove_saved_rules(path)
         except OSError as error:
             warnings.append(
-                f"{path} has the rules of the isolation, and cannot be changed ({error.strerror}). They would drop "
-                "all clients after the next boot. What to do: save the present rules there."
+                f"{path} contains the isolation rules and cannot be changed ({error.strerror}). These rules will "
+                "block all clients after the next reboot. Fix: Save the current firewall rules to that file."
             )
     if os.path.exists(DIRECTORY):
         shutil.rmtree(DIRECTORY)
@@ -270,7 +270,7 @@ def _run_guard_once(wish: str) -> bool:
         is_unconfirmed = record is not None and 0 < record.confirm_by < time.time()
         if wish == "lift" or is_unconfirmed:
             warning = remove_isolation(record.tables if record else (), _run_command)
-            _print_line(f"The isolation is lifted. {warning}".strip())
+            _print_line(f"Network isolation has been removed. {warning}".strip())
             return False
         if record:
             repair_rules(record, _run_command)

@@ -193,8 +193,8 @@ def warn_of_reachable_production(allowed: t.Sequence[tuple[Network, int]], kept_
         return ""
     hosts = " and ".join(f"{what} ({', '.join(addresses)})" for what, addresses in opened.items())
     return (
-        f"{VARIABLE} has {', '.join(wide)}, so the isolated node can reach {hosts}. A restored cluster could write "
-        "there. What to do: list only the hosts that DSM needs, each with its port."
+        f"{VARIABLE} includes {', '.join(wide)}, so the isolated node can reach {hosts}. A restored cluster could "
+        "write to those hosts. Fix: List only the hosts that DSM needs, each with its port."
     )
 
 
@@ -205,9 +205,9 @@ def check_allowed_destinations(entries: t.Iterable[t.Any]) -> list[Reason]:
         found = parse_destination(entry)
         addresses = parse_network(found.host) if found else None
         if not found:
-            remedy = "write a name, an address or a network, with a port if you like: hsm.example.com:443"
-            reasons.add("VARIABLE_TYPE", f"entry {number} of {VARIABLE} is no host and no network", remedy)
+            remedy = "specify a host name, address or network, optionally with a port, such as hsm.example.com:443"
+            reasons.add("VARIABLE_TYPE", f"entry {number} of {VARIABLE} is not a valid host or network", remedy)
         elif addresses and not addresses.prefixlen:
-            message = f"entry {number} of {VARIABLE} covers all addresses, also those of production"
-            reasons.add("VARIABLE_TYPE", message, "name the hosts or networks that the node needs")
+            message = f"entry {number} of {VARIABLE} covers all addresses, including production's"
+            reasons.add("VARIABLE_TYPE", message, "list only the hosts or networks that the node needs")
     return reasons

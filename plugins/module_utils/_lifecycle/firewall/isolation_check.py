@@ -63,30 +63,32 @@ def probe_isolation(
         reasons.add(
             "ISOLATION_UNDECLARED",
             "no production endpoint is declared, so isolation cannot be checked.",
-            "Set isolation.production_endpoints. Accept this if its addresses are unknown and you are sure that "
-            "this host cannot reach it.",
+            "Set isolation.production_endpoints. If production's addresses are unknown and you are sure that this "
+            "host cannot reach production, override this check.",
             hard=False,
         )
     if reached:
         reasons.add(
             "NOT_ISOLATED",
             f"production can be reached from here: {', '.join(reached)}.",
-            "Block connections between this host and production in both directions before a second cluster with "
-            "the same keys starts.",
+            "Block traffic between this host and production in both directions before starting a second cluster with "
+            "the same keys.",
         )
     if refused:
         reasons.add(
             "ISOLATION_UNPROVED",
             f"connections were rejected instead of timing out: {', '.join(refused)}.",
-            "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
+            "If a firewall is rejecting them, override this check. Otherwise, this host can reach production and must "
+            "be isolated.",
             hard=False,
         )
     reasons += _check_service_address(isolation, mine, is_recovery)
     if unresolved:
         reasons.add(
             "ISOLATION_UNPROVED",
-            f"no address is known here for {', '.join(unresolved)}, so a missing response proves nothing.",
-            "Set the addresses of the production nodes. If this host must not know them, accept this.",
+            f"this host cannot resolve {', '.join(unresolved)}, so the lack of a response does not prove isolation.",
+            "Specify the production nodes by IP address. If this host must not know their addresses, override this "
+            "check.",
             hard=False,
         )
     return reasons
@@ -107,19 +109,23 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
     if here:
         has_service_address = not mine.isdisjoint(names.normalise_names(declared))
         can_be_accepted = is_recovery and not has_service_address
-        accept = "If the name was changed early, and you know that the isolation holds, accept this. Otherwise point"
+        accept = (
+            "If the name was changed early and you know that isolation is in place, override this check. "
+            "Otherwise, point"
+        )
         reasons.add(
             "SERVICE_LEADS_HERE",
-            f"the service {name or 'address'} points to this host ({', '.join(here)}), so only the isolation keeps "
-            "clients from data that is not checked.",
-            f"{accept if can_be_accepted else 'Point'} the name to another address first. If the new cluster has taken "
-            f"the address from its config.yaml, give it another one with {format_appliance_keys('recovery_address')}.",
+            f"the service {name or 'address'} points to this host ({', '.join(here)}), so only network isolation is "
+            "keeping clients away from unverified data.",
+            f"{accept if can_be_accepted else 'Point'} the name to another address first. If the new cluster claimed "
+            "the address from its config.yaml, assign a different one with "
+            f"{format_appliance_keys('recovery_address')}.",
             hard=not can_be_accepted,
         )
     if address and not declared:
         reasons.add(
             "SERVICE_ADDRESS_INVALID",
-            f"the service address {address!a} is not an address, so it cannot be checked on this host.",
+            f"the service address {address!a} is not a valid address, so it cannot be checked on this host.",
             "Use the IP address that clients use, without a port or a prefix length.",
         )
     return reasons

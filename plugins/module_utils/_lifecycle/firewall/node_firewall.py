@@ -29,7 +29,7 @@ from .firewall_state import build_command_runner
 
 SECONDS_TO_CONFIRM = 120
 _PROGRAM = f"{guard.DIRECTORY}/guard.py"
-_OTHER_WAY = "Or isolate the node with the firewall of your site, see docs/options/isolation.md."
+_OTHER_WAY = "Alternatively, isolate the node with your site's firewall (see docs/options/isolation.md)."
 _UNIT = f"""\
 [Unit]
 Description=Isolation of this DR node from clients and production (kmsops.fortanix_dsm)
@@ -88,7 +88,8 @@ def isolate_node(context: ModuleContext) -> ModuleOutcome:
     ]
     if unresolved:
         warnings.append(
-            f"The node finds no address of {', '.join(unresolved)}, so its isolation blocks that (dsm_isolation_allow)."
+            f"The node cannot resolve {', '.join(unresolved)} (dsm_isolation_allow), so network isolation will block "
+            "those connections."
         )
     return ModuleOutcome(
         is_changed,
@@ -111,8 +112,11 @@ def confirm_isolation(context: ModuleContext) -> ModuleOutcome:
     with guard.lock_rules():
         record = guard.read_isolation_record()
         if record is None:
-            message = f"The node has lifted its isolation, because no login came within {SECONDS_TO_CONFIRM} seconds."
-            raise Refused(message, "NOT_ISOLATED", "Run this again.")
+            message = (
+                "The node removed its network isolation because no new login confirmed it within "
+                f"{SECONDS_TO_CONFIRM} seconds."
+            )
+            raise Refused(message, "NOT_ISOLATED", "Rerun the playbook.")
         if record.confirm_by and not context.check_mode:
             _write_record(record._replace(confirm_by=0))
     return ModuleOutcome(bool(record.confirm_by))
@@ -132,8 +136,8 @@ def lift_isolation(context: ModuleContext) -> ModuleOutcome:
         try:
             warning = guard.remove_isolation(tables, run)
         except guard.FirewallCommandError as error:
-            remedy = "Repair that on the node, then run this again."
-            raise CommandFailed(f"The isolation could not be lifted: {error}", remedy=remedy) from None
+            remedy = "Fix the problem on the node, then rerun."
+            raise CommandFailed(f"Network isolation could not be removed: {error}", remedy=remedy) from None
     probed = _list_probed_destinations(context.params["except_for"]) if blocked else set()
     return ModuleOutcome(
         True, blocked=[destination for destination in blocked if destination not in probed], note=warning
@@ -182,8 +186,8 @@ def _start_isolation(
         if before is None:
             with guard.lock_rules(), contextlib.suppress(guard.FirewallCommandError):
                 guard.remove_isolation((), run)
-        remedy = f"The node needs systemd, and nft or iptables with ip6tables. {_OTHER_WAY}"
-        raise CommandFailed(f"The firewall of this node cannot isolate it: {error}", remedy=remedy) from None
+        remedy = f"The node requires systemd and either nft or both iptables and ip6tables. {_OTHER_WAY}"
+        raise CommandFailed(f"This node could not be isolated with its own firewall: {error}", remedy=remedy) from None
 
 
 def _install_service(run: guard.Run, record: guard.IsolationRecord) -> None:
@@ -208,7 +212,7 @@ def _has_content(path: str, content: bytes) -> bool:
 def _load_first_working(
     run: guard.Run, choices: list[list[guard.RuleTable]], before: guard.IsolationRecord | None, confirm_by: float
 ) -> None:
-    failure = guard.FirewallCommandError("it has neither nft nor iptables")
+    failure = guard.FirewallCommandError("neither nft nor iptables is installed")
     for tables in choices:
         _write_record(guard.IsolationRecord(tables, confirm_by))
         try:
@@ -268,7 +272,7 @@ def _require_non_pod_interface(context: ModuleContext) -> None:
         rf"(?m)^\d+: (\S+)\s+inet6? {address}/", _read_command_output(context, "ip", "-o", "addr", "show")
     )
     if found and found[1].startswith(tuple(context.appliance.pod_interfaces.split())):
-        message = f"The node has its address on {found[1]}, which the isolation takes for an interface of pods."
+        message = f"The node's address is on {found[1]}, which the isolation rules treat as a pod interface."
         raise Refused(message, "NOT_ISOLATED", f"Correct {format_appliance_keys('pod_interfaces')}. {_OTHER_WAY}")
 
 

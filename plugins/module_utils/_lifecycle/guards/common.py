@@ -19,8 +19,8 @@ SET_ASIDE_ROLES = ("dr", "spare", "rollback", "retired")
 NEW_CLUSTER_ROLES = ("dr", "spare", "rollback")
 
 REMOVE_THERE = (
-    "Remove it on another member of that cluster first, or switch that cluster off if it was replaced. If this is the "
-    "wrong host, correct the inventory."
+    "First remove this host by running the removal on another member of that cluster. If that cluster has been "
+    "replaced, power it off instead. If this is the wrong host, correct the inventory."
 )
 
 
@@ -56,7 +56,7 @@ class ResetCase:
 
 def build_unknown_membership_reason(why: str, hard: bool = True) -> Reason:
     """Return the reason for a host that may be a member."""
-    remedy = "Find out why its control plane neither responds nor refuses connections."
+    remedy = "Find out why its control plane is neither responding nor refusing connections."
     return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
 
 
@@ -66,8 +66,9 @@ def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
         return []
     return Reasons.of(
         "ROLE_FORBIDS",
-        f"the inventory declares this host as {role}; this is only done to {', '.join(allowed)} hosts.",
-        "Check the inventory groups of this host. Do not change them just to avoid this refusal.",
+        f"the inventory gives this host the role {role}, but this operation is allowed only on {', '.join(allowed)} "
+        "hosts.",
+        "Check this host's inventory groups. Do not change them just to avoid this refusal.",
     )
 
 

@@ -91,15 +91,18 @@ def _build_member_problem(result: Result) -> dict[str, str]:
         text = str(result.get("msg") or "no response").strip().splitlines()[:1]
         if text and "requires a minimum of Python" in text[0]:
             code = "PYTHON_TOO_OLD"
-            text = [text[0].split(" (")[0] + ". Install a newer one there, or use ansible-core 2.19, which needs 3.8"]
+            text = [
+                text[0].split(" (")[0]
+                + (". Install a newer Python there, or use ansible-core 2.19, which supports Python 3.8")
+            ]
         return {"host": host, "code": code, "message": f"{host}: {' '.join(text)[:200]}"}
     failure = result.get("kubectl_failure")
     if membership == "member" and failure and failure["quorum"] is not False:
-        return {"host": host, "code": "CLUSTER_UNAVAILABLE", "message": f"{host}: kubectl fails"}
+        return {"host": host, "code": "CLUSTER_UNAVAILABLE", "message": f"{host}: kubectl failed"}
     quorum = ((result.get("cluster") or {}).get("health") or {}).get("quorum") or {}
     if quorum.get("failure") == "tls":
         why = quorum.get("why") or "it cannot be verified"
-        return {"host": host, "code": "API_CERTIFICATE", "message": f"{host}: its API certificate: {why}"}
+        return {"host": host, "code": "API_CERTIFICATE", "message": f"{host}: API certificate problem: {why}"}
     if membership == "member":
         state = quorum.get("status") or quorum.get("failure") or (result.get("cluster") or {}).get("state")
         return {"host": host, "code": "NO_QUORUM", "message": f"{host}: no quorum ({state or 'unknown'})"}

@@ -31,9 +31,10 @@ IF_NODETOOL_FAILS = (
     f"check {format_appliance_keys('database_pods', 'database_container', 'nodetool', 'nodetool_login')}."
 )
 NO_REMOVAL_WITHOUT_QUORUM = (
-    "Removing a node changes etcd, the database of Kubernetes, which needs more than half of its members for that. "
-    "Start other nodes first: they rejoin on reboot. If they are permanently lost, leave the read-only data centre "
-    "serving, and fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, section 8)."
+    "Removing a node updates etcd (the Kubernetes database), which requires more than half of its members to be up. "
+    "Start the other nodes first; they will rejoin when they boot. If they are permanently lost, keep the read-only "
+    "data centre in service, and either fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, "
+    "section 8)."
 )
 
 
@@ -57,39 +58,40 @@ def check_removal(
     # The node that leaves only counts for the quorum of its own removal if the planner has chosen this step.
     target_votes = target_is_up and is_planned("remove", target.name, observations)
     if target.answers_to(here.names):
-        reasons.add("SELF_REMOVAL", f"{target.name} is this host itself.", "Run this on another member.")
+        reasons.add("SELF_REMOVAL", f"{target.name} cannot remove itself.", "Run the removal on another member.")
     if not others:
         reasons.add(
             "LAST_NODE",
-            f"{target.name} is the only node of this cluster.",
+            f"{target.name} is the only node in this cluster.",
             "The last node cannot be removed. To end a rehearsal or recovery, run cluster_reset with "
             "because: own_trial.",
         )
     elif not quorum.survives_removal(size, others_up, target_votes):
         reasons.add(
             "QUORUM_LOST",
-            f"{others_up} of the {len(others)} other nodes are up; the quorum of {size} nodes is "
-            f"{quorum.count_quorum_size(size)} and that of {size - 1} is {quorum.count_quorum_size(size - 1)}.",
+            f"{others_up} of the {len(others)} other nodes are up. Quorum requires {quorum.count_quorum_size(size)} "
+            f"of {size} nodes before the removal and {quorum.count_quorum_size(size - 1)} of {size - 1} afterwards.",
             NO_REMOVAL_WITHOUT_QUORUM,
         )
     if not cluster.ring_known:
         reasons.add(
             "RING_UNKNOWN",
             f"the database ring could not be read: {cluster.ring_problem or 'no pod could be queried'}.",
-            f"Without it, the existing replicas are unknown. {IF_NODETOOL_FAILS}",
+            f"The ring is needed to determine which replicas exist. {IF_NODETOOL_FAILS}",
         )
     reasons += _check_dead_nodes(others, also_dead, cluster.ring_known)
     for member in others:
         if member.ring is not None and member.ring.is_changing:
             reasons.add(
                 "CHANGE_IN_PROGRESS",
-                f"{member.name} is {member.ring.code} in the database ring: another change is in progress.",
-                "Wait until every node is normal. One change at a time.",
+                f"another change is in progress: {member.name} has status {member.ring.code} in the database ring.",
+                "Wait until every node is in the normal state. Make only one membership change at a time.",
             )
     if target_is_up and len(others) < minimum_size:
         reasons.add(
             "BELOW_MINIMUM",
-            f"{target.name} is healthy, and without it {len(others)} nodes are left of at least {minimum_size}.",
+            f"{target.name} is healthy, and removing it would reduce the cluster size to {len(others)} (minimum: "
+            f"{minimum_size}).",
             "Add a node first.",
             hard=False,
         )
@@ -104,12 +106,16 @@ def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ri
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
     if down:
         all_dead = ",".join([member.name for member in declared_dead] + down)
-        give_up = build_offer("If it is permanently lost (option also_dead of the module), add", dsm_also_dead=all_dead)
-        remedy = f"Repair it first: it rejoins when it boots. {give_up.text}."
-        reasons.append(Reason("OTHER_NODE_DOWN", f"{', '.join(down)}: not healthy either.", remedy, offers=(give_up,)))
+        give_up = build_offer("If it is permanently lost (module option also_dead), add", dsm_also_dead=all_dead)
+        remedy = f"Repair the unhealthy node first; it will rejoin when it boots. {give_up.text}."
+        reasons.append(
+            Reason("OTHER_NODE_DOWN", f"other nodes are unhealthy: {', '.join(down)}.", remedy, offers=(give_up,))
+        )
     alive = [member.name for member in declared_dead if member.up(ring_known)]
     if alive:
-        reasons.add("ALSO_DEAD_ALIVE", f"{', '.join(alive)}: named in also_dead, but up.", "Remove it from also_dead.")
+        reasons.add(
+            "ALSO_DEAD_ALIVE", f"also_dead lists nodes that are up: {', '.join(alive)}.", "Remove them from also_dead."
+        )
     return reasons
 
 
@@ -127,8 +133,8 @@ def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> l
         if theirs != mine and not report.outdated:
             reasons.add(
                 "VIEWS_DIFFER",
-                f"{report.host} lists different nodes than this member: {', '.join(sorted(theirs ^ mine))}.",
-                "Wait until all members agree, then run this again.",
+                f"{report.host} and this member disagree about these nodes: {', '.join(sorted(theirs ^ mine))}.",
+                "Wait until all members agree, then rerun.",
             )
     return reasons
 
@@ -148,18 +154,18 @@ def check_join_arguments(
     if token is not None and not TOKEN.match(token):
         reasons.add(
             "TOKEN_MALFORMED",
-            "the token is not 6 plus 16 characters of a-z and 0-9 with a dot between.",
+            "the token is malformed: expected 6 characters, a dot and 16 characters, using only a-z and 0-9.",
             "Use the token from join_token. The example in the vendor's article is not a valid token.",
         )
     if not re.match(r"^[A-Za-z0-9][A-Za-z0-9.:-]{0,252}\Z", peer):
-        reasons.add("PEER_MALFORMED", f"{peer!a} is neither an address nor a name.", "Set it to one address.")
+        reasons.add("PEER_MALFORMED", f"{peer!a} is not a valid address or host name.", "Set peer to a single address.")
     if peer in set(own_names):
-        reasons.add("PEER_IS_SELF", "the peer is this host itself.", "Name a member of the cluster.")
+        reasons.add("PEER_IS_SELF", "the peer is this host itself.", "Set peer to a member of the cluster.")
     elif members and peer not in members:
         reasons.add(
             "PEER_NOT_MEMBER",
-            f"{peer!a} is not a node of the cluster, which has {', '.join(members)}.",
-            "Name one of those. If it is an address that they share, accept this.",
+            f"{peer!a} is not one of the cluster's nodes ({', '.join(members)}).",
+            "Set peer to one of these nodes. If it is an address that they share, override this check.",
             hard=False,
         )
     return reasons
@@ -174,8 +180,8 @@ def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
         return []
     return Reasons.of(
         "TOKEN_EXPIRED",
-        f"the token expired {now - expires:.0f} s ago by the clock of this host.",
-        "Create a new one with join_token and start again. This attempt left nothing behind.",
+        f"the token expired {now - expires:.0f} s ago, according to this host's clock.",
+        "Create a new token with join_token and try again. This attempt made no changes.",
         hard=False,
     )
 
@@ -187,14 +193,15 @@ def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
         if version and versions.is_unsupported_release(version):
             reasons.add(
                 "DSM_TOO_OLD",
-                f"{whose} runs DSM {version}; disaster recovery needs 3.15 or newer.",
-                "Upgrade it with the vendor's procedure first.",
+                f"{whose} runs DSM {version}, but disaster recovery requires 3.15 or newer.",
+                "Upgrade it first, following the vendor's procedure.",
             )
     if versions.releases_differ(own, cluster):
         reasons.add(
             "VERSION",
-            f"this host runs DSM {own}, the cluster runs {cluster}; the key copy is sealed for one release.",
-            "Install the cluster's release on this host.",
+            f"this host runs DSM {own}, but the cluster runs {cluster}. A copy of the master key is sealed for one "
+            "specific DSM version.",
+            "Install the cluster's DSM version on this host.",
             hard=False,
         )
     return reasons
@@ -226,21 +233,22 @@ def check_cluster_creation(case: CreateCase) -> list[Reason]:
     same_run = marker.get("host") == case.subject.name and marker.get("run_id") == case.run_id
     reasons += check_host_role(case.host_role, NEW_CLUSTER_ROLES)
     if case.fingerprint and case.fingerprint == case.observations.log.production:
-        reasons.add("IS_PRODUCTION", "the state on this host belongs to production.", "Check it manually.")
+        reasons.add("IS_PRODUCTION", "the cluster data on this host belongs to production.", "Check the host manually.")
     if case.membership == MEMBER and not same_run:
         reasons.add(
             "ALREADY_MEMBER",
-            f"this host is in a cluster: {case.membership_why}.",
-            "If that is production, this is the wrong host: correct the inventory. If it is an earlier cluster of "
-            "this collection, reset it because of own_trial first.",
+            f"this host is already in a cluster: {case.membership_why}.",
+            "If that cluster is production, this is the wrong host: correct the inventory. If this collection created "
+            "the cluster in an earlier run, first reset the host with because: own_trial.",
         )
     elif case.membership == UNKNOWN and not same_run:
         reasons.append(build_unknown_membership_reason(case.membership_why))
     if case.state_paths and not same_run and case.membership != MEMBER:
         reasons.add(
             "DATA_PRESENT",
-            f"this host holds state that is not of this run: {', '.join(case.state_paths)}.",
-            "Reset it first: because of own_trial for an earlier run, because of removed for a former member.",
+            f"this host holds cluster data that this run did not create: {', '.join(case.state_paths)}.",
+            "Reset the host first. Use because: own_trial for data from an earlier run, or because: removed for a "
+            "former member.",
         )
     for report in case.observations.list_member_reports(None):
         is_of_this_run = same_run and report.fingerprint == case.fingerprint

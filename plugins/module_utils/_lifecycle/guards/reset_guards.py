@@ -35,9 +35,11 @@ def _check_planned_reset(case: ResetCase) -> list[Reason]:
     That also holds if the plan has found no cluster here, or one whose fingerprint could not be read.
     """
     if not is_planned("reset", case.subject.name, case.observations):
-        message = "the last plan in this run does not wipe this host next."
-        return Reasons.of("NOT_PLANNED", message, "Run module plan in this play, and carry out its first step.")
+        message = "wiping this host is not the next step in this run's latest plan."
+        return Reasons.of(
+            "NOT_PLANNED", message, "Run the plan module in this play, then carry out the plan's first step."
+        )
     if case.fingerprint and case.fingerprint != case.observations.planned.cluster:
-        message = "the cluster on this host is not the one that was planned to be wiped."
-        return Reasons.of("OTHER_CLUSTER", message, "Run the playbook again, which plans anew.")
+        message = "the plan was to wipe a different cluster from the one now on this host."
+        return Reasons.of("OTHER_CLUSTER", message, "Rerun the playbook to make a new plan.")
     return []

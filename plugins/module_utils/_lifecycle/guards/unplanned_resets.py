@@ -40,22 +40,25 @@ def check_removed_node(case: ResetCase) -> list[Reason]:
     if silent:
         reasons.add(
             "STRANDED_MEMBER",
-            f"this host is still a node of production, and none of the other nodes can be reached from "
+            "this host is still a production node, and none of the other nodes can be reached from "
             f"{' and '.join(silent)}. Its database may hold newer data than any backup.",
-            "Copy its database directory to a safe place or ask the vendor. Accept this if a backup is to replace it.",
+            "Copy its database directory to a safe place, or contact the vendor. If you intend to replace the data "
+            "with a backup, override this check.",
             hard=False,
         )
     elif case.membership == MEMBER:
         reasons.add(
-            "STILL_MEMBER", f"this host is a member: {case.membership_why}.", "Remove it on another member first."
+            "STILL_MEMBER",
+            f"this host is still a cluster member: {case.membership_why}.",
+            "Remove it first by running cluster_remove on another member.",
         )
     elif case.membership == UNKNOWN:
         reasons.append(build_unknown_membership_reason(case.membership_why, hard=not removal_is_recorded))
     if observations.ledger is None:
         reasons.add(
             "LEDGER_MISSING",
-            "the recorded member list was not read in this run, so only the lists that members reported are used.",
-            "Run module ledger with state: read on the store, in this play.",
+            "the recorded member list was not read in this run, so only the lists reported by members are available.",
+            "Run module ledger with state: read on the backup store in this play.",
             hard=False,
         )
     if not silent:
@@ -67,13 +70,14 @@ def check_removed_node(case: ResetCase) -> list[Reason]:
             reasons.add(
                 "STILL_LISTED",
                 f"{report.host} still lists this host as a node of its cluster.",
-                "Remove it on another member, and wait until it is gone from Kubernetes and from the database ring.",
+                "Run the removal on another member, then wait until this host has left both Kubernetes and the "
+                "database ring.",
             )
     if case.fingerprint and cluster and case.fingerprint != cluster:
         reasons.add(
             "OTHER_CLUSTER",
-            "the data on this host belongs to another cluster than the members that were queried.",
-            "If it is a rehearsal or recovery, reset it because of own_trial.",
+            "the data on this host belongs to a different cluster from the members that were queried.",
+            "If it is a rehearsal or restored cluster, reset it with because: own_trial.",
         )
     return reasons
 
@@ -126,8 +130,8 @@ def _check_majority_reported(
     return Reasons.of(
         "TOO_FEW_WITNESSES",
         f"{message}.",
-        "Run cluster_info on all members in this play, at most two minutes earlier, and record the member list "
-        "in the event log after a removal.",
+        "Run cluster_info on all members in this play, no more than two minutes before the reset. After a removal, "
+        "record the member list in the event log.",
         hard=not removed,
     )
 
@@ -171,8 +175,9 @@ def _check_not_production(case: ResetCase) -> list[Reason]:
     if not production:
         return Reasons.of(
             "LEDGER_MISSING",
-            "production's fingerprint is not known here, so this cluster could be production.",
-            "Run module ledger with state: read on the store in this play. If the store is lost, accept this.",
+            "production's fingerprint is unknown, so this cluster could be production.",
+            "Run module ledger with state: read on the backup store in this play. If the store is lost, override "
+            "this check.",
             hard=False,
         )
     if case.fingerprint in production:
@@ -191,9 +196,9 @@ def _check_never_redirected(case: ResetCase) -> list[Reason]:
     if creator and not creator_has_reported:
         reasons.add(
             "CREATOR_SILENT",
-            f"{creator}, on which this cluster was created, did not report its state in this run. The cluster may have "
-            "been opened to clients.",
-            "Run cluster_info on it in this play.",
+            f"{creator}, where this cluster was created, did not report its state in this run. Clients may have been "
+            "redirected to the cluster.",
+            "Run cluster_info on that host in this play.",
             hard=False,
         )
     same_cluster = [report for report in reports if case.fingerprint and report.fingerprint == case.fingerprint]
@@ -202,8 +207,9 @@ def _check_never_redirected(case: ResetCase) -> list[Reason]:
     if opened_here or opened_elsewhere:
         reasons.add(
             "WAS_OPENED",
-            "the cluster on this host was opened to clients, so it is production now.",
-            "It has the only copy of what clients wrote since then. Retire it only after a newer one was accepted.",
+            "clients have been redirected to the cluster on this host, so it is now production.",
+            "Do not retire this cluster until a newer one has been accepted. It holds the only copy of everything "
+            "that clients have written since the redirection.",
         )
     return reasons
 
@@ -223,9 +229,11 @@ def _check_recovery_wipe(case: ResetCase) -> list[Reason]:
         return []
     return Reasons.of(
         "IS_RECOVERY",
-        "the cluster on this host is a recovery with restored data, not a rehearsal. Clients may already use it.",
-        f"Cancel it with abort_recovery, or continue it: {format_command('fail_over', dsm_confirm=HOST)}. "
-        "To wipe it anyway, set approval (by, reason) with the name of a person who knows that no client wrote to it.",
+        "the cluster on this host holds restored data from a recovery, not a rehearsal. Clients may already be using "
+        "it.",
+        f"Cancel the recovery with abort_recovery, or continue it: {format_command('fail_over', dsm_confirm=HOST)}. "
+        "To wipe the cluster anyway, set approval (by, reason), naming an operator who can confirm that no client has "
+        "written to it.",
     )
 
 
@@ -238,7 +246,7 @@ def _check_members_declared(case: ResetCase) -> list[Reason]:
     return Reasons.of(
         "NOT_A_TRIAL_HOST",
         f"the cluster has members that are not declared for rehearsals or recoveries: {', '.join(undeclared)}.",
-        "Name only DR, spare and rollback hosts in trial_hosts.",
+        "List only DR, spare and rollback hosts in trial_hosts.",
     )
 
 
@@ -257,23 +265,26 @@ def _check_creation_marker(case: ResetCase) -> list[Reason]:
     """Return reasons unless a marker shows that this collection created this cluster, on this host."""
     marker = case.marker
     if marker is None:
-        message = "this host has no marker of a rehearsal or recovery created by this collection."
-        return Reasons.of("NOT_OUR_TRIAL", message, "Use another cause.")
+        message = (
+            "this host has no marker showing that this collection created its cluster for a rehearsal or recovery."
+        )
+        return Reasons.of("NOT_OUR_TRIAL", message, "Use a different value for the because option.")
     reasons = Reasons()
     if not marker.get("run_id"):
-        reasons.add("MARKER_INVALID", "the marker of the cluster names no run.", "Check it manually.")
+        reasons.add("MARKER_INVALID", "the cluster's marker has no run ID.", "Check the marker manually.")
     if marker.get("host") != case.subject.name:
         reasons.add(
             "MARKER_FOREIGN",
             f"the marker was written for {marker.get('host')!r}, not for this host.",
-            "Check whether this host was renamed, or its disk copied from another host, before you wipe anything.",
+            "Before you wipe anything, check whether this host was renamed or its disk was copied from another host.",
         )
     made = marker.get("fingerprint")
     if made and case.fingerprint and made != case.fingerprint:
         reasons.add(
             "OTHER_CLUSTER",
-            "the cluster on this host is not the one that the marker was written for.",
-            "This host has joined or created another cluster since. Find out who did that.",
+            "the marker on this host was written for a different cluster.",
+            "This host has joined or created another cluster since the marker was written. Find out who made that "
+            "change.",
         )
     return reasons
 
@@ -295,14 +306,14 @@ def check_retired_node(case: ResetCase) -> list[Reason]:
         reasons.add(
             "LEDGER_MISSING",
             "the event log was not read in this run.",
-            "Run module ledger with state: read on the store.",
+            "Run module ledger with state: read on the backup store.",
         )
     own = log.generation(case.fingerprint)
     if not own or case.fingerprint == log.newest:
         reasons.add(
             "NOT_SUPERSEDED",
             "the event log does not show that the cluster on this host was superseded by a newer one.",
-            "If it was, record this in the event log (an event 'restored' of the newer one). Otherwise it is "
+            "If it was superseded, record a 'restored' event for the newer cluster. Otherwise, this cluster is still "
             "production.",
         )
     elif not own.get("fenced"):
@@ -312,7 +323,7 @@ def check_retired_node(case: ResetCase) -> list[Reason]:
         reasons.add(
             "NOT_APPROVED",
             "no approval is recorded.",
-            "Set approval (by, reason) with the name of the person who decided this.",
+            "Set approval (by, reason), naming the operator who made this decision.",
         )
     return reasons
 
@@ -329,11 +340,13 @@ def _check_newest_generation(case: ResetCase) -> list[Reason]:
     if healthy < 3:
         reasons.add(
             "SUCCESSOR_THIN",
-            f"the newer generation shows {healthy} healthy nodes in this run, 3 are needed.",
-            "Run cluster_info on its members in this play; expand it first.",
+            f"the newer generation must have 3 healthy nodes, but reported {healthy} in this run.",
+            "Expand the newer cluster first, then run cluster_info on its members in this play.",
         )
     if not _has_verified_backup(log, newest):
-        reasons.add("NO_VERIFIED_BACKUP", "the newer generation has no verified backup.", "Pull and verify one first.")
+        reasons.add(
+            "NO_VERIFIED_BACKUP", "the newer generation has no verified backup.", "Pull and verify a backup first."
+        )
     if any(report.lists(case.subject) for report in reports):
         reasons.add("STILL_LISTED", "the newer generation lists this host as a node.", REMOVE_THERE)
     return reasons

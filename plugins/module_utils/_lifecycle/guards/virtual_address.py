@@ -16,15 +16,17 @@ from ..._base.reasons import Reason
 from ..._base.settings.appliance import DERIVED_CONFIG, format_appliance_keys
 
 CODE = "CONFIG_HAS_SERVICE_ADDRESS"
-_IF_NOT_TAKEN = f"If no node takes the address from this file, set {format_appliance_keys('virtual_address')} to false"
+_IF_NOT_TAKEN = (
+    f"If nodes do not claim the address from this file, set {format_appliance_keys('virtual_address')} to false"
+)
 REMEDY = (
-    f"set {format_appliance_keys('recovery_address')} to a free address at the DR site, "
-    "or replace the address in the file that "
-    f"{format_appliance_keys('recovery_config_path')} names (docs/reference/appliance.md). {_IF_NOT_TAKEN}"
+    f"set {format_appliance_keys('recovery_address')} to an unused address at the DR site, or replace the address in "
+    f"the file specified by {format_appliance_keys('recovery_config_path')} (see docs/reference/appliance.md). "
+    f"{_IF_NOT_TAKEN}"
 )
 _REMEDY_FOR_DERIVED = (
-    f"check that {format_appliance_keys('recovery_address')} is a free address at the DR site, and delete that file: "
-    f"the next run makes it again (docs/reference/appliance.md). {_IF_NOT_TAKEN}"
+    f"check that {format_appliance_keys('recovery_address')} is an unused address at the DR site, then delete the "
+    f"file. The next run will regenerate it (see docs/reference/appliance.md). {_IF_NOT_TAKEN}"
 )
 
 
@@ -37,7 +39,7 @@ def check_service_address(
     :param nodes: addresses of nodes. If the service name leads to them, it has no virtual address.
     """
     taken = sorted(names.normalise_names(in_config) & names.normalise_names(service) - names.normalise_names(nodes))
-    message = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
-    message += ". In production's subnet, that can cut off its clients although the node is isolated"
+    message = f"{path} contains the service address {', '.join(taken)}, which the new cluster would claim"
+    message += ". On production's subnet, this can cut off production's clients even though the node is isolated"
     remedy = _REMEDY_FOR_DERIVED if path == DERIVED_CONFIG else REMEDY
     return [Reason(CODE, message, remedy, hard=False)] if taken else []

@@ -146,9 +146,9 @@ def test_the_first_line_may_begin_the_document(first: str, ending: str) -> None:
         ("a: 1\nbackup\u200b:\n  a: 1\n", 2, "zero width space"),
         ("a: 1\n\ufeffbackup:\n  a: 1\n", 2, "zero width no-break space"),
         ("other:\n\u3000a: 1\nbackup:\n  a: 1\n", 2, "ideographic space"),
-        ("a: 1\rbackup:\n  a: 1\n", 1, "line end"),
-        ("# x\rbackup:\n  a: 1\n", 1, "line end"),
-        ("backup:\n  a: 1\r  b: 1\n", 2, "line end"),
+        ("a: 1\rbackup:\n  a: 1\n", 1, "(CR)"),
+        ("# x\rbackup:\n  a: 1\n", 1, "(CR)"),
+        ("backup:\n  a: 1\r  b: 1\n", 2, "(CR)"),
         ("backup:\n  a: 1\n  a: 2\n", 3, "twice"),
         ("backup:\n  a: 1\nother: 1\nbackup:\n  a: 2\n", 4, "twice"),
         ("other: 1\nother: 2\nbackup:\n  a: 1\n", 2, "twice"),
@@ -159,18 +159,18 @@ def test_the_first_line_may_begin_the_document(first: str, ending: str) -> None:
         ("backup:\n  a: [1, 2]\n", 2, "flow"),
         ("backup:\n  a: |\n    text\n", 3, "several lines"),
         ("backup:\n  a: text\n    goes on\n", 3, "several lines"),
-        ("backup:\n  a: 'open\n", 2, "does not end"),
-        ('backup:\n  a: "x" y\n', 2, "follows"),
+        ("backup:\n  a: 'open\n", 2, "not closed"),
+        ('backup:\n  a: "x" y\n', 2, "after the quoted value"),
         ("backup:\n  a: b: c\n", 2, "quoted"),
         ("backup:\n    a: 1\n  b: 2\n", 3, "less"),
         ("backup:\n  a: 1\n    b: 2\n", 3, "lines"),
         ("backup:\n  - a\n", 2, "key: value"),
-        ("backup:\n- a\n", 2, "other than"),
+        ("backup:\n- a\n", 2, "only indented keys"),
         ("backup:\n  a:\n    - b: 1\n", 3, "plain values"),
         ("a: 1\n---\nbackup:\n  a: 1\n", 2, "document"),
         ("---\n--- # x\nbackup:\n  a: 1\n", 2, "document"),
         ("backup:\n  a: 1\n... # end\n", 3, "document"),
-        ("--- !!map\nbackup:\n  a: 1\n", 1, "on a separate line"),
+        ("--- !!map\nbackup:\n  a: 1\n", 1, "after ---"),
         ("  a: 1\nbackup:\n  a: 1\n", 1, "key"),
         ("<<: x\n", 1, "key"),
     ],
@@ -211,7 +211,7 @@ def test_whatever_is_written_is_read_back_here_and_by_a_library(one: dict[str, A
 
 @pytest.mark.parametrize("line", ["name:\u00a0acme", "name:\u00a0", "-\u2003acme", '- "name":\u200b acme'])
 def test_an_invisible_character_that_breaks_another_block_is_named(line: str) -> None:
-    with pytest.raises(ConfigTextError, match="line 2: an invisible character"):
+    with pytest.raises(ConfigTextError, match="line 2: found an invisible character"):
         read_block(f"cluster:\n  {line}\nbackup:\n  a: 1\n", "backup")
 
 

@@ -69,7 +69,7 @@ def test_databases_that_their_label_stopped_move_first_and_without_waiting_for_t
 def test_databases_that_are_where_the_labels_say_and_new_nodes_are_labelled_at_once() -> None:
     found = plan(BARE, WANTED, {"a": "paris", "b": "madrid", "c": None})
     assert (codes(found), found["label"], found["move"]) == ([], WANTED, [])
-    assert found["report"] == ["Label: a, b, c", "Move the database, one node after the other: nothing to do"]
+    assert found["report"] == ["Label: a, b, c", "Move the database, one node at a time: nothing to do"]
 
 
 def test_a_node_without_a_data_centre_gets_no_label() -> None:

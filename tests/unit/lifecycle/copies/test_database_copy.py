@@ -302,7 +302,7 @@ def test_room_is_needed_for_what_is_not_linked_and_for_the_kubelet(
         monkeypatch.setattr(database_copy, "read_free_space", lambda _path, free=enough: free)
         database_copy.require_free_space(files, f"{place}/not/yet", may_link)
     monkeypatch.setattr(database_copy, "read_free_space", lambda _path: copied + reserve - 1)
-    with pytest.raises(OSError, match=f"it needs {copied} bytes and must leave {reserve} ") as raised:
+    with pytest.raises(OSError, match=f"needs {copied} bytes and must leave {reserve} ") as raised:
         database_copy.require_free_space(files, place, may_link)
     assert (raised.value.errno, os.listdir(place)) == (errno.ENOSPC, ["not"])
 
@@ -313,7 +313,7 @@ def test_check_mode_expects_links_within_a_file_system(source, place, monkeypatc
     files = database_copy.list_database_files(str(source))
     files = {name: file._replace(device=file.device + other_disk) for name, file in files.items()}
     monkeypatch.setattr(database_copy, "read_free_space", lambda _path: 0)
-    with pytest.raises(OSError, match=f"it needs {copied} bytes"):
+    with pytest.raises(OSError, match=f"needs {copied} bytes"):
         database_copy.require_free_space(files, f"{place}/not/yet", may_link=True, may_write=False)
     assert os.listdir(place) == []
 

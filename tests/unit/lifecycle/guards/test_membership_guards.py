@@ -556,7 +556,8 @@ def test_each_thing_alone_forbids_a_removal(states, arguments, expected):
 
 def test_lost_quorum_says_what_to_do_instead():
     reasons = removal(["down", "up", "down"], also_dead=["n2"])
-    assert "fail over" in reasons[0].remedy and "reboot" in reasons[0].remedy
+    assert "fail over" in reasons[0].remedy
+    assert "rejoin" in reasons[0].remedy
 
 
 def test_a_member_that_sees_other_nodes_forbids_it():
