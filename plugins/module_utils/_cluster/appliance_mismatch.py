@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds signs that a cluster is not as ``dsm_appliance`` says, and names the key. Pure.
+"""Detects mismatches between a cluster and ``dsm_appliance``, and reports the key to correct. No side effects.
 
-Each of them would keep a join from ever counting as complete, and the removal after it from beginning.
+Any of these mismatches would prevent a join from being recognised as complete, so the subsequent removal would never
+start.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 
 def describe_appliance_remedy(*keys: str) -> str:
-    """Return what to do about keys that may be wrong."""
+    """Return the suggested fix for ``dsm_appliance`` keys that may be wrong."""
     return f"set {format_appliance_keys(*keys)}. To find the correct value, run: {format_command('check_appliance')}"
 
 
@@ -62,12 +63,12 @@ def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[R
 
 
 def _describe_namespace(settings: Appliance) -> str:
-    """Return the words for the namespace in which pods are looked for, or "" if that is any."""
+    """Return a phrase specifying the namespace to search for pods, or an empty string for any namespace."""
     return f" in namespace {settings.namespace}" if settings.namespace else ""
 
 
 def _describe_pod_remedy(key: str, settings: Appliance) -> str:
-    """Return what to do if no pod is found by this key. A namespace that is set may be wrong, too."""
+    """Return the suggested fix when this key matches no pod. If a namespace is set, it may also be wrong."""
     return describe_appliance_remedy(key, "namespace") if settings.namespace else describe_appliance_remedy(key)
 
 

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the nodes and the database ring of a cluster quickly, even if its control plane has no quorum.
+"""Reads a cluster's nodes and database ring quickly, even if its control plane has lost quorum.
 
-Without etcd quorum, ``kubectl get`` fails after about ten seconds, but the API server still answers from its cache. The
-cache has the nodes and their labels. It also has their Ready state, which is not used because it may be outdated. The
-database ring is the current view of the database on this node.
+Without etcd quorum, ``kubectl get`` fails after about ten seconds, but the API server still responds from its cache.
+The cache provides the nodes and their labels. Their cached Ready state is ignored because it may be outdated. The
+database ring is the current view from this node's database.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ def _find_database_pod(node: Member, pods: t.Iterable[Pod]) -> dict[str, t.Any] 
 def _map_to_node_addresses(
     ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Iterable[Pod]
 ) -> list[RingNode]:
-    """Return the ring with the address of each node, even if the ring has the address of its database pod."""
+    """Return the ring with any database pod addresses replaced by their nodes' addresses."""
     own = names.normalise_names(address for node in nodes for address in node.addresses)
     first = {node.name: node.addresses[0] for node in nodes if node.addresses}
     homes = {

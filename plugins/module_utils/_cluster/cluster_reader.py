@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads a cluster from one of its members with ``kubectl`` and ``nodetool``."""
+"""Reads a cluster's state by running ``kubectl`` and ``nodetool`` on one of its members."""
 
 from __future__ import annotations
 
@@ -154,7 +154,7 @@ class ClusterReader:
         return found and found.with_node_names(homes), problem
 
     def with_replication(self, cluster: ClusterReading, prefer_node: str = "") -> ClusterReading:
-        """Return the cluster, with the copies of each keyspace if its ring does not show the share of each node."""
+        """Return the cluster, adding each keyspace's replication settings if the ring does not show data ownership."""
         if not cluster.ring_known or replication.ring_shows_shares(cluster):
             return cluster
         pods = [pod for member in cluster.members for pod in member.pods]
@@ -205,7 +205,10 @@ class ClusterReader:
     def read_own_membership(
         self, me: NodeIdentity, state_paths: t.Sequence[str], api: ApiClient | None = None
     ) -> tuple[str, str, ClusterReading | None]:
-        """Return ``(membership, why, cluster)`` of this host. ``cluster`` is None if its control plane is silent."""
+        """Return this host's ``(membership, why, cluster)``.
+
+        ``cluster`` is None if its control plane cannot be read.
+        """
         present = flatten_cluster_files(find_cluster_files(state_paths))
         cluster = None
         self.failure = None
@@ -246,11 +249,12 @@ def build_cluster_reader(context: ModuleContext, timeout: float = 60.0) -> Clust
 
 
 def find_named_node(cluster: ClusterReading, name: str, former: Former = ()) -> Member | None:
-    """Return the node that a user means by a name, an address or a host id, or None if there is none.
+    """Return the node identified by a name, address or host ID, or None if there is no match.
 
-    A node that is no longer in Kubernetes only has an address in the database ring. ``former`` has its other names.
+    A node that has left Kubernetes is known only by its address in the database ring. ``former`` supplies its other
+    names.
 
-    :raises Refused: the name may also mean another node
+    :raises Refused: the name is ambiguous
     """
     aliases = _list_former_names(name, former)
     certain = [member for member in cluster.members if member.answers_to([name])]
@@ -269,18 +273,18 @@ def find_named_node(cluster: ClusterReading, name: str, former: Former = ()) -> 
 
 
 def _list_former_names(name: str, former: Former) -> set[str]:
-    """Return a name with the other names, addresses and host ids of the former nodes that it matches."""
+    """Return ``name`` together with all names, addresses and host IDs of the former nodes that it matches."""
     matches = names.find_matching_names(name, (alias for known in former for alias in known))
     return {name}.union(*(known for known in former if not known.isdisjoint(matches)))
 
 
 def _is_former_node(member: Member, name: str, aliases: t.Iterable[str]) -> bool:
-    """Whether a member has one of the aliases of a former node, and no other name than that node in Kubernetes."""
+    """Return whether a member matches a former node's aliases and has no conflicting name in Kubernetes."""
     return member.answers_to(aliases) and (not member.in_kubernetes or names.may_be_same_node(member.name, name))
 
 
 def check_unknown_node_name(cluster: ClusterReading, name: str, former: Former) -> list[Reason]:
-    """Return a reason not to treat a name without a node as a removed node, unless a former node had that name."""
+    """Return a reason if no former node had this name, since it may be a typo rather than a removed node."""
     if any(names.find_matching_names(name, known) for known in former):
         return []
     return Reasons.of(
@@ -298,7 +302,7 @@ def list_nodes_removed_here(operations: DetachedOperations) -> list[frozenset[st
 
 
 def build_local_api_client(params: t.Mapping[str, t.Any], addresses: t.Sequence[str]) -> ApiClient | None:
-    """Return the DSM API of this host, or None if no option has its address or its CA."""
+    """Return a client for this host's DSM API, or None if neither its address nor its CA is specified."""
     if not any(params.get(option) for option in ("api_address", "ca_path", "ca_pem")):
         return None
     address = params.get("api_address") or (addresses[0] if addresses else "127.0.0.1")

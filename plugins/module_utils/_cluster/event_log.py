@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Queries on the event log of a store, which module ``ledger`` returns as ``folded``. Pure."""
+"""Queries a backup store's event log, which the ``ledger`` module returns as ``folded``. No side effects."""
 
 from __future__ import annotations
 
@@ -73,17 +73,17 @@ class EventLog:
 
     @property
     def move(self) -> MoveRecord:
-        """The record of the move of production that has begun and not ended."""
+        """The record of the production move that is in progress, if any."""
         return self.folded.get("move") or {}
 
     @property
     def replacement(self) -> ReplacementRecord:
-        """The record of the replacement of a node that has begun and not ended."""
+        """The record of the node replacement that is in progress, if any."""
         return self.folded.get("replacement") or {}
 
     @property
     def guests(self) -> list[str]:
-        """The nodes that joined production only to be prepared, or are about to."""
+        """The nodes that have joined production, or are about to, only to be prepared as DR nodes."""
         return [str(guest) for guest in self.folded.get("guests") or ()]
 
     @property
@@ -126,7 +126,7 @@ class EventLog:
         return self.joins.get(normalise_name(name), {})
 
     def list_exchanged_after(self, time: str) -> list[str]:
-        """Return the nodes that may have been another machine at a time (UTC)."""
+        """Return the nodes whose hardware may have been replaced since the given time (UTC)."""
         exchanged = _read_table(self.folded.get("exchanged"))
         return [name for name, entry in exchanged.items() if str(entry["recorded_at"]) > time]
 
@@ -151,9 +151,10 @@ class EventLog:
         )
 
     def list_other_clusters(self) -> list[tuple[str, list[MemberRecord]]]:
-        """Return fingerprint and nodes of the clusters that may run beside production.
+        """Return the fingerprint and nodes of each cluster that may be running alongside production.
 
-        They are those that it replaced, and a recovery that was not accepted yet. Rehearsals are isolated.
+        These are former production clusters and any restored cluster that has not been accepted yet. Rehearsals are
+        excluded because they are isolated.
         """
         found = [
             (str(entry["fingerprint"]), _read_list(entry.get("members")))
@@ -187,11 +188,11 @@ class EventLog:
         return str(backup or "")
 
     def find_last_good_time(self, fingerprint: str) -> str:
-        """Return the time by which a person has chosen the backup of a cluster, or ""."""
+        """Return the last good time that an operator specified to select a cluster's backup, or an empty string."""
         return self._cluster(fingerprint).get("before", "")
 
     def find_beginning(self, fingerprint: str) -> tuple[str, str]:
-        """Return when the failover to a cluster began, and who began it. What is not recorded is ""."""
+        """Return when the failover to a cluster started and who started it. Unrecorded values are empty strings."""
         record = self._cluster(fingerprint)
         return record.get("begun_at", ""), record.get("begun_by", "")
 
@@ -201,13 +202,13 @@ class EventLog:
     # -- backups -------------------------------------------------------------------------------------------------------
     @property
     def backups(self) -> t.Mapping[str, BackupRecord]:
-        """The backups that were shipped and not pruned, by ID. There may be thousands, so this is no copy."""
+        """The backups that were shipped and not pruned, by ID. The mapping is not copied, since it can be large."""
         backups = self.folded.get("backups")
         return backups if isinstance(backups, t.Mapping) else {}
 
     @property
     def idle_backups(self) -> dict[str, str]:
-        """The last backups of recoveries that never had clients, each with the backup that was restored there."""
+        """For each restored cluster that never served clients, maps its last backup to the backup it restored."""
         restored = [record for record in _read_table(self.folded.get("clusters")).values() if record.get("restored")]
         return {record["idle_backup"]: record["restored"] for record in restored if "idle_backup" in record}
 
@@ -218,12 +219,12 @@ class EventLog:
 
     @property
     def proofs(self) -> t.Sequence[AttemptRecord]:
-        """Each time that a node has opened a backup."""
+        """The records of successful attempts to decrypt a backup."""
         return self.folded.get("proved") or ()
 
     @property
     def failed_attempts(self) -> t.Sequence[AttemptRecord]:
-        """Each time that a backup did not open on a node."""
+        """The records of failed attempts to decrypt a backup."""
         return self.folded.get("unopened") or ()
 
     def list_backups(self) -> list[BackupRecord]:
@@ -235,7 +236,7 @@ class EventLog:
         return {str(pair.get("id")) for pair in self.folded.get("golden") or () if pair.get("node") == node}
 
     def find_backups_opened_since_join(self, node: str) -> list[str]:
-        """Return the IDs of the backups that a node has opened since it last joined production."""
+        """Return the IDs of the backups that a node has decrypted since it last joined production."""
         return _read_table(self.folded.get("since_join")).get(node, {}).get("opened") or []
 
     # -- helpers ------------------------------------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads cluster data and markers from the disk of a node, and tests its connections."""
+"""Reads cluster data and markers from a node's disk, and tests the node's network connections."""
 
 from __future__ import annotations
 
@@ -36,15 +36,15 @@ OPENED_MARKER = "/var/lib/kmsops/opened.json"
 ISOLATED_MARKER = "/var/lib/kmsops/isolated"
 #: Journal of the module ``restore`` on this node.
 RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
-#: What a playbook has noted about that restore, so that a recovery goes on without the store.
+#: A playbook's notes about that restore, which let a recovery continue without the backup store.
 RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
-#: The backup that a failover was asked for, from its first step until the isolation is lifted.
+#: The backup requested for a failover. Kept from the first step until network isolation is removed.
 REQUEST_NOTE = "/var/lib/kmsops/requested"
-#: The times and the target for data loss that the commands of a failover have had
+#: The times and the RPO target given to the commands of a failover
 LIMITS_NOTE = "/var/lib/kmsops/limits.json"
 #: The backup that the store has copied here last
 STAGED_NOTE = "/var/lib/kmsops/staged.json"
-#: The fingerprint of a cluster, and what people were asked to change so that clients reach it
+#: A cluster's fingerprint, and the change that operators were asked to make to redirect clients to it
 REDIRECT_NOTE = "/var/lib/kmsops/asked-to-redirect"
 #: The ``config.yaml`` that each run has made for its cluster
 RUNS = "/var/lib/kmsops/runs"
@@ -76,7 +76,7 @@ def select_paths_with_files(paths: t.Iterable[str]) -> list[str]:
 
 
 def find_cluster_files(paths: t.Iterable[str]) -> dict[str, list[str]]:
-    """Return the paths that have the state of a cluster, each with the first few files that prove it."""
+    """Return the paths that contain cluster state, each with the first few files found as evidence."""
     found = {path: list(itertools.islice(_find_state_files(path), _NAMED)) for path in select_paths_with_files(paths)}
     return {path: files for path, files in found.items() if files}
 
@@ -99,7 +99,10 @@ def _find_state_files(path: str) -> t.Iterator[str]:
 
 
 def _holds_file(path: str) -> bool:
-    """Whether a path is a file or contains one. A missing permission is an error, because the node may not be clean."""
+    """Return whether a path is a file or contains one.
+
+    Permission errors are raised, since the node may not be clean.
+    """
     try:
         mode = os.stat(path).st_mode
     except (FileNotFoundError, NotADirectoryError):
@@ -154,11 +157,12 @@ def _read_certificate(kubeconfig: str, of: str, name: str) -> str | None:
 
 
 def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None:
-    """Return the marker of a created cluster, or None. ``opened`` says whether clients were redirected to it since.
+    """Return the cluster creation marker, or None if there is none.
 
-    It has ``redirecting`` while the commands that do so have not all succeeded.
+    ``opened`` shows whether clients have been redirected to the cluster. ``redirecting`` is present until all
+    redirection commands have succeeded.
 
-    :raises Unreadable: the file is not a marker of this collection, so it proves nothing
+    :raises Unreadable: the file is not a marker written by this collection
     """
     text = _read_text(path)
     if text is None:
@@ -182,7 +186,7 @@ def read_creation_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None
 
 
 def read_last_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
-    """Return the last restore on this node, or None. ``key_opens`` is False if the backup's master key did not open."""
+    """Return the last restore on this node, or None. ``key_opens`` is False if master key decryption failed."""
     journal = _read_object(path)
     note = _read_object(RESTORE_NOTE)
     if not journal:
@@ -194,35 +198,35 @@ def read_last_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
 
 
 def read_requested_backup() -> str | None:
-    """Return the backup that an unfinished failover on this node was asked for, or None."""
+    """Return the backup requested for an unfinished failover on this node, or None."""
     return (_read_text(REQUEST_NOTE) or "").strip() or None
 
 
 def read_requester() -> dict[str, t.Any] | None:
-    """Return who has last chosen a backup on this node (``by``) and when (``at``), or None."""
+    """Return who last chose a backup on this node (``by``) and when (``at``), or None."""
     return _read_object(f"{REQUEST_NOTE}.json") or None
 
 
 def read_redirect_request(fingerprint: str | None) -> str | None:
-    """Return what a run has asked people to change so that clients reach this cluster, or None."""
+    """Return the change that operators were asked to make to redirect clients to this cluster, or None."""
     cluster, _blank, request = (_read_text(REDIRECT_NOTE) or "").strip().partition(" ")
     return request if cluster == fingerprint else None
 
 
 def read_noted_limits() -> dict[str, t.Any] | None:
-    """Return what the commands of a failover have said about data loss, each value with when it was given, or None."""
+    """Return the data loss limits given to a failover, each with the time it was given, or None."""
     return _read_object(LIMITS_NOTE) or None
 
 
 def read_staged_backup() -> dict[str, t.Any] | None:
-    """Return what a run has noted about the backup that it copied to this node, while that copy is there."""
+    """Return the note about the backup staged on this node, or None if the staged copy no longer exists."""
     note = _read_object(STAGED_NOTE)
     path = (note.get("copy") or {}).get("path")
     return note if path and os.path.exists(path) else None
 
 
 def _read_object(path: str) -> dict[str, t.Any]:
-    """Return the object in a JSON file. It is empty if the file is missing, or has anything else."""
+    """Return the object in a JSON file, or an empty dictionary if the file is missing or contains anything else."""
     try:
         value = json.loads(_read_text(path) or "null")
     except ValueError:
@@ -236,7 +240,7 @@ def write_creation_marker(marker: t.Mapping[str, t.Any], path: str = CREATION_MA
 
 
 def remove_markers() -> None:
-    """Remove the markers that exist, and the settings and secrets that runs have left for the wiped cluster."""
+    """Remove the markers, and any settings and secrets that runs left behind for the wiped cluster."""
     delete_file(CREATION_MARKER)
     delete_file(OPENED_MARKER)
     delete_file(RESTORE_NOTE)
@@ -245,7 +249,7 @@ def remove_markers() -> None:
 
 
 def try_connection(address: str, port: int, timeout: float = 3.0) -> ConnectionAttempt:
-    """Return how a TCP connection ends: ``open``, ``refused``, ``silent``, or ``unresolved`` for an unknown name."""
+    """Try a TCP connection and return the outcome: ``open``, ``refused``, ``silent`` or ``unresolved``."""
     try:
         with socket.create_connection((names.normalise_host(address), port), timeout=timeout):
             return ConnectionAttempt(address, port, "open")

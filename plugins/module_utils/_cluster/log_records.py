@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The types of the folded event log and of its records. The ``RETURN`` of module ``ledger`` explains them. Pure.
+"""Types for the folded event log and its records, as documented in the ``ledger`` module's ``RETURN``.
 
-No key is required: events of older releases lack some, released filters take parts of a log, and an empty record
-stands for an unknown one. Of the data of an event, only the values that are read are listed.
+All keys are optional: events from older releases lack some keys, released filters accept partial logs, and an empty
+record represents an unknown record. Only the event data that the collection reads is declared. No side effects.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import typing as t
 
 
 class EventRecord(t.TypedDict, total=False):
-    """What is added to the data of each event."""
+    """The fields that are added to every event's data."""
 
     sequence: int
     recorded_at: str
@@ -22,14 +22,14 @@ class EventRecord(t.TypedDict, total=False):
 
 
 class MachineRecord(t.TypedDict, total=False):
-    """What a copy of the master key is sealed for."""
+    """The platform and DSM version that a copy of the master key is sealed for."""
 
     platform_id: str | None
     version: str | None
 
 
 class NodeRecord(t.TypedDict, total=False):
-    """How a node is recognised, apart from its name."""
+    """A node's identifiers other than its name."""
 
     addresses: list[str] | None
     host_id: str | None
@@ -69,7 +69,7 @@ class MoveRecord(t.TypedDict, total=False):
 
 
 class GenerationRecord(t.TypedDict, total=False):
-    """A production cluster, or a recovery of it."""
+    """A production cluster, or a cluster restored from its backups."""
 
     fingerprint: str
     sequence: int
@@ -103,7 +103,7 @@ class TrialRecord(EventRecord, total=False):
 
 
 class AttemptRecord(EventRecord, MachineRecord, total=False):
-    """A node has tried to open a backup."""
+    """A node's attempt to decrypt a backup."""
 
     node: str
     backup: str
@@ -150,7 +150,7 @@ class BackupRecord(EventRecord, total=False):
 class PruneRecord(EventRecord, total=False):
     verdict: str | None
     key: str | None
-    #: it was a last backup, and a person had ended its pin
+    #: it was a cluster's last backup, and an operator had unpinned it
     unpinned: bool
 
 
@@ -166,7 +166,7 @@ class GoldenPair(MachineRecord, total=False):
 
 
 class FoldedLog(t.TypedDict, total=False):
-    """The result ``folded``. Read it through :class:`event_log.EventLog`."""
+    """The ``folded`` result. Access it through :class:`event_log.EventLog`."""
 
     members: list[MemberRecord]
     version: str

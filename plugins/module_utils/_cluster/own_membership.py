@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
 
-"""Decides whether a host is a member of a cluster, from what the host itself can find out. Pure."""
+"""Determines whether a host is a cluster member, using only the host's own observations. No side effects."""
 
 from __future__ import annotations
 

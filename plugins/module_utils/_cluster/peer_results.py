@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Results of other hosts in this run, as the action plugins collect them (safety rule "evidence of this run"). Pure."""
+"""Parses other hosts' results from this run, as collected by the action plugins. No side effects.
+
+This supports the safety rule "evidence of this run".
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ from .log_records import (
 
 @dataclass(frozen=True)
 class HostReport:
-    """The result of ``cluster_info`` on one host in this run. ``listed`` are the nodes of the cluster that it sees."""
+    """One host's ``cluster_info`` result from this run. ``listed`` contains the cluster nodes that the host sees."""
 
     host: str
     party: NodeIdentity
@@ -40,7 +43,7 @@ class HostReport:
 
 
 class PlannedStep(t.NamedTuple):
-    """The next step of the last plan in this run, as ``TaskArguments`` names it. All is empty without a plan."""
+    """The next step in this run's latest plan, named as in ``TaskArguments``. All fields are empty without a plan."""
 
     name: str = ""
     #: the name of its host in Kubernetes
@@ -63,7 +66,7 @@ class PeerResults:
     #: host that sent requests -> API addresses that it could not connect to
     silent: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
     planned: PlannedStep = field(default_factory=PlannedStep)
-    #: names this process of Ansible. Unlike a run ID, people cannot choose it, and no later run has it.
+    #: identifies this Ansible process. Unlike a run ID, it cannot be chosen by an operator or reused by a later run.
     process: str = ""
     #: seconds since the epoch by the clock of the controller; 0 if unknown
     time: float = 0.0
@@ -105,7 +108,7 @@ class PeerResults:
 
 
 def read_peer_results(raw: t.Mapping[str, t.Any] | None) -> PeerResults | None:
-    """Parse the data that the action plugin supplies, or return None if there is none.
+    """Parse the data supplied by the action plugin, or return None if there is none.
 
     Hosts whose result has an unexpected format are listed in ``unusable`` and otherwise ignored.
     """
@@ -159,7 +162,10 @@ def _read_host_report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
 
 
 def _use_listed_addresses(party: NodeIdentity, listed: t.Sequence[NodeIdentity]) -> NodeIdentity:
-    """Return a member with the addresses that its cluster lists. Others, as of ``docker0``, may be on every node."""
+    """Return a member with only the addresses that its cluster lists.
+
+    Others, such as ``docker0``, may not be unique.
+    """
     by_name = [entry for entry in listed if normalise_name(entry.name) == normalise_name(party.name)]
     same = by_name or [entry for entry in listed if entry.is_same_as(party)]
     return replace(party, addresses=same[0].addresses) if len(same) == 1 else party

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Quorum arithmetic. Quorum of n is n // 2 + 1, over all nodes and within each data centre. Pure.
+"""Calculates quorum (n // 2 + 1), both across all nodes and within each data centre. No side effects.
 
-Nodes are counted as copies of the data. That is correct if every node holds all data, which :mod:`replication` checks.
+Each node counts as one replica. This is correct only if every node holds all data, which :mod:`replication` checks.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ DOWN = "down"
 
 
 def count_quorum_size(size: int) -> int:
-    """Return how many of ``size`` nodes make a quorum. For an empty group it is 1, so it never has a quorum."""
+    """Return the quorum for ``size`` nodes. The result for an empty group is 1, so it never has quorum."""
     if size < 0:
         raise ValueError("a group cannot have a negative number of nodes")
     return size // 2 + 1
@@ -37,7 +37,7 @@ def count_tolerated_failures(size: int) -> int:
 
 @dataclass(frozen=True)
 class QuorumCount:
-    """Nodes of one group: how many there are and how many of them are up."""
+    """The number of nodes in a group, and how many of them are up."""
 
     size: int
     up: int
@@ -53,7 +53,7 @@ class QuorumCount:
 
 @dataclass(frozen=True)
 class ClusterQuorum:
-    """Quorum of a whole cluster: the global count and one for each data centre (unlabelled nodes are in none)."""
+    """A cluster's global quorum and the quorum in each data centre. Unlabelled nodes only count globally."""
 
     everything: QuorumCount
     datacenters: dict[str, QuorumCount]
@@ -88,9 +88,9 @@ def build_cluster_quorum(nodes: t.Iterable[tuple[str | None, bool]]) -> ClusterQ
 
 
 def survives_removal(size: int, survivors_up: int, helps: bool = False) -> bool:
-    """Whether one node can leave a cluster of ``size`` nodes when ``survivors_up`` others are up.
+    """Return whether one node can leave a cluster of ``size`` nodes when ``survivors_up`` other nodes are up.
 
-    Writing the removal needs the quorum of the old size, for which the leaving node counts if it ``helps``. Afterwards
-    the others need the quorum of the new size.
+    Committing the removal requires quorum at the old size; the departing node counts towards this if ``helps`` is set.
+    The remaining nodes then require quorum at the new size.
     """
     return is_majority(survivors_up + helps, size) and is_majority(survivors_up, size - 1)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the labels of data centres, and describes a cluster with its weak spots. Pure."""
+"""Plans data centre labels, and describes a cluster and its weak spots. No side effects."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ LOOK = f"check the cluster status for next steps: {format_command('cluster_statu
 
 @dataclass(frozen=True)
 class LabelPlan:
-    """The labels to set. ``change``: node -> new data centre. ``overwrite``: nodes that have another label so far."""
+    """The labels to set. ``change`` maps nodes to new data centres. ``overwrite`` lists nodes being relabelled."""
 
     before: dict[str, str | None]
     after: dict[str, str | None]
@@ -49,7 +49,7 @@ class LabelPlan:
 
 
 def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPlan:
-    """Return the labels to set. To change the label of a node that holds data, a soft reason must be accepted."""
+    """Return the labels to set. Relabelling a node that holds data requires an override."""
     nodes = {member.name: member for member in cluster.members if member.in_kubernetes}
     wanted, unclear = _match_labels_to_nodes(labels, nodes)
     reasons = Reasons(unclear)
@@ -83,7 +83,7 @@ def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPl
 def _match_labels_to_nodes(
     labels: t.Mapping[str, str], nodes: t.Collection[str]
 ) -> tuple[dict[str, str], list[Reason]]:
-    """Return the labels by Kubernetes node name, and the reasons why some do not belong to exactly one node."""
+    """Return the labels keyed by Kubernetes node name, and reasons for names that do not match exactly one node."""
     wanted: dict[str, str] = {}
     unknown = []
     unclear = []
@@ -111,7 +111,7 @@ def _match_labels_to_nodes(
 
 
 def list_mislabelled_nodes(cluster: ClusterReading) -> list[str]:
-    """Return the nodes whose label differs from the data centre of their database."""
+    """Return the nodes whose label differs from their database's data centre."""
     return [
         member.name
         for member in cluster.members
@@ -166,7 +166,7 @@ def list_weak_spots(cluster: ClusterReading) -> list[dict[str, str]]:
 
 
 def _find_weak_spots(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
-    """Yield code and message of each weak spot."""
+    """Yield the code and message for each weak spot."""
     yield from _check_layout(cluster)
     for member in cluster.members:
         yield from _check_member(member, cluster.ring_known)
@@ -189,7 +189,7 @@ def _find_weak_spots(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
 
 
 def _check_layout(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
-    """Yield the weak spots in the number of nodes, and in how they are spread over data centres."""
+    """Yield weak spots in the node count and in the distribution of nodes across data centres."""
     picture = cluster.count_quorum()
     size = picture.everything.size
     if size < 3:
@@ -224,7 +224,7 @@ def _check_layout(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
 
 
 def _check_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str]]:
-    """Yield what is wrong with one node."""
+    """Yield the code and message for each problem with a node."""
     if not member.in_kubernetes:
         yield "RING_WITHOUT_NODE", f"{member.name} is in the database ring, but not in Kubernetes."
         return
@@ -240,9 +240,9 @@ def _check_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str
 
 
 def build_cluster_result(cluster: ClusterReading) -> dict[str, t.Any]:
-    """Return a dictionary of the cluster for module results, with its quorum and weak spots.
+    """Describe the cluster for module results, including its quorum and weak spots.
 
-    ``version``, ``server_mode`` and ``health`` are left empty, because only the DSM API knows them.
+    ``version``, ``server_mode`` and ``health`` are left empty because they are only available from the DSM API.
     """
     nodes = [dict(member.as_dict(), up=member.up(cluster.ring_known)) for member in cluster.members]
     return {

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Computes the new ``backup:`` and ``auditBackup:`` blocks of ``config.yaml``, and finds mistakes in them. Pure."""
+"""Builds and validates the ``backup:`` and ``auditBackup:`` blocks in ``config.yaml``. No side effects."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ HIDDEN_NEW = "(hidden, new)"
 
 _PLAIN = ("cron_schedule", "backup_mode", "exclude_auditlog")
 _SCP = ("server_ip", "authmode", "username", "password", "path")
-#: The keys whose values are shown, each with those below it. The vendor's other keys may be secrets under any name.
+#: The keys and subkeys whose values may be shown. Any other vendor key could hold a secret, whatever its name.
 _SHOWN: Mapping[str, Any] = {**dict.fromkeys(_PLAIN), "scp": dict.fromkeys(key for key in _SCP if key != "password")}
-#: The parts of a value that may be secret: the login in an address, the query of a URL, and parameters
+#: Matches the parts of a value that may be secret: credentials in an address, URL queries and parameters
 _SECRET_PARTS = re.compile(r"(?<=://).*(?=@)|^[^/\s:]*:(?!//).*(?=@)|(?<=[?;#])[^=]*=.*|(?<=[^\s]\?)\S+")
-#: Shorter values are not searched in the output of a command, where they would hide ordinary words.
+#: Shorter values are not redacted from command output, because they would also match ordinary words.
 _SHORTEST_SEARCHED = 6
 #: First release with Kubernetes 1.29, which rejects schedules with a time zone.
 _NO_ZONES = (4, 31)
@@ -39,8 +39,8 @@ _SINCE = {"exclude_auditlog": (3, 27), "auditBackup": (3, 27), "authmode": (4, 6
 
 
 def build_desired_block(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """Return the block after the option was applied to the current one; None means no block."""
-    # Keys that the option does not name are kept, because not all keys are documented.
+    """Apply a module option to the current block and return the result. None means that the block is absent."""
+    # Keep keys that the option does not specify, because not all keys are documented.
     if option is None:
         return None if current is None else dict(current)
     if option["state"] == "absent":
@@ -61,7 +61,7 @@ def build_desired_block(current: Mapping[str, Any] | None, option: Mapping[str, 
 
 
 def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
-    """Return a reason against applying a file that has no top-level keys (``others``) besides the two blocks."""
+    """Return a reason if the file has no top-level keys (``others``) apart from the two backup blocks."""
     if others:
         return []
     return Reasons.of(
@@ -76,11 +76,11 @@ def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
 def check_backup_blocks(
     blocks: Mapping[str, Mapping[str, Any] | None], version: str | None = None, exposed: bool = False
 ) -> list[Reason]:
-    """Return everything that is wrong with the two blocks together.
+    """Validate the two backup blocks together and return all problems.
 
-    :param blocks: ``backup`` and ``auditBackup``, as they would be
-    :param version: the DSM version of the cluster, when known
-    :param exposed: the file has a password now, and other users can read it
+    :param blocks: the proposed ``backup`` and ``auditBackup`` blocks
+    :param version: the cluster's DSM version, if known
+    :param exposed: whether the file currently contains a password and is readable by other users
     """
     reasons = Reasons(
         [reason for key, block in blocks.items() if block is not None for reason in _check_block(key, block, version)]
@@ -105,7 +105,7 @@ def check_backup_blocks(
 
 
 def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
-    """Return the directory of the backups if those of the audit log are delivered into it, too, else ""."""
+    """Return the backup directory if audit log backups are also delivered into it, otherwise an empty string."""
     backup, audit = (_coerce_mapping(_coerce_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
     if not backup.get("path") or not audit.get("path"):
         return ""
@@ -113,7 +113,7 @@ def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str
     is_same_server = names.normalise_name(str(backup.get("server_ip"))) == names.normalise_name(
         str(audit.get("server_ip"))
     )
-    # A relative path begins in the home directory of the user.
+    # A relative path is resolved from the user's home directory.
     is_same_start = outer.startswith("/") or backup.get("username") == audit.get("username")
     return (
         _hide_secret_parts(str(backup["path"])) if is_same_server and is_same_start and inner.startswith(outer) else ""
@@ -121,17 +121,17 @@ def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str
 
 
 def check_audit_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
-    """Return a reason if backups of the audit log would be taken for backups of the database."""
+    """Return a reason if audit log backups would be mistaken for database backups."""
     directory = find_shared_directory(blocks)
     message = f"auditBackup also delivers to {directory}, where its files would be mistaken for database backups"
     return [Reason(MIXED, message, SEPARATE, hard=False)] if directory else []
 
 
 def list_codes_to_accept(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the code of :func:`check_audit_directory` for ``accept`` if the store leaves some files there alone.
+    """Return the override for :func:`check_audit_directory` if the store is configured to ignore some files.
 
     :param exclude: ``dsm_backup_exclude``
-    :param sources: the backup sources, each with its ``path``
+    :param sources: the backup sources, each with a ``path``
     """
     patterns = [posixpath.basename(str(source.get("path") or "*")) for source in sources]
     is_narrow = bool(patterns) and "*" not in patterns
@@ -150,7 +150,7 @@ def list_secret_values(block: Mapping[str, Any] | None) -> list[str]:
 
 
 def list_values_to_hide(block: Mapping[str, Any] | None) -> list[str]:
-    """Return what must not show in the output of a command that has read the block."""
+    """Return the values to redact from the output of any command that reads the block."""
     doubtful = [text for text in _list_hidden_texts(block, _SHOWN) if len(text) >= _SHORTEST_SEARCHED]
     return list(dict.fromkeys([*list_secret_values(block), *doubtful]))
 
@@ -169,7 +169,7 @@ def _list_hidden_texts(value: Any, known: Mapping[str, Any]) -> Iterator[str]:
 
 
 def redact_block(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
-    """Return the block with the values of known keys only. A hidden one that differs in ``other`` is marked as new."""
+    """Return the block with all but known harmless values hidden. Hidden values that differ in ``other`` are marked."""
     return None if block is None else _redact_mapping(block, other, _SHOWN)
 
 
@@ -192,7 +192,7 @@ def _redact_mapping(
 
 
 def _is_shown(key: str, value: Any, known: Mapping[str, Any]) -> bool:
-    """Whether a key is known to have a single harmless value, and has a single value."""
+    """Return whether a value is a scalar and its key is known to be harmless."""
     return key in known and known[key] is None and not isinstance(value, (Mapping, list, tuple))
 
 
@@ -249,9 +249,9 @@ def _merge_settings(block: Mapping[str, Any], extra: Mapping[str, Any]) -> dict[
 
 
 def has_to_be_applied(changed: bool, pending: bool, inherited: bool) -> bool:
-    """Whether a cluster may run with other settings than a ``config.yaml`` has after a run.
+    """Return whether ``config.yaml`` must be applied because the cluster may be running with different settings.
 
-    :param pending: an earlier run has changed the file, and not applied it
-    :param inherited: the node has joined its cluster since the file was applied
+    :param pending: an earlier run changed the file but did not apply it
+    :param inherited: the node has joined its cluster since the file was last applied
     """
     return changed or pending or inherited

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Starts a backup or waits for a scheduled one, and checks that the schema of the database did not change meanwhile."""
+"""Starts a backup or waits for a scheduled backup, and checks that the database schema did not change meanwhile."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ from .._cluster.database import db_schema
 from .._cluster.database.db_schema import SchemaVersions
 
 OPERATION = "backup-now"
-#: Seconds before a scheduled backup at which the schema is checked. Changes before that do no harm.
+#: How many seconds before a scheduled backup the schema is checked. Earlier changes are harmless.
 _BEFORE_FIRING = 30.0
 
 
 @dataclass(frozen=True)
 class StartedBackup:
-    """A backup that was started, with the state of the cluster before it.
+    """A started backup, together with the cluster state from before it started.
 
-    :param started: earliest time (UTC) at which its snapshot may have started, None if no backup was started
-    :param started_by: latest time (UTC) at which its snapshot may have started, None if unknown
+    :param started: the earliest time (UTC) at which its snapshot may have started, or None if no backup was started
+    :param started_by: the latest time (UTC) at which its snapshot may have started, or None if unknown
     """
 
     started: str | None
@@ -45,7 +45,7 @@ class StartedBackup:
 
     @property
     def changed_reason(self) -> Reason | None:
-        """The reason to distrust the backup if the schema changed while it was started, else None."""
+        """The reason to distrust the backup if the schema changed while it was starting, otherwise None."""
         before = self.schema_before
         after = self.schema_after
         if before is None or after is None or not db_schema.has_schema_changed(before, after):
@@ -53,7 +53,7 @@ class StartedBackup:
         return db_schema.build_schema_change_reason(before, after, self.started)
 
     def members(self, after: ClusterReading) -> list[dict[str, t.Any]]:
-        """Return the nodes that were members and up both before and after, and joined before the snapshot."""
+        """Return the nodes that joined before the snapshot and were up both before and after it."""
         found = []
         for member in after.members:
             earlier = self.before.member(member.name)
@@ -65,7 +65,7 @@ class StartedBackup:
 
 
 class BackupTrigger:
-    """Body of ``backup_run``."""
+    """Implements the ``backup_run`` module."""
 
     def __init__(self, context: ModuleContext) -> None:
         self._context = context
@@ -74,7 +74,7 @@ class BackupTrigger:
         self._silent = "an earlier call started the backup and did not record them"
         self._accepted: list[Reason] = []
         self._waited_for: set[str] = set()
-        #: start times of earlier backups that cannot be used, because the schema changed meanwhile
+        #: start times of earlier backups that were discarded because the schema changed
         self._discarded: list[str] = []
 
     def run(self) -> ModuleOutcome:
@@ -103,7 +103,7 @@ class BackupTrigger:
         )
 
     def _now(self) -> StartedBackup:
-        """Start a backup, and a second and last one if the schema changed meanwhile."""
+        """Start a backup. If the schema changes meanwhile, retry once."""
         values = {"kubeconfig": self._params["kubeconfig"], "run_id": self._params["run_id"] or ""}
         article = self._params["article"]
         argv = fill_argv_template(
@@ -122,7 +122,7 @@ class BackupTrigger:
         return self._fitting(second, "Two backups were started, but neither can be used.")
 
     def _start(self, argv: list[str]) -> StartedBackup:
-        """Start a backup once no other one runs, or attach to the one that an earlier call of this run started."""
+        """Start a backup once no other backup is running, or attach to one started earlier in this run."""
         name = _build_operation_name(self._params["run_id"])
         check = self._context.check_mode
         attaching = bool(self._params["run_id"]) and self._context.operations.would_attach(name, argv)
@@ -156,14 +156,14 @@ class BackupTrigger:
         )
 
     def _clear(self, name: str, argv: list[str]) -> None:
-        """Wait for a backup that an earlier call left behind and forget it, so that this call does not attach to it."""
+        """Wait for an earlier call's backup, then delete its record so that this call does not attach to it."""
         left = self._context.operations.status(name)
         if left is not None and left.running:
             self._context.operations.start_or_attach(name, argv, timeout=self._params["timeout"])
         self._context.operations.forget(name)
 
     def _at_firing(self) -> StartedBackup:
-        """Wait for the scheduled backup, which cannot be repeated here if the schema changes meanwhile."""
+        """Wait for the scheduled backup. Unlike a manual backup, it cannot be retried if the schema changes."""
         firing = backup_schedule.require_next_backup_time(self._params)
         started = format_utc_time(firing.timestamp())
         before = self._reader.read()
@@ -177,10 +177,10 @@ class BackupTrigger:
         return self._fitting(StartedBackup(started, before, versions, self._ask()), message)
 
     def _agreed(self, timeout: float, message: str) -> SchemaVersions | None:
-        """Wait until all nodes have the same schema, or continue if no database pod can be queried.
+        """Wait until all nodes have the same schema. Continue without waiting if no database pod can be queried.
 
-        :returns: the schema versions of the nodes
-        :raises Refused: the nodes still disagree, and that is not accepted
+        :returns: the nodes' schema versions
+        :raises Refused: the nodes still disagree, and this has not been overridden
         """
         splits: list[SchemaVersions] = []
 
@@ -189,7 +189,7 @@ class BackupTrigger:
             if seen is not None and not seen.agreed:
                 splits.append(seen)
                 return False, seen
-            # No response after a disagreement does not mean that the nodes agree.
+            # Once the nodes have disagreed, a missing response does not count as agreement.
             return seen is not None or not splits, seen
 
         check = self._context.check_mode
@@ -211,7 +211,10 @@ class BackupTrigger:
         return splits[-1]
 
     def _fitting(self, backup: StartedBackup, message: str) -> StartedBackup:
-        """Return the backup. Raises :class:`Refused` if the schema changed meanwhile, and that is not accepted."""
+        """Return the backup.
+
+        Raise :class:`Refused` if the schema changed meanwhile, unless this has been overridden.
+        """
         reason = backup.changed_reason
         if reason is not None:
             discarded = [*self._discarded, backup.started]

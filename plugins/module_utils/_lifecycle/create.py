@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Creates a cluster on a DR node: checks the node, derives the configuration, and runs the vendor's command."""
+"""Creates a cluster on a DR node: checks the node, derives the configuration and runs the vendor's command."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from .guards.membership_guards import CreateCase, check_cluster_creation, check_
 OPERATION = "create"
 _RUN_ID = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\Z")
 _POLL = 2.0
-#: Seconds that a cluster gets to become complete after its command failed. A kubelet reports every ten seconds.
+#: Seconds to wait for the cluster to become complete after the command fails. A kubelet reports every ten seconds.
 _LAST_CHANCE = 15.0
 _IF_ISOLATED = (
     "This node is isolated. If DSM uses online attestation, add the attestation service to dsm_isolation_allow, or "
@@ -53,7 +53,7 @@ _IF_ISOLATED = (
 
 
 class ClusterCreation:
-    """Body of ``cluster_create``."""
+    """Implements the ``cluster_create`` module."""
 
     def __init__(self, context: ModuleContext) -> None:
         self._context = context
@@ -70,7 +70,7 @@ class ClusterCreation:
         self._source = context.appliance.config_of_recovery or self._params["config"]
         self._derived: derived_config.DerivedConfig | None = None
         self._accepted: list[Reason] = []
-        #: the settings that may explain why the cluster was not complete when it was last seen
+        #: advice on the settings that could explain why the cluster was incomplete at the last check
         self._hint = ""
         if not _RUN_ID.match(self._params["run_id"]):
             raise Refused(
@@ -81,7 +81,7 @@ class ClusterCreation:
         self._path = f"{RUNS}/{self._params['run_id']}/config.yaml"
 
     def run(self) -> ModuleOutcome:
-        """Create the cluster, or go on with the one that this run has begun, and return its fingerprint and marker."""
+        """Create the cluster or resume this run's earlier attempt. Return the cluster's fingerprint and marker."""
         marker = read_creation_marker()
         standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         fingerprint = read_cluster_fingerprint(self._params["kubeconfig"])
@@ -113,11 +113,11 @@ class ClusterCreation:
         return self._settle(marker or {}, before, None)
 
     def _is_of_this_run(self, marker: dict[str, t.Any] | None) -> bool:
-        """Whether an earlier attempt of this run wrote the marker, on this host."""
+        """Return whether an earlier attempt in this run wrote the marker on this host."""
         return marker is not None and marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name
 
     def _check(self, standing: str, why: str, marker: dict[str, t.Any] | None, fingerprint: str | None) -> None:
-        """Refuse with all reasons at once: host, state, isolation and configuration."""
+        """Check the host, its state, its isolation and the configuration, and report every reason in one refusal."""
         params = self._params
         reasons = self._context.check_confirmed_host(self._host)
         reasons += check_cluster_creation(
@@ -145,7 +145,7 @@ class ClusterCreation:
         )
 
     def _argument_reasons(self) -> list[Reason]:
-        """Return reasons from the help of the commands. Only a rehearsal waits until it can be wiped again, too."""
+        """Check the arguments against the commands' help text. Only a rehearsal is also refused over ``reset``."""
         given = {OPERATION: self._context.appliance.create_args}
         if self._params["purpose"] == "drill":
             given["reset"] = self._context.appliance.reset_args
@@ -189,7 +189,10 @@ class ClusterCreation:
         )
 
     def _prepare(self) -> dict[str, t.Any]:
-        """Write the derived configuration and then the marker, before anything starts. Return the marker."""
+        """Write the derived configuration and then the marker, before the vendor's command starts.
+
+        Return the marker.
+        """
         self._write_config()
         marker = {
             "schema": 1,
@@ -212,7 +215,7 @@ class ClusterCreation:
             self._adopt_config()
 
     def _adopt_config(self) -> None:
-        """Make the file of the recovery the ``config.yaml`` of this node, which is applied when backups are enabled."""
+        """Install the recovery configuration as this node's ``config.yaml``, to be applied when backups are enabled."""
         wanted = ConfigFile(self._source, "").read()
         config = ConfigFile(self._params["config"], "")
         os.makedirs(os.path.dirname(config.path), mode=0o755, exist_ok=True)
@@ -264,7 +267,7 @@ class ClusterCreation:
         return topology.is_member_healthy(member) if self._context.appliance.backend_starts_empty else member.up(True)
 
     def _settle(self, marker: dict[str, t.Any], before: dict[str, t.Any], known: str | None) -> ModuleOutcome:
-        """Add the fingerprint of the new cluster to the marker, and return the outcome of the module."""
+        """Add the new cluster's fingerprint to the marker, and return the module outcome."""
         fingerprint = known or read_cluster_fingerprint(self._params["kubeconfig"])
         production = (self._observations.log.production, marker.get("production_fingerprint"))
         if fingerprint is not None and fingerprint in production:
@@ -301,7 +304,7 @@ class ClusterCreation:
 
 
 def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
-    """Return a reason unless ``self_address`` is an address of this host with the prefix length for ``--self``."""
+    """Return a reason unless ``self_address`` belongs to this host and has the prefix length that ``--self`` needs."""
     if "/" not in self_address:
         return Reasons.of(
             "SELF_WITHOUT_MASK",

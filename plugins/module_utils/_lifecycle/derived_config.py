@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Derives the ``config.yaml`` of a new cluster from that of production, without its backup destinations. Pure.
+"""Derives a new cluster's ``config.yaml`` from production's, omitting its backup destinations. No side effects.
 
-The cron jobs of a new cluster run like those of any other. With production's own ``config.yaml``, they would overwrite
-production's backups [inferred].
+A new cluster runs its cron jobs like any other cluster. If it used production's ``config.yaml`` unchanged, those jobs
+would overwrite production's backups [inferred].
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _QUOTED_OR_COMMENT = re.compile(r"""(?P<quoted>(?<!\w)(?:"[^"\n]*"|'[^'\n]*'))|(
 
 @dataclass(frozen=True)
 class DerivedConfig:
-    """``text`` of the derived file, and which blocks were removed or redirected."""
+    """The derived file's ``text``, and the blocks that were removed or redirected."""
 
     text: str
     removed: tuple[str, ...]
@@ -34,11 +34,11 @@ class DerivedConfig:
 
 
 def derive_config(text: str, drop_directory: str | None) -> DerivedConfig:
-    """Return the file with its backup blocks removed, or pointed to the run's own drop directory.
+    """Return the file with its backup blocks either removed or redirected to this run's drop directory.
 
-    A block with an unknown kind of destination is removed in both cases. The rest of the text stays byte for byte.
+    A block with an unknown destination type is always removed. All other text is preserved byte for byte.
 
-    :raises ConfigTextError: the text cannot be read without guessing (tabs, duplicate keys, ...)
+    :raises ConfigTextError: the text is ambiguous, for example because of tabs or duplicate keys
     """
     removed = []
     redirected = []
@@ -59,7 +59,7 @@ def derive_config(text: str, drop_directory: str | None) -> DerivedConfig:
 def check_derived_config(
     derived: DerivedConfig, drop_directory: str | None, forbidden: t.Iterable[str]
 ) -> list[Reason]:
-    """Return the reasons against creating a cluster with this file, such as a path of production that is in it."""
+    """Return the reasons against creating a cluster from this file, such as a reference to a production path."""
     paths = [path.rstrip("/") or "/" for path in forbidden if path]
     reasons = Reasons(_check_forbidden_paths(derived, paths) or _check_drop_directory(drop_directory, paths))
     keys = [block.key for block in parse_top_level_blocks(derived.text)]
@@ -76,7 +76,7 @@ def check_derived_config(
 
 
 def _check_forbidden_paths(derived: DerivedConfig, forbidden: t.Sequence[str]) -> list[Reason]:
-    """Return a reason if the file names a forbidden path outside of its comments."""
+    """Return a reason if the file refers to a forbidden path outside its comments."""
     content = _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or "", derived.text)
     named = ", ".join(sorted({path for path in forbidden if path != "/" and path in content}))
     if not named:
@@ -93,7 +93,7 @@ def _check_forbidden_paths(derived: DerivedConfig, forbidden: t.Sequence[str]) -
 
 
 def _check_drop_directory(drop_directory: str | None, forbidden: t.Sequence[str]) -> list[Reason]:
-    """Return a reason if the drop directory lies in a forbidden path."""
+    """Return a reason if the drop directory is inside a forbidden path."""
     if not drop_directory:
         return []
     directory = drop_directory.rstrip("/") + "/"

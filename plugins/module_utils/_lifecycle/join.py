@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Joins a node to a cluster: checks the node, runs the vendor's command, and waits until the node is a member."""
+"""Joins a node to a cluster: checks the node, runs the vendor's command and waits until the node is a member."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ from .guards import membership_guards
 
 OPERATION = "join"
 _POLL = 1.0
-#: Seconds that a node may be listed without being a full member after the vendor's command failed.
+#: How many seconds a listed node has to become a full member after the vendor's command fails.
 HALF_DONE_AFTER = 120.0
 
 
 class NodeJoin:
-    """Body of ``cluster_join``."""
+    """Implements the ``cluster_join`` module."""
 
     def __init__(self, context: ModuleContext) -> None:
         self._context = context
@@ -54,12 +54,12 @@ class NodeJoin:
         self._changed = False
 
     def run(self) -> ModuleOutcome:
-        """Start the join or attach to a running one, and return how far it has come."""
+        """Start the join or attach to a running join, and return its progress."""
         begun = self._context.operations.status(OPERATION)
         command_runs = begun is not None and begun.running
         standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         ended_unseen = begun is not None and begun.has_succeeded_unreported
-        # On an empty host, such a join was wiped since.
+        # If the host is empty, it has been wiped since that unreported join.
         under_way = command_runs or (ended_unseen and standing != NONE)
         if standing == MEMBER:
             self._before = "member"
@@ -88,7 +88,7 @@ class NodeJoin:
         self._start_or_attach()
 
     def _finish(self, member: Member, cluster: ClusterReading | None) -> ModuleOutcome:
-        """The cluster lists this node already, so it is at most waited for."""
+        """Finish joining a node that the cluster already lists, waiting for it to become healthy if necessary."""
         if not self._has_joined(member):
             return self._outcome("member") if self._context.check_mode else self._follow()
         if not self._context.check_mode:
@@ -96,14 +96,14 @@ class NodeJoin:
         return self._outcome("member", member, cluster)
 
     def _follow(self) -> ModuleOutcome:
-        """Wait for the end of the join, unless the caller watches it itself."""
+        """Wait for the join to finish, unless the caller is monitoring it."""
         if self._params["wait"]:
             return self._await()
         self._report_early_failure()
         return self._outcome("joining")
 
     def _has_to_begin_again(self, begun: OperationResult | None, standing: str) -> bool:
-        """Whether a join has ended because it was not approved yet. Raises an error if it has failed otherwise."""
+        """Return whether the join must be restarted because it ended without approval. Raise on any other failure."""
         if begun is None or not _has_failed(begun) or standing == MEMBER:
             return False
         self._failed(begun)
@@ -113,7 +113,7 @@ class NodeJoin:
         return cluster.member(*self._me.names) if cluster is not None else None
 
     def _label(self, member: Member | None) -> None:
-        """Set or remove the label that tells a node that is only being prepared from those that stay."""
+        """Set or remove the guest label, which distinguishes a DR node being prepared from permanent members."""
         guest = self._params["guest"]
         if member is None or not member.in_kubernetes:
             return
@@ -126,7 +126,7 @@ class NodeJoin:
             self._context.warn(f"Could not update the {GUEST_LABEL} label on {member.name}: {error.message}")
 
     def _check(self, standing: str, why: str, cluster: ClusterReading | None, under_way: bool) -> None:
-        """Refuse with all reasons at once; a join that is already running was checked when it began."""
+        """Run all checks and report every reason in one refusal. A running join was already checked when it started."""
         params = self._params
         mine = names.normalise_names([*self._me.names, "localhost", "127.0.0.1", "::1"])
         members = list(map(names.normalise_name, params["members"]))
@@ -149,7 +149,10 @@ class NodeJoin:
         self._accepted = refuse_unless_accepted(reasons, params["accept"], "This host did not join.")
 
     def _reasons_to_begin(self, standing: str, why: str, known: set[str]) -> list[Reason]:
-        """Return the reasons against starting. A peer that is invalid by the ``known`` codes is not contacted."""
+        """Return the reasons against starting a join.
+
+        The peer is not contacted if ``known`` shows that it is invalid.
+        """
         params = self._params
         said = params["own_version"] or ""
         unparsed = (
@@ -185,7 +188,7 @@ class NodeJoin:
         return reasons + vendor_command.check_conflicting_operations(self._context, OPERATION)
 
     def _argument_reasons(self) -> list[Reason]:
-        """Return reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
+        """Check the arguments against the commands' help text. For a guest, also check ``remove`` and ``reset``."""
         settings = self._context.appliance
         given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
         if self._params["guest"]:
@@ -193,7 +196,7 @@ class NodeJoin:
         return vendor_command.check_required_arguments(self._context, given)
 
     def _prepare_marker(self) -> None:
-        """Copy the marker of the unaccepted cluster that this host joins, or remove old ones if it joins production."""
+        """When joining an unaccepted cluster, copy its marker. When joining production, remove any old markers."""
         marker = self._params["trial"]
         if marker:
             write_creation_marker(
@@ -212,7 +215,7 @@ class NodeJoin:
         )
 
     def _report_early_failure(self) -> None:
-        """Raise an error if the command has failed already. The node would never appear."""
+        """Raise an error if the command has already failed, so that the caller does not wait for the node in vain."""
         status = self._context.operations.status(OPERATION)
         if status is not None and _has_failed(status):
             standing, _why, _cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
@@ -241,10 +244,10 @@ class NodeJoin:
         return topology.is_member_healthy(member) if self._params["serving"] else member.up(True)
 
     def _look(self) -> tuple[bool, t.Any]:
-        """Return True and the outcome if the join has ended, else False and the current state."""
+        """Return True and the outcome if the join has finished, otherwise False and the current state."""
         status = self._context.operations.status(OPERATION)
         if status is not None and status.running:
-            # The cluster does not show the final state yet, and querying it would slow down the busy node.
+            # The cluster has not reached its final state yet, and querying it would slow down the busy node.
             return False, {"standing": "the vendor's command is running", "operation_running": True, "node": None}
         standing, why, cluster = self._reader.read_own_membership(self._me, self._params["state_paths"])
         member = self._mine(cluster)
@@ -260,7 +263,7 @@ class NodeJoin:
         return False, {"standing": why, "operation_running": False, "node": member.as_dict() if member else None}
 
     def _give_up_when_half_done(self, status: OperationResult | None, standing: str, member: Member | None) -> None:
-        """Fail if a join failed and the listed node does not become a full member within ``HALF_DONE_AFTER``."""
+        """Raise an error if a listed node is still not a full member ``HALF_DONE_AFTER`` seconds after a failure."""
         if status is None or status.rc == 0 or standing != MEMBER or member is None:
             self._half_done_since = None
             return
@@ -340,12 +343,12 @@ class NodeJoin:
 
 
 def _has_failed(status: OperationResult) -> bool:
-    """Whether a command has ended, and not with exit code 0."""
+    """Return whether a command has ended without exit code 0."""
     return not status.running and status.rc != 0
 
 
 def _parse_token_expiry(moment: str | None) -> float | None:
-    """Return the seconds since the epoch of a UTC time as ``join_token`` writes it.
+    """Convert a UTC time returned by ``join_token`` to seconds since the epoch.
 
     :raises Refused: the time is invalid
     """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes the notes that a run leaves on a node, so that a later one goes on without the store."""
+"""Writes notes on a node so that a later run can continue without the backup store."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ NAMES = (
 
 
 def update_notes(notes: t.Mapping[str, t.Any], check_mode: bool) -> bool:
-    """Write these notes in their order, remove those that are None, and return whether any was different."""
+    """Write the notes in order, deleting any whose value is None. Return whether anything changed."""
     if unknown := sorted(set(notes) - set(NAMES)):
         raise Refused(f"Unknown note name: {', '.join(unknown)}.", "BAD_ARGUMENTS", f"Use one of {', '.join(NAMES)}.")
     wanted = {os.path.join(DIRECTORY, name): _encode_note(value) for name, value in notes.items()}
@@ -42,7 +42,7 @@ def update_notes(notes: t.Mapping[str, t.Any], check_mode: bool) -> bool:
 
 
 def read_file(path: str) -> bytes | None:
-    """Return the content of a file, or None if it does not exist."""
+    """Return a file's contents, or None if it does not exist."""
     try:
         with open(path, "rb") as file:
             return file.read()
@@ -51,7 +51,7 @@ def read_file(path: str) -> bytes | None:
 
 
 def write_note(path: str, content: bytes | None) -> None:
-    """Replace a file that only root can read. None removes it."""
+    """Atomically write a file that only root can read. If ``content`` is None, delete the file."""
     directory = os.path.dirname(path)
     if content is None:
         atomic_write.delete_file(path)
@@ -63,7 +63,7 @@ def write_note(path: str, content: bytes | None) -> None:
 
 @contextlib.contextmanager
 def explain_write_errors() -> t.Iterator[None]:
-    """Report a disk that is full or read-only as that, and not as a bug."""
+    """Report a full or read-only disk as an operational error rather than a bug."""
     try:
         yield
     except PermissionError:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lets a module that has changed a node read its state in the same call, which saves one of ``cluster_info``."""
+"""Lets a module return the node's state after changing it, which avoids a separate ``cluster_info`` call."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ Data = t.Dict[str, t.Any]
 
 
 def run_and_read_back(argument_spec: Data, body: t.Callable[[ModuleContext], ModuleOutcome], **rules: t.Any) -> None:
-    """Like :func:`run_module`, with the option of the doc fragment ``node.read_back``."""
+    """Call :func:`run_module`, adding the option from the ``node.read_back`` documentation fragment."""
 
     def act_and_read(context: ModuleContext) -> ModuleOutcome:
         outcome = body(context)
         if context.params["read_back"]:
-            # The change counts without the state. Module cluster_info then runs, and says what is wrong.
+            # A failure to read the state must not fail the change. cluster_info will then run and report the problem.
             with contextlib.suppress(Exception):
                 outcome.returns["node_state"] = _read_node_state(context)
         return outcome
@@ -32,7 +32,7 @@ def run_and_read_back(argument_spec: Data, body: t.Callable[[ModuleContext], Mod
 
 
 def _read_node_state(context: ModuleContext) -> Data | None:
-    # A call without the option does not have to compile these files.
+    # Imported here so that calls without this option do not have to compile the survey code.
     from .survey import node_state
 
     checked = ArgumentSpecValidator(node_state.build_node_state_spec()).validate(context.params["read_back"])

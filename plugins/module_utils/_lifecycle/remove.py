@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Removes another node from the cluster of this host, for module ``cluster_remove``."""
+"""Implements the ``cluster_remove`` module, which removes another node from this host's cluster."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ REPEAT = "Check the cluster state with cluster_info, then rerun the task to comp
 
 
 def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
-    """Return the state of the cluster for ``before`` and ``after``."""
+    """Return the cluster state for the module's ``before`` and ``after`` diff."""
     return {"nodes": sorted(member.name for member in cluster.members)}
 
 
 def require_safe_removal(
     context: module.ModuleContext, cluster: ClusterReading, target: Member, host: module.LocalHostIdentity
 ) -> list[Reason]:
-    """Return the accepted reasons against the removal. Raises Refused if there are others."""
+    """Run the removal checks and return the overridden reasons. Raise :class:`Refused` if any other reason remains."""
     params = context.params
     observations = peer_results.require_peer_results(params)
     reasons = context.check_confirmed_host(host)
@@ -50,7 +50,7 @@ def require_safe_removal(
 
 
 def list_former_nodes(context: module.ModuleContext) -> list[frozenset[str]]:
-    """Return the names and addresses of each known former member, from this host, its peers and the event log."""
+    """Return each former member's names and addresses, as known to this host, its peers and the event log."""
     observations = peer_results.read_peer_results(context.params["testimony"]) or peer_results.PeerResults()
     log = observations.log
     recorded: list[tuple[str, NodeRecord]] = [(member["name"], member) for member in log.newest_members]
@@ -67,13 +67,16 @@ def list_former_nodes(context: module.ModuleContext) -> list[frozenset[str]]:
 def run_remove_command(
     context: module.ModuleContext, reader: cluster_reader.ClusterReader, name: str, target: Member
 ) -> ClusterReading:
-    """Run the vendor's command, or attach to it. Return the cluster once the node has left Kubernetes and the ring."""
+    """Run or attach to the vendor's remove command.
+
+    Return the cluster once the node has left Kubernetes and the ring.
+    """
     params = context.params
     removed = [*map(sorted, cluster_reader.list_nodes_removed_here(context.operations)), sorted(target.known_as)]
     is_down = not (target.ring.up if target.ring else target.ready)
     earlier = context.operations.status("remove")
     if earlier and earlier.running:
-        # A removal that still runs is attached to with its own arguments, although the node has gone down meanwhile.
+        # Attach to a running removal with its original arguments, even if the node has gone down since it started.
         is_down = bool((earlier.note or {}).get("is_down"))
     note = {"nodes": removed, "is_down": is_down}
     settings = [*context.appliance.remove_args, *(context.appliance.remove_dead_args if is_down else ())]

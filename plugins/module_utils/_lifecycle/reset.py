@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Wipes this node after it has kept its database, for module ``cluster_reset``."""
+"""Implements the ``cluster_reset`` module, which keeps a copy of this node's database and then wipes the node."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def list_state_and_markers(context: module.ModuleContext) -> dict[str, list[str]
 
 
 def read_reset_case(context: module.ModuleContext, host: module.LocalHostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
-    """Return the facts about this node, and its pods."""
+    """Return the facts that the reset guards need about this node, together with its pods."""
     params = context.params
     observations = require_peer_results(params)
     me = NodeIdentity(host.name, tuple(host.addresses), observations.log.find_last_join(host.name).get("host_id"))
@@ -58,7 +58,7 @@ def read_reset_case(context: module.ModuleContext, host: module.LocalHostIdentit
 
 
 def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Reason]:
-    """Return the accepted reasons against the reset. Raises Refused if there are others."""
+    """Run the reset checks and return the overridden reasons. Raise :class:`Refused` if any other reason remains."""
     params = context.params
     reasons = context.check_confirmed_host(host)
     reasons += reset_guards.check_reset(params["because"], case)
@@ -70,7 +70,7 @@ def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIden
 
 
 def run_reset_command(context: module.ModuleContext, note: dict[str, str]) -> None:
-    """Run the vendor's command, or attach to it, and check that no cluster state is left."""
+    """Run or attach to the vendor's reset command, then check that no cluster state remains."""
     arguments = [
         *vendor_command.fill_placeholders(context, context.appliance.reset_args),
         *context.params["extra_args"],
@@ -92,7 +92,7 @@ def run_reset_command(context: module.ModuleContext, note: dict[str, str]) -> No
 
 
 def copy_and_wipe_node(context: module.ModuleContext, keeper: DatabaseKeeper, under_way: bool) -> list[Reason]:
-    """Check the node, keep its database and reset it, or attach to such a reset. Return the accepted reasons."""
+    """Check the node, copy its database and reset it, or attach to a running reset. Return the overridden reasons."""
     host = context.read_host_identity()
     accepted = []
     if under_way:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Restores a backup on a node: checks the staged backup, keeps a journal, and runs the operator's steps one by one."""
+"""Restores a backup on a node: checks the staged backup, keeps a journal and runs the operator's steps in order."""
 
 from __future__ import annotations
 
@@ -31,19 +31,19 @@ _UNSAFE = re.compile(r"[^a-z0-9_.-]+")
 
 
 class RestoreStep(NamedTuple):
-    """A restore command of the operator."""
+    """A restore command supplied by the operator."""
 
     name: str
     argv: list[str]
-    #: regular expression; if the output of a failed command matches, the master key in the backup does not open here
+    #: regular expression; a match in a failed command's output means that the master key cannot be decrypted here
     key_error: str = ""
 
 
 def build_restore_steps(params: Mapping[str, Any], candidate: RestoreCandidate) -> list[RestoreStep]:
-    """Return the operator's steps with the values of a candidate filled in.
+    """Return the operator's steps with their placeholders filled in for a candidate backup.
 
-    Raises :class:`TemplateMissing` if there are no steps, and :class:`Refused` if a placeholder is unknown or the steps
-    would not restore a backup.
+    :raises TemplateMissing: no steps are configured
+    :raises Refused: a placeholder is unknown, or the steps would not restore a backup
     """
     steps: Sequence[Mapping[str, Any]] = params["steps"]
     values = {
@@ -72,7 +72,7 @@ def build_restore_steps(params: Mapping[str, Any], candidate: RestoreCandidate) 
 
 
 def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[RestoreCandidate]) -> list[Reason]:
-    """Return why the operator's steps cannot work with any candidate."""
+    """Return any problems with the operator's steps that would affect every candidate backup."""
     try:
         for candidate in candidates[:1]:
             build_restore_steps(params, candidate)
@@ -84,7 +84,7 @@ def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[Resto
 def choose_staged_backup(
     candidates: Sequence[RestoreCandidate], host: restore_rules.RestoreTarget, params: Mapping[str, Any]
 ) -> tuple[RestoreCandidate | None, list[Reason], list[dict[str, Any]]]:
-    """Return the first usable candidate, the reasons accepted for it, and the candidates that were skipped."""
+    """Return the first usable candidate, the reasons overridden for it, and the candidates that were skipped."""
     passed_over: list[dict[str, Any]] = []
     ledger = (params["testimony"] or {}).get("ledger") or {}
     for candidate in candidates:
@@ -102,7 +102,7 @@ def choose_staged_backup(
 def build_no_candidate_error(
     host: restore_rules.RestoreTarget, passed_over: Sequence[Mapping[str, Any]], api: ApiClient
 ) -> Refused:
-    """Return the error if :func:`choose_staged_backup` found no candidate."""
+    """Return the error to raise when :func:`choose_staged_backup` finds no usable candidate."""
     # Another backup would not help if only the host's version is unknown, because its certificate is not trusted.
     message = f"None of the candidate backups ({len(passed_over)}) can be restored onto {host.name}."
     reasons = [Reason.from_dict(reason) for entry in passed_over for reason in entry["reasons"]]
@@ -124,14 +124,17 @@ def build_no_candidate_error(
 
 
 def apply_appliance_settings(params: dict[str, Any], settings: appliance.Appliance) -> None:
-    """Let the options ``config`` and ``data_path`` follow ``dsm_appliance``."""
+    """Update the ``config`` and ``data_path`` options from ``dsm_appliance``."""
     params["config"] = settings.config_of_recovery or params["config"]
     if params["data_path"] == "/var" and settings.database_path != appliance.ASSUMED.database_path:
         params["data_path"] = settings.database_path
 
 
 def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: float, kept_path: str) -> list[Reason]:
-    """Return hard reasons if a staged backup differs from the verified one or does not fit. Reads every byte."""
+    """Check that a staged backup matches the verified backup and that there is enough space to restore it.
+
+    This reads the entire backup. The returned reasons cannot be overridden.
+    """
     if not os.path.exists(candidate.path):
         return [Reason("NOT_STAGED", f"{candidate.id}: {candidate.path} does not exist", "Stage it again.")]
     size, hashes = _hash_staged_backup(candidate.path)
@@ -171,23 +174,23 @@ def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: flo
 
 
 class RestoreJournal:
-    """The progress of a restore on this node, in a file that survives a killed run."""
+    """Records a restore's progress in a file on this node, so that it survives a killed run."""
 
     def __init__(self, state_dir: str) -> None:
         self.path = os.path.join(state_dir, "restore.json")
         self.entry: dict[str, Any] | None = read_json(self.path)
 
     def find_entry(self, fingerprint: str | None) -> dict[str, Any] | None:
-        """Return the entry, if it is about the cluster with this fingerprint."""
+        """Return the journal entry if it belongs to the cluster with this fingerprint."""
         return self.entry if self.entry and self.entry.get("fingerprint") == fingerprint else None
 
     def note(self, **changes: Any) -> None:
-        """Writes the entry with ``changes``."""
+        """Update the journal entry with ``changes`` and save it."""
         self.entry = {**(self.entry or {}), **changes}
         write_json(self.path, self.entry)
 
     def begin(self, candidate: RestoreCandidate, fingerprint: str | None, run_id: str, steps: Sequence[str]) -> None:
-        """Replace the entry with one for a new restore."""
+        """Start a new journal entry, replacing any existing entry."""
         self.entry = None
         self.note(
             candidate=candidate.id,
@@ -205,7 +208,7 @@ class RestoreJournal:
 def would_start_a_step(
     steps: Sequence[RestoreStep], entry: Mapping[str, Any] | None, operations: DetachedOperations
 ) -> bool:
-    """Return whether this run would begin to overwrite the database, and not only wait for a restore under way."""
+    """Return whether this run would start a step that overwrites the database, rather than just wait for one."""
     if entry is None:
         return True
     have_all_begun = int(entry.get("done", 0)) >= len(steps) or entry.get("step") == steps[-1].name
@@ -219,11 +222,12 @@ def run_restore_steps(
     timeout: float,
     secrets: Sequence[str],
 ) -> None:
-    """Run the steps that the journal does not list as done, each once. Raises :class:`CommandFailed`.
+    """Run each step that the journal does not list as done. No step is run twice.
 
-    :param secrets: texts that are hidden in their output
+    :param secrets: values to redact from the steps' output
+    :raises CommandFailed: a step failed or was interrupted
     """
-    # If an earlier run has started a step, its result is used, or awaited if the step still runs. A failed or
+    # If an earlier run started a step, use its result, waiting for it if necessary. A failed or
     # interrupted step is not repeated, because its effect is unknown.
     entry = journal.entry or {}
     for number, (name, argv, key_error) in enumerate(steps):
@@ -241,7 +245,7 @@ def run_restore_steps(
         else:
             result = operations.start_or_attach(operation, argv, timeout=timeout, secrets=secrets, sign=key_error)
         if result.rc != 0:
-            # The step may have been started before it had this key_error.
+            # The step may have been started before this key_error was configured.
             refused = result.has_sign or bool(key_error and re.search(key_error, result.output_tail))
             journal.note(
                 state=restore_states.FAILED,
@@ -272,7 +276,7 @@ def run_restore_steps(
 
 
 class MasterKeyError(DsmError):
-    """The node cannot open the master key in a backup: the only error after which another backup may work."""
+    """The node cannot decrypt a backup's master key. This is the only error that justifies trying another backup."""
 
     default_code = "NOT_SERVING"
     default_remedy = (
@@ -287,10 +291,11 @@ class MasterKeyError(DsmError):
 
 
 def await_service(api: ApiClient, timeout: float, fingerprint: str) -> float:
-    """Wait until the plain health check of the service returns 204, and return the seconds that this took.
+    """Wait until the service's plain health check returns 204, and return the number of seconds waited.
 
-    A service that cannot open the master key looks like one that starts slowly, so nothing is concluded from the time.
-    A response with an untrusted certificate is ignored, because it could come from another host.
+    A timeout does not prove a key error, because a service that cannot decrypt the master key looks the same as one
+    that is starting slowly. Responses with an untrusted certificate are ignored, since they could come from another
+    host.
 
     :raises TimedOut: the service may still be starting, or its certificate is not trusted
     """
@@ -344,7 +349,7 @@ def _require_not_running(operation: str, operations: DetachedOperations) -> None
 
 
 def _hash_staged_backup(path: str) -> tuple[int, set[str]]:
-    """Return the bytes of a staged backup, and the hashes that may identify it: of the file, and of the tree."""
+    """Return a staged backup's size and the hashes that can identify it: its tree digest and any single-file hash."""
     names = [""]
     if os.path.isdir(path):
         walked = [os.path.join(directory, file) for directory, _names, found in os.walk(path) for file in found]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decides whether a host can be restored onto, which backup to try, and how to treat an interrupted restore. Pure."""
+"""Checks a restore's target host, its candidate backups and any interrupted earlier restore. No side effects."""
 
 from __future__ import annotations
 
@@ -36,9 +36,9 @@ _AGAIN = (
     "and recreate the cluster."
 )
 NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
-#: Kubernetes secrets as YAML or JSON, one or a list of them
+#: Matches a Kubernetes Secret or SecretList in YAML or JSON
 _SECRET = re.compile(r"""\bkind["']?\s*:\s*["']?Secret(List)?\b""")
-#: Files that are taken for secrets by mistake, and what they are
+#: Patterns for files that are commonly mistaken for the secrets file, each with a description
 _MISTAKEN = (
     (r"[\x00-\x08\x0e-\x1f]", "is not text, which can happen if it was decrypted with the wrong key or certificate"),
     (r"\bNAME +TYPE +DATA\b|^Data\s+====", "lists only the secret names, because kubectl was run without -o yaml"),
@@ -48,7 +48,10 @@ _MISTAKEN = (
 
 
 def describe_wrong_secrets_file(data: bytes) -> str:
-    """Return what is wrong with a file that surely has no secrets, else "". Only the restore steps know its format."""
+    """Describe why a file clearly contains no secrets, or return an empty string.
+
+    Only obvious mistakes are detected, because the expected format depends on the operator's restore steps.
+    """
     text = text_encoding.decode_text(data)
     if _SECRET.search(text):
         return ""
@@ -56,7 +59,7 @@ def describe_wrong_secrets_file(data: bytes) -> str:
 
 
 def check_restore_steps(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
-    """Return why the operator's steps cannot restore any backup."""
+    """Return any reasons why the operator's steps could not restore a backup."""
     reasons = Reasons()
     used = {name for step in steps for word in step["argv"] for name in PLACEHOLDER.findall(str(word))}
     if used.isdisjoint({"archive", "directory"}):
@@ -83,7 +86,7 @@ def check_restore_steps(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
 
 @dataclass(frozen=True)
 class RestoreCandidate:
-    """A staged backup. ``sha256`` is the hash of the file, or the tree digest of the manifest for a directory."""
+    """A staged backup. ``sha256`` is the file's hash or, for a directory, the manifest's tree digest."""
 
     id: str
     path: str
@@ -97,10 +100,10 @@ class RestoreCandidate:
 
 @dataclass(frozen=True)
 class RestoreTarget:
-    """The current state of the host that would be restored onto.
+    """The current state of the host that a backup would be restored onto.
 
-    ``nodes``: names of its cluster's nodes. ``distrusted``: its version is unknown because the certificate of its API
-    is not trusted.
+    ``nodes`` lists the nodes in its cluster. ``distrusted`` means that its DSM version is unknown because its API
+    certificate is not trusted.
     """
 
     name: str
@@ -114,7 +117,7 @@ class RestoreTarget:
 
 
 def read_candidate(option: Mapping[str, Any]) -> RestoreCandidate:
-    """Return the candidate that an element of the module option ``candidates`` describes."""
+    """Build a candidate from one entry in the ``candidates`` module option."""
     return RestoreCandidate(
         option["id"],
         option["path"],
@@ -128,9 +131,9 @@ def read_candidate(option: Mapping[str, Any]) -> RestoreCandidate:
 
 
 def check_restore_target(host: RestoreTarget, observations: PeerResults | None) -> list[Reason]:
-    """Return why no backup can be restored onto this host.
+    """Return any reasons why this host cannot be used as a restore target.
 
-    :param observations: reports of other hosts, from the action plugin; None if the module was called without it
+    :param observations: other hosts' reports, supplied by the action plugin; None if the plugin was bypassed
     """
     if observations is None:
         return Reasons.of(
@@ -169,11 +172,12 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
 def check_candidate(
     candidate: RestoreCandidate, host: RestoreTarget, expected_version: str | None, cluster_id: str | None = None
 ) -> list[Reason]:
-    """Return the reasons against a candidate for this host. All are soft: a try on an empty node does no harm.
+    """Return the reasons against restoring a candidate backup on this host.
 
-    Details that were not recorded with a sealed master key are no reason: only an attempt shows whether it opens.
+    All of them can be overridden, because trying a backup on an empty node is harmless. Missing details about a sealed
+    master key are not a reason to refuse: only an attempt can show whether the backup decrypts.
 
-    :param cluster_id: cluster id in the event log that was read in this play
+    :param cluster_id: the cluster ID from the event log that was read in this play
     """
     reasons = []
     if cluster_id and candidate.cluster_id and candidate.cluster_id != cluster_id:
@@ -212,7 +216,7 @@ def check_candidate(
 
 
 def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Reason]:
-    """Return the reasons against this restore, from the journal of an earlier one into the same cluster."""
+    """Return the reasons against this restore, based on the journal of an earlier restore into the same cluster."""
     if journal is None:
         return []
     state = journal.get("state")
@@ -263,7 +267,7 @@ def _build_soft_reason(code: str, message: str) -> Reason:
 
 
 def _convert_to_utc(text: Any) -> str | None:
-    """Return a time in the UTC format of the store; None if it is not a time with a time zone."""
+    """Convert a timestamp to the backup store's UTC format. Return None if it is invalid or has no time zone."""
     try:
         moment = datetime.fromisoformat(str(text).replace("Z", "+00:00"))
     except ValueError:

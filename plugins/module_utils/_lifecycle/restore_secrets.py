@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The Kubernetes secrets of production, which a restore needs at a site without SGX.
+"""Handles production's Kubernetes secrets, which are required to restore at a site without SGX.
 
-With a backup they open all keys. So a run that has them lends them to the node, in memory and only while its steps
-run. A file that people have put there is theirs, and stays.
+These secrets and a backup together give access to every key. Secrets supplied by a run are therefore kept only in the
+node's memory, and only while the restore steps are running. A file placed on the node by an operator is never deleted.
 """
 
 from __future__ import annotations
@@ -31,19 +31,19 @@ _HOW_TO_GET_THEM = (
     "docs/options/without-sgx.md for the full procedure)."
 )
 _HOW_TO_CORRECT_THEM = "Set it to the decrypted secrets (see docs/options/without-sgx.md)."
-#: The value of a secret, which Kubernetes writes in base64
+#: Matches a secret's value, which Kubernetes encodes in base64
 _VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
 
 
 def choose_secrets_path(params: Params) -> str:
-    """Return what ``{secrets}`` stands for."""
+    """Return the path that replaces the ``{secrets}`` placeholder."""
     return local_node.LENT_SECRETS if params.get("secrets_content") else str(params["secrets_path"])
 
 
 def check_restore_secrets(params: Params, entry: Params | None, host: str) -> list[Reason]:
-    """Return why the remaining steps cannot use the secrets, if they need them.
+    """If the remaining steps need the secrets, return any reasons why the secrets cannot be used.
 
-    :param entry: the journal of this restore, if it has begun
+    :param entry: the journal entry for this restore, if it has started
     """
     if not _steps_use_secrets(params["steps"][int((entry or {}).get("done", 0)) :]):
         return []
@@ -64,9 +64,10 @@ def check_restore_secrets(params: Params, entry: Params | None, host: str) -> li
 
 @contextlib.contextmanager
 def provide_secrets(params: Params, operations: DetachedOperations) -> t.Iterator[list[str]]:
-    """Have the secrets where the steps expect them. Yields their values, to hide them in the output of the steps.
+    """Make the secrets available to the restore steps, and yield their values for redacting the steps' output.
 
-    If a step still runs at the end, it may need them. The run that waits for it removes them, and so does a wipe.
+    If a step is still running on exit, the secrets are left in place for it. They are removed by the later run that
+    waits for the step, or by a wipe.
     """
     are_used = _steps_use_secrets(params["steps"])
     if are_used and params["secrets_content"]:
@@ -113,7 +114,7 @@ def _read_secret_values(file: str) -> list[str]:
     try:
         return _VALUE.findall(text_encoding.decode_text(_read_secrets_file(file)))
     except OSError:
-        # The steps that needed the file are done.
+        # The steps that needed the file have already finished.
         return []
 
 

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The vendor's command ``sdkms-cluster``: its command lines, its time limits, and the errors when it fails.
+"""Builds and runs the vendor's ``sdkms-cluster`` commands, and reports their failures.
 
-The vendor shows the commands in "Cluster Management Quick Reference" and "Introduction to Fortanix DSM Backup and
+The commands are documented in "Cluster Management Quick Reference" and "Introduction to Fortanix DSM Backup and
 Restore".
 """
 
@@ -30,17 +30,17 @@ EXCLUDES = {
 
 
 def build_create_command(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
-    """Return the command that creates a cluster on this host. ``self_address`` has a prefix length."""
+    """Return the command that creates a cluster on this host. ``self_address`` must include a prefix length."""
     return _append_arguments(["sdkms-cluster", "create", f"--self={self_address}", "--config", config], extra_args)
 
 
 def build_join_command(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
-    """Return the command that joins this host to the cluster of ``peer``."""
+    """Return the command that joins this host to the cluster that ``peer`` belongs to."""
     return _append_arguments(["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}"], extra_args)
 
 
 def build_remove_command(node: str, extra_args: t.Sequence[str]) -> list[str]:
-    """Return the command that removes another node from the cluster of this host."""
+    """Return the command that removes another node from this host's cluster."""
     return _append_arguments(["sdkms-cluster", "remove", "--node", node], extra_args)
 
 
@@ -54,7 +54,10 @@ def _append_arguments(command: list[str], extra_args: t.Sequence[str]) -> list[s
 
 
 def fill_placeholders(context: ModuleContext, words: t.Sequence[str], address: str = "") -> list[str]:
-    """Return arguments from ``dsm_appliance`` with the values of this host. ``address``: by default its first one."""
+    """Return arguments from ``dsm_appliance`` with their placeholders replaced by this host's values.
+
+    :param address: the value for ``{address}``; defaults to the host's first address
+    """
     if not any(map(appliance.PLACEHOLDER.search, words)):
         return list(words)
     host = context.read_host_identity()
@@ -67,9 +70,9 @@ def fill_placeholders(context: ModuleContext, words: t.Sequence[str], address: s
 
 
 def read_command_help(context: ModuleContext, *command: str) -> str:
-    """Return the help of a command, or an empty text.
+    """Return a command's help text, or an empty string if it cannot be run.
 
-    Only for a host without a cluster: it is not known that the commands do nothing else when they get ``--help``.
+    Call this only on a host without a cluster, because ``--help`` is not known to be free of side effects.
     """
     try:
         argv = ["sdkms-cluster", *command, "--help"]
@@ -80,9 +83,9 @@ def read_command_help(context: ModuleContext, *command: str) -> str:
 
 
 def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
-    """Return a reason for each command that would lack an argument. Only for a host without a cluster.
+    """Return a reason for each command that is missing a required argument. Use only on a host without a cluster.
 
-    :param given: the further arguments of each command
+    :param given: the extra arguments configured for each command
     """
     reasons = []
     for name, words in given.items():
@@ -96,7 +99,7 @@ def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Seq
 
 
 def format_settings_hint(*keys: str) -> str:
-    """Return a sentence that names the keys which make a command fail if they are wrong."""
+    """Return advice on which ``dsm_appliance`` keys to check when a vendor command fails."""
     others = appliance.format_appliance_keys("environment", "umask", "directory")
     return (
         f"If the command needs another argument or prompts for input, set {appliance.format_appliance_keys(*keys)}. "
@@ -105,13 +108,16 @@ def format_settings_hint(*keys: str) -> str:
 
 
 def run_vendor_command(context: ModuleContext, argv: t.Sequence[str], **options: t.Any) -> OperationResult:
-    """Start a command of this file as a detached operation, or attach to it. ``options``: of ``start_or_attach``."""
+    """Start a vendor command as a detached operation, or attach to it if it is already running.
+
+    :param options: passed to ``start_or_attach``
+    """
     options.setdefault("timeout", context.params["timeout"])
     return context.operations.start_or_attach(argv[1], argv, excludes=EXCLUDES[argv[1]], **options)
 
 
 def check_conflicting_operations(context: ModuleContext, name: str) -> list[Reason]:
-    """Return reasons for the running operations on this host that exclude ``name``."""
+    """Return a reason for each running operation on this host that conflicts with ``name``."""
     return [
         Reason("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
         for other in EXCLUDES[name]
@@ -122,7 +128,7 @@ def check_conflicting_operations(context: ModuleContext, name: str) -> list[Reas
 def build_command_error(
     context: ModuleContext, name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any
 ) -> CommandFailed:
-    """Return the error for a command that did not reach the wanted state. ``found`` describes the actual state."""
+    """Return the error for a command that did not reach the desired state. ``found`` describes the actual state."""
     output = context.quote_output(ended.output_tail.strip()[-300:]) or "no output"
     return CommandFailed(
         f"sdkms-cluster {name} ended with exit code {ended.rc}, {found}: {output}",
@@ -135,6 +141,6 @@ def build_command_error(
 
 
 def warn_of_exit_code(context: ModuleContext, name: str, ended: OperationResult, found: str) -> None:
-    """Warn about a bad exit code of a command that reached the wanted state anyway."""
+    """Warn if a command reached the desired state but returned a non-zero exit code."""
     if ended.rc != 0:
         context.warn(f"sdkms-cluster {name} ended with exit code {ended.rc}, but {found}.")

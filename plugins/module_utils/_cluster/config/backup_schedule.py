@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The cluster's own backup schedule: its next backup, and scheduled backups that are still running."""
+"""Finds the cluster's next scheduled backup, and waits for scheduled backups that are still running."""
 
 from __future__ import annotations
 
@@ -63,10 +63,10 @@ def count_seconds_until(moment: datetime) -> float:
 
 
 def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
-    """Wait until no scheduled backup is running. One that starts later is as new as ours, so it does no harm.
+    """Wait until no scheduled backup is running. A backup that starts later is harmless, since it is as new as ours.
 
-    :returns: names of the backup jobs that were running, and the soft reasons that were accepted
-    :raises Refused: one is still running after the time-out, and that is not accepted
+    :returns: the names of the backup jobs that were running, and the overridden reasons
+    :raises Refused: a job is still running after the timeout, and this has not been overridden
     """
     params = context.params
     deadline = time.monotonic() + params["timeout"]

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds and replaces IP addresses in the text of a ``config.yaml``. Pure.
+"""Finds and replaces IP addresses in the text of a ``config.yaml``. No side effects.
 
-Which keys have the virtual address is not public, so the whole text is searched, except for its comments.
+The keys that hold the virtual address are not publicly documented, so all text outside comments is searched.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _ADDRESS = re.compile(rf"(?P<in_url>//)?(?P<address>{_IPV4}|{_IPV6})(?P<prefix>(
 
 
 def blank_out_comments(text: str) -> str:
-    """Return the text with blanks in place of its comments, so that all else keeps its position."""
+    """Replace comments with spaces, so that all other text keeps its position."""
     return _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or " " * len(found[0]), text)
 
 
@@ -42,14 +42,17 @@ def strip_prefix_length(mention: str) -> str:
 
 
 def build_replacement_address(mention: str, new: str) -> str:
-    """Return the address that replaces a mention. It has a prefix length only if that has one, by default the same."""
+    """Return the replacement for an address.
+
+    The result has a prefix length only if the original does. The original length is kept unless ``new`` specifies one.
+    """
     old_prefix = mention.partition("/")[2]
     prefix = new.partition("/")[2] or old_prefix
     return f"{strip_prefix_length(new)}/{prefix}" if old_prefix else strip_prefix_length(new)
 
 
 def replace_address_in_text(text: str, old: str, new: str) -> str:
-    """Return the text with one address in place of another, however that is spelled. All else stays as it is."""
+    """Replace every spelling of address ``old`` with ``new``, leaving all other text unchanged."""
     for found in reversed(_match_addresses(text)):
         if strip_prefix_length(found["address"]) == strip_prefix_length(old):
             start = found.start("address")
@@ -58,7 +61,7 @@ def replace_address_in_text(text: str, old: str, new: str) -> str:
 
 
 def mask_addresses(text: str) -> str:
-    """Return the text without its comments, and with one word for all addresses."""
+    """Return the text with comments blanked out and every address replaced by the same placeholder."""
     content = blank_out_comments(text)
     for found in reversed(_match_addresses(text)):
         content = content[: found.start("address")] + "(address)" + content[found.end() :]

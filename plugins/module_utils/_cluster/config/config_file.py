@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reads and writes the vendor's ``config.yaml`` on a node, and records changes that are not applied yet."""
+"""Reads and writes the vendor's ``config.yaml`` on a node, and tracks changes that have not been applied yet."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _JOINED = "joined.json"
 
 
 def decode_config_text(path: str, data: bytes) -> str:
-    """Decode a ``config.yaml``. Raises :class:`Unreadable` unless it is UTF-8: how DSM reads others is unknown."""
+    """Decode a ``config.yaml`` as UTF-8. Other encodings raise :class:`Unreadable`, since DSM may not support them."""
     encoding = text_encoding.detect_encoding(data)
     if encoding == "utf-8":
         return data.decode("utf-8")
@@ -36,12 +36,12 @@ def decode_config_text(path: str, data: bytes) -> str:
 
 
 def record_join(state_dir: str) -> None:
-    """Record that this node joins a cluster, which was configured with another file than that of this node."""
+    """Record that this node is joining a cluster that was not configured from this node's ``config.yaml``."""
     write_json(os.path.join(state_dir, _JOINED), {"at": format_utc_time(time.time())})
 
 
 class ConfigFile:
-    """One file, followed through symbolic links. ``mode`` is known after :meth:`read`."""
+    """A configuration file, with symbolic links resolved. ``mode`` is set by :meth:`read`."""
 
     def __init__(self, path: str, state_dir: str) -> None:
         self.path = os.path.realpath(path)
@@ -51,7 +51,11 @@ class ConfigFile:
         self._joined = os.path.join(state_dir, _JOINED)
 
     def read(self) -> str:
-        """Return the text. Raises :class:`Refused` without file or permission, :class:`Unreadable` if it is no text."""
+        """Return the file's text.
+
+        :raises Refused: the file is missing, or permission is denied
+        :raises Unreadable: the file is too large or is not UTF-8 text
+        """
         try:
             found = small_files.read_file_beginning(self.path)
         except FileNotFoundError as error:
@@ -92,7 +96,10 @@ class ConfigFile:
         return str((read_json(self._note) or {}).get(self.path, ""))
 
     def is_inherited(self) -> bool:
-        """Whether this node has joined its cluster since the file was last applied, so that it may say anything."""
+        """Return whether this node has joined its cluster since the file was last applied.
+
+        If so, the file may not match the cluster's actual settings.
+        """
         return os.path.exists(self._joined)
 
     def note_pending(self, again: bool) -> None:

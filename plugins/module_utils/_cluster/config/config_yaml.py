@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reads and edits single top-level blocks of the vendor's ``config.yaml``, and leaves every other byte unchanged. Pure.
+"""Reads and edits individual top-level blocks in the vendor's ``config.yaml``, preserving all other bytes.
 
-Only the blocks ``backup:`` and ``auditBackup:`` are documented (article "Backup for Audit Log"). The rest belongs to
-the vendor, so the file is never generated from parsed data. DSM nodes have no YAML library for this collection, and
-these blocks only need nested mappings, plain values and lists of plain values. Anything else (anchors, tags, flow
-style, values over several lines) is refused with its line number.
+Only the ``backup:`` and ``auditBackup:`` blocks are documented (see the article "Backup for Audit Log"). The rest
+belongs to the vendor, so the file is never regenerated from parsed data. The collection cannot rely on a YAML library
+on DSM nodes, and these blocks need only nested mappings, plain values and lists of plain values. Anything else
+(anchors, tags, flow style, multi-line values) is rejected with its line number. No side effects.
 """
 
 from __future__ import annotations
@@ -123,7 +123,7 @@ def _read_indentation(line: str) -> str:
 
 
 def _require_first_document_start(line: str, number: int, is_first: bool) -> None:
-    """Raise :class:`ConfigTextError` unless a line with ``---`` or ``...`` only starts the first document."""
+    """Raise :class:`ConfigTextError` unless a ``---`` or ``...`` line merely starts the first document."""
     if not is_first or line.startswith("..."):
         raise ConfigTextError(number + 1, "the file starts a second document or explicitly ends the first")
     if not _BEGINNING.match(line):
@@ -131,7 +131,7 @@ def _require_first_document_start(line: str, number: int, is_first: bool) -> Non
 
 
 def _parse_top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | None:
-    """Return the key of a line without indentation, or None. Raises :class:`ConfigTextError` if it is not new."""
+    """Return the key on an unindented line, or None. Raise :class:`ConfigTextError` if the key is a duplicate."""
     match = _TOP_KEY.match(line)
     _refuse_invisible(match.group("key") if match else line, number)
     if match is None:
@@ -172,7 +172,10 @@ def read_block(text: str, key: str) -> dict[str, Any] | None:
 
 
 def read_all_blocks(text: str) -> dict[str, dict[str, Any] | None]:
-    """Return each top-level block, None for one that cannot be read. Raises :class:`ConfigTextError` as for all."""
+    """Return every top-level block, with None for any that cannot be parsed.
+
+    :raises ConfigTextError: the file's top-level structure is invalid
+    """
     lines = _split_lines(text)
     found: dict[str, dict[str, Any] | None] = {}
     for block in parse_top_level_blocks(text):

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks that all database nodes have the same schema, and that it does not change during their snapshots. Pure.
+"""Checks that all database nodes have the same schema and that it does not change during a backup. No side effects.
 
-A backup has one snapshot of each node. Snapshots of different schemas are inconsistent.
+A backup contains one snapshot per node. Snapshots with different schemas are inconsistent.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The copies of wiped databases that a node keeps: where they are, and when they expire."""
+"""Locates the database copies that a node has kept from earlier wipes, and reads their expiry times."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from ..._base.parsers.json_documents import UTC_FORMAT, format_utc_time
 DATABASE, CHECKSUMS, MANIFEST = "database", "SHA256SUMS", "manifest.json"
 #: The directory of a copy that is being made or deleted. It is never listed.
 INCOMPLETE = ".incomplete"
-#: Of manifests. Those of schema 1 have a date even if the copy is the only one, so that date does not count.
+#: The manifest schema version. Schema 1 set an expiry date even on the only copy, so its dates are ignored.
 SCHEMA = 2
 #: When a copy was made, the beginning of its fingerprint, and a number if that name was taken
 _NAME = re.compile(r"\d{8}T\d{6}Z-\w+(-\d+)?")
 
 
 class KeptCopy(t.NamedTuple):
-    """A complete copy. One whose manifest is damaged has only its ``path``, and never expires."""
+    """A complete database copy. If its manifest is damaged, only ``path`` is set and the copy never expires."""
 
     path: str
     #: of the cluster; empty if it could not be read
@@ -33,7 +33,7 @@ class KeptCopy(t.NamedTuple):
     #: the directory that was copied
     source: str = ""
     made_at: str = ""
-    #: empty if it may have keys that exist nowhere else. Then only a person deletes it.
+    #: the expiry time; empty if the copy may hold keys that exist nowhere else, so only an operator deletes it
     until: str = ""
     bytes: int = 0
     #: how many files are hard links
@@ -48,7 +48,7 @@ class KeptCopy(t.NamedTuple):
 
 
 def list_kept_copies(place: str) -> list[KeptCopy]:
-    """Return the copies in a directory, the oldest first. There are none for a user who may not read it."""
+    """Return the copies in a directory, oldest first, or an empty list if the directory cannot be read."""
     try:
         names = sorted(os.listdir(place))
     except OSError:
@@ -57,7 +57,7 @@ def list_kept_copies(place: str) -> list[KeptCopy]:
 
 
 def read_kept_copy(path: str) -> KeptCopy:
-    """Return what the manifest of a copy says."""
+    """Read a copy's details from its manifest."""
     try:
         manifest = read_json(os.path.join(path, MANIFEST)) or {}
         texts = [str(manifest[name]) for name in ("fingerprint", "source", "made_at", "until")]
@@ -76,7 +76,7 @@ def read_kept_copy(path: str) -> KeptCopy:
 
 
 def choose_new_copy_path(place: str, fingerprint: str, now: float) -> str:
-    """Return a path that no copy has, so that none is ever replaced."""
+    """Return an unused path for a new copy, so that an existing copy is never overwritten."""
     moment = re.sub("[-:]", "", format_utc_time(now))
     first = path = os.path.join(place, f"{moment}-{fingerprint[:16] or 'unknown'}")
     number = 1
@@ -87,6 +87,6 @@ def choose_new_copy_path(place: str, fingerprint: str, now: float) -> str:
 
 
 def describe_copies_taking_space(place: str) -> str:
-    """Return a sentence for a refusal that is about free space, or an empty text if the node keeps no copy."""
+    """Return a sentence listing the kept copies for a disk space error, or an empty string if there are none."""
     copies = ", ".join(f"{copy.path} ({copy.bytes} bytes)" for copy in list_kept_copies(place))
     return f" These copies of wiped databases are using space and can be moved elsewhere: {copies}." if copies else ""

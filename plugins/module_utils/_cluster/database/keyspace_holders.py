@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Concludes from the answers of all database nodes which of them hold each keyspace. Pure."""
+"""Determines which database nodes hold each keyspace, based on the responses from all nodes. No side effects."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def find_keyspace_holders(
 
 
 def _find_holders(keyspace: str, nodes: t.Mapping[str, Filled]) -> list[str] | None:
-    """Return the nodes with data of a keyspace. If it is empty or has no tables, every node has all of it."""
+    """Return the nodes that hold a keyspace's data. If it is empty or has no tables, every node counts as a holder."""
     answers = {node: filled for node, filled in nodes.items() if filled is not None}
     agree_on_tables = len({keyspace in filled for filled in answers.values()}) == 1
     if len(answers) < len(nodes) or not agree_on_tables:

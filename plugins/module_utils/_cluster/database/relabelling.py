@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans data centre labels: which nodes only need a label, and which databases must move to another data centre.
+"""Plans which nodes only need a data centre label and which databases must move. No side effects.
 
-Pure. A database only starts in the data centre in which it first started. If a label names another data centre, the
-database must move, even if it is the first label. The vendor's steps move one database at a time.
+A database can only restart in the data centre in which it first started. If a label specifies a different data centre,
+the database must move, even if the node had no label before. The vendor's steps move one database at a time.
 """
 
 from __future__ import annotations
@@ -68,7 +68,7 @@ def plan_relabelling(
 def _build_missing_steps_reason(
     moving: t.Sequence[str], ring: t.Mapping[str, t.Any], wanted: t.Mapping[str, str]
 ) -> Reason:
-    """Return the reason for databases that must move, although the vendor's steps are not set."""
+    """Return the reason to refuse when databases must move but the vendor's steps are not configured."""
     moves = ", ".join(f"{name} from {ring[name]} to {wanted[name]}" for name in moving)
     return Reason(
         "RELABEL_STEPS_MISSING",
@@ -83,7 +83,7 @@ def _build_missing_steps_reason(
 def _list_interrupted_moves(
     moving: t.Sequence[str], labels: t.Mapping[str, str | None], nodes: t.Sequence[t.Mapping[str, t.Any]]
 ) -> list[str]:
-    """Return the nodes that an interrupted run has labelled, and whose databases are down since."""
+    """Return the nodes that an interrupted run labelled and whose databases are now down."""
     ring = {str(node["name"]): node.get("ring_datacenter") for node in nodes}
     down = {str(node["name"]) for node in nodes if str(node.get("ring") or "").startswith("D")}
     return [name for name in moving if name in down and labels.get(name) not in (None, ring[name])]
@@ -95,9 +95,10 @@ def _plan_database_moves(
     wanted: t.Mapping[str, str],
     steps: t.Sequence[t.Mapping[str, t.Any]],
 ) -> list[dict[str, t.Any]]:
-    """Return the moves in their order, or none without the vendor's steps.
+    """Return the moves in order, or an empty list if the vendor's steps are not configured.
 
-    Interrupted moves come first. The cluster is not healthy until the last of them is done, so nothing waits for that.
+    Interrupted moves come first. They do not wait for a healthy cluster, because the cluster cannot be healthy until
+    the last of them has finished.
     """
     if not steps:
         return []

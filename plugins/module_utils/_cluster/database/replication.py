@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks whether every node holds all data. Only then can :mod:`quorum` count nodes as copies. Pure."""
+"""Checks that every node holds all data, which :mod:`quorum` assumes when it counts nodes. No side effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ REMEDIES = {
 
 
 def ring_shows_shares(cluster: ClusterReading) -> bool:
-    """Whether ``nodetool status`` shows the data share of nodes, as it does if all keyspaces are replicated alike."""
+    """Return whether ``nodetool status`` shows data ownership, as it does if all keyspaces are replicated alike."""
     return any(member.ring.owns is not None for member in cluster.members if member.ring)
 
 
@@ -40,7 +40,7 @@ def check_full_replication(cluster: ClusterReading) -> tuple[str, str] | None:
 
 
 def _list_missing_copies(cluster: ClusterReading) -> list[str]:
-    """Return a text for each node that holds a part of the data only, and for each keyspace with too few copies."""
+    """Describe each node that holds only part of the data, and each keyspace with too few replicas."""
     settled = [(member.name, member.ring) for member in cluster.members if member.ring and not member.ring.is_changing]
     lacking = [f"{name} holds {ring.owns:g} %" for name, ring in settled if ring.owns is not None and ring.owns < 100]
     for keyspace, copies in sorted((cluster.replication or {}).items()):

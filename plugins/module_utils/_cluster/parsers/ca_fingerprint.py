@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The fingerprint of a cluster: SHA-256 of the public key (DER SubjectPublicKeyInfo) of its Kubernetes CA. Pure.
+"""Computes a cluster's fingerprint. No side effects.
 
-Every new cluster creates its own CA, and all nodes of a cluster share it (inferred).
+The fingerprint is the SHA-256 of the Kubernetes CA's public key (DER SubjectPublicKeyInfo). Every new cluster creates
+its own CA, which all of its nodes share (inferred).
 """
 
 from __future__ import annotations

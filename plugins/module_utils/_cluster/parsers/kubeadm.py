@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses the output of ``kubeadm token list`` and ``kubeadm token create``. Pure.
+"""Parses the output of ``kubeadm token list`` and ``kubeadm token create``. No side effects.
 
-An empty list prints nothing in any format. ``-o json`` prints a stream of objects instead of an array, and no TTL. Text
-columns have no fixed width, because ``<never>`` shifts them and descriptions contain spaces. An expired token is listed
-as ``<invalid>`` until Kubernetes deletes it.
+An empty list produces no output in any format. ``-o json`` prints a stream of objects rather than an array, and omits
+the TTL. Text columns have no fixed width, because ``<never>`` shifts them and descriptions contain spaces. An expired
+token is listed as ``<invalid>`` until Kubernetes deletes it.
 """
 
 from __future__ import annotations

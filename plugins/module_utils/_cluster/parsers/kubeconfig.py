@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the cluster and the user of the ``current-context`` from a kubeconfig, as kubectl does. Pure.
+"""Reads the cluster and user for the ``current-context`` from a kubeconfig, as kubectl does. No side effects.
 
-A kubeconfig is YAML or JSON, and DSM nodes have no YAML library for this collection. This parser only knows what
-kubectl, kubeadm and people write: mappings, lists and plain values, in block and in flow style.
+A kubeconfig is YAML or JSON, but the collection cannot rely on a YAML library on DSM nodes. This parser supports only
+the subset that kubectl, kubeadm and operators write: mappings, lists and plain values, in block or flow style.
 """
 
 from __future__ import annotations
@@ -56,7 +56,10 @@ def parse_current_context(text: str) -> KubeContext:
 
 
 def _build_unclear_error(text: str, known: bool, unknown: str) -> Unreadable:
-    """Return the error for an unclear cluster. ``unknown``: a ``current-context`` that does not exist."""
+    """Return the error for a kubeconfig whose cluster is ambiguous.
+
+    :param unknown: the ``current-context``, if it does not exist
+    """
     for number, line in enumerate(text_encoding.split_lines(text), 1):
         odd = text_encoding.find_invisible_character(line) or ("tab" if re.match(" *\t", line) and not known else "")
         if odd:
@@ -86,7 +89,7 @@ def _build_unclear_error(text: str, known: bool, unknown: str) -> Unreadable:
 def _find_entry(
     config: t.Mapping[str, t.Any], section: str, kind: str, name: str | None
 ) -> t.Mapping[str, t.Any] | None:
-    """Return the content of the named entry of a section, else of the only entry. None if there are several."""
+    """Return a section's named entry, falling back to its only entry. Return None if the choice is ambiguous."""
     entries = config.get(section) or [{kind: {}}]
     if not isinstance(entries, list):
         raise TypeError(section)

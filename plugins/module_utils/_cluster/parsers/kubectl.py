@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses the output of ``kubectl get -o json``, and classifies the errors of kubectl. Pure.
+"""Parses the output of ``kubectl get -o json`` and classifies kubectl errors. No side effects.
 
-Without etcd quorum, ``kubectl get -o json`` prints an *empty list* and ends with exit code 1. So the output is ignored
-if the exit code is not 0, and an empty list of nodes is an error.
+Without etcd quorum, ``kubectl get -o json`` prints an *empty list* and exits with code 1. The output is therefore
+ignored unless the exit code is 0, and an empty node list is treated as an error.
 """
 
 from __future__ import annotations
@@ -71,7 +71,7 @@ _REMEDIES = {
 
 
 def classify_kubectl_failure(stderr: str) -> str:
-    """Return the kind of an error of kubectl, whose text is always in English. Unknown errors are ``other``."""
+    """Classify a kubectl error by its text, which is always in English. Unrecognised errors are ``other``."""
     error = _LOG_LINE.sub("", stderr)
     for kind, pattern in _FAILURES:
         if re.search(pattern, error if error.strip() else stderr):
@@ -80,7 +80,7 @@ def classify_kubectl_failure(stderr: str) -> str:
 
 
 def choose_kubectl_remedy(kind: str) -> str:
-    """Return what to do about this kind of failure."""
+    """Return the suggested fix for this kind of failure."""
     return _REMEDIES.get(kind, _BY_HAND)
 
 
@@ -193,7 +193,7 @@ def _read_node(item: dict[str, t.Any]) -> Member:
 
 
 def _is_guest(labels: t.Mapping[str, str], generation: int | None) -> bool | None:
-    """Whether a node is a guest; None if it has no label of this collection. Guests get no generation."""
+    """Return whether a node is a guest, or None if this collection has not labelled it. Guests have no generation."""
     if GUEST_LABEL in labels:
         return True
     return False if generation else None

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses the output of nodetool. Pure.
+"""Parses nodetool output. No side effects.
 
-``nodetool status`` prints a block for each data centre, with one line for each node. The columns between address and
-rack depend on the release and on the number of tokens. Only the host id and the share of the data are read from them,
-because their format is unique. ``nodetool describecluster`` prints a line for each schema version with the addresses of
-its nodes and, since Cassandra 4.0, a line for each keyspace with its replication.
+``nodetool status`` prints a block for each data centre, with one line per node. The columns between the address and the
+rack vary with the version and the number of tokens. Only the host ID and data ownership are read from these columns,
+because their formats are unambiguous. ``nodetool describecluster`` prints a line for each schema version with its
+nodes' addresses and, since Cassandra 4.0, a line for each keyspace with its replication settings.
 
-The log library and the Java VM may print other lines anywhere in the output.
+The logging library and the Java VM may print other lines anywhere in the output.
 """
 
 from __future__ import annotations
@@ -161,12 +161,12 @@ def parse_replication(text: str, also: str = "") -> dict[str, dict[str, int]]:
 
 
 def parse_keyspaces_with_data(text: str, also: str = "") -> dict[str, bool]:
-    """Return whether a node has data of each DSM keyspace, on disk or in memtables, from ``nodetool tablestats``.
+    """Parse ``nodetool tablestats`` and return whether the node holds data for each DSM keyspace.
 
-    A keyspace without tables is missing in that output, and so it is here.
+    Data on disk and in memtables both count. Keyspaces without tables appear in neither the output nor the result.
 
-    :param also: a keyspace of Cassandra itself to include
-    :raises Unreadable: the output is cut off, or has a table without sizes
+    :param also: a Cassandra system keyspace to include
+    :raises Unreadable: the output is cut off, or contains a table without sizes
     """
     parts = _STATS_KEYSPACE.split(text)
     blocks = dict(zip(parts[1::2], parts[2::2]))
@@ -186,7 +186,7 @@ def parse_keyspaces_with_data(text: str, also: str = "") -> dict[str, bool]:
 
 
 def _parse_table_size(keyspace: str, table: str, kind: str) -> float:
-    """Return a size from the lines of a table, which begin with its name. Its unit is ignored."""
+    """Return one size from a table's statistics, ignoring the unit. ``table`` starts with the table's name."""
     size = re.search(rf"^\s+{re.escape(kind)}: (\d+(?:[.,]\d+)?)", table, re.MULTILINE)
     if size is None:
         name = table.partition("\n")[0].strip()

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells the pods of the database and of the back end from all others, and says how to reach ``nodetool``. Pure."""
+"""Identifies DSM's database and back-end pods, and builds the arguments to run ``nodetool``. No side effects."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _CAUSES = (
 
 
 def select_dsm_pods(pods: t.Iterable[Pod], settings: Appliance = ASSUMED) -> list[Pod]:
-    """Return the pods of the back end and of the database, each with its role as ``app``."""
+    """Return the back-end and database pods, with ``app`` set to each pod's role."""
     roles = ((pod, _classify_pod(pod, settings)) for pod in pods if settings.namespace in ("", pod.namespace))
     return [replace(pod, app=role) for pod, role in roles if role]
 
@@ -35,15 +35,15 @@ def _classify_pod(pod: Pod, settings: Appliance) -> str:
 
 
 def build_exec_arguments(pod: Pod, container: str) -> list[str]:
-    """Return the arguments of kubectl that come before a command in a pod."""
+    """Return the kubectl arguments that precede a command to run in a pod."""
     return ["exec", "-n", pod.namespace, pod.name, *(["-c", container] if container else []), "--"]
 
 
 def build_nodetool_arguments(pod: Pod, settings: Appliance) -> list[str]:
-    """Return the arguments of kubectl that come before a command of nodetool."""
+    """Return the kubectl arguments that precede a nodetool subcommand."""
     return [*build_exec_arguments(pod, settings.database_container), *settings.nodetool, *settings.nodetool_login]
 
 
 def find_keys_causing_error(error: str) -> tuple[str, ...]:
-    """Return the keys of ``dsm_appliance`` that explain why nodetool failed. Empty if the error shows none."""
+    """Return the ``dsm_appliance`` keys that could explain a nodetool error, or an empty tuple."""
     return next((keys for pattern, keys in _CAUSES if re.search(pattern, error)), ())

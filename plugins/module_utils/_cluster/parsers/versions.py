@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses and compares versions. DSM has ``major.minor.build`` and an optional tag, as in ``5.6.2919-rc1``. Pure."""
+"""Parses and compares versions. No side effects.
+
+A DSM version is ``major.minor.build`` with an optional tag, as in ``5.6.2919-rc1``.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ def parse_version(text: str) -> tuple[int, int, int] | None:
 
 
 def find_version_in_output(text: str) -> str:
-    """Return the release that a command printed, or "" if there is none."""
+    """Return the DSM version in a command's output, or an empty string if there is none."""
     lines = [line for line in list_printed_lines(text) if not _GREETING.match(line)]
     found: list[str] = _PRINTED.findall("\n".join(lines))
     # A release may have four numbers, too, so these only come last.
@@ -41,7 +44,7 @@ def find_version_in_output(text: str) -> str:
 
 
 def is_older(version: object, minimum: object) -> bool:
-    """Return whether a version of DSM, Ansible or Python comes before another. Only their numbers count."""
+    """Return whether a DSM, Ansible or Python version is older than ``minimum``, comparing only the numeric parts."""
     return _parse_numbers(version) < _parse_numbers(minimum)
 
 
@@ -50,7 +53,7 @@ def _parse_numbers(version: object) -> list[int]:
 
 
 def is_before_release(text: str | None, release: tuple[int, int]) -> bool:
-    """Whether the text begins with a release before ``(major, minor)``. False if it begins with no release."""
+    """Return whether the text starts with a version older than ``(major, minor)``. False if it has no version."""
     match = _MAJOR_MINOR.match(text or "")
     return match is not None and is_older(match[0], f"{release[0]}.{release[1]}")
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Copies the files of a database that may be running, verifies such a copy, and deletes it. Raises OSError."""
+"""Copies a possibly running database's files, and verifies or deletes such copies. Failures raise OSError."""
 
 from __future__ import annotations
 
@@ -19,45 +19,45 @@ from ..._base.filesystem.atomic_write import sync_directory, write_atomic, write
 from ..._base.filesystem.disk import read_free_space, read_in_chunks, sync_tree
 from ..._cluster.database.kept_copies import CHECKSUMS, DATABASE, INCOMPLETE, MANIFEST, SCHEMA, KeptCopy
 
-#: A file of an SSTable, such as nb-1-big-Data.db. Cassandra never changes it once it has written nb-1-big-TOC.txt.
+#: Matches an SSTable file, such as nb-1-big-Data.db. It is immutable once Cassandra has written nb-1-big-TOC.txt.
 _OF_SSTABLE = re.compile(r"(.+)-\w+\.db")
-#: Cassandra writes it through a memory map, which changes neither its size nor its time.
+#: Cassandra writes the commit log through a memory map, so writes change neither its size nor its timestamp.
 _COMMIT_LOG = re.compile(r"CommitLog-.+\.log")
-#: A file that has data of Cassandra
+#: Matches files that contain Cassandra data
 _WITH_DATA = re.compile(rf"{_COMMIT_LOG.pattern}|.+-Data\.db")
-#: The most passes over a database whose files keep coming and going
+#: The maximum number of passes over a database whose files keep being added or removed
 _PASSES = 5
-#: How much of its disk a copy leaves free. Below 15 %, the kubelet deletes images and evicts pods.
+#: The percentage of the disk that a copy must leave free. Below 15 %, the kubelet deletes images and evicts pods.
 _FREE_PERCENT = 16
-#: A copy of less than this share of its disk makes no difference to the kubelet.
+#: A copy smaller than this fraction of the disk makes no difference to the kubelet.
 _NEGLIGIBLE = 0.001
 UNSETTLED = "its files kept changing while they were copied"
 
 
 class DatabaseFile(t.NamedTuple):
-    """A file of the database."""
+    """A database file."""
 
     device: int
     inode: int
     size: int
     modified: int
-    #: a hard link to it is as good as a copy
+    #: the file will not change again, so a hard link is as good as a copy
     is_final: bool
     path: str
 
     @property
     def identity(self) -> tuple[int, ...]:
-        """What all hard links to it share, such as those of snapshots."""
+        """The attributes shared by all hard links to this file, such as links in snapshots."""
         return self.device, self.inode, self.size, self.modified
 
 
 def list_database_files(top: str) -> dict[str, DatabaseFile]:
-    """Return the files below a directory by their relative paths. Symbolic links and mounts are followed."""
+    """Return the files under a directory, keyed by relative path. Symbolic links and mounts are followed."""
     return dict(_walk_directory(top, "", frozenset()))
 
 
 def _walk_directory(top: str, below: str, above: frozenset[tuple[int, int]]) -> t.Iterator[tuple[str, DatabaseFile]]:
-    """Yield the files of a directory. ``above`` has the directories that lead to it, to which a link may go back."""
+    """Yield a directory's files recursively. ``above`` identifies its ancestors, to detect symbolic link loops."""
     directory = os.path.join(top, below)
     try:
         found = os.stat(directory)
@@ -85,14 +85,15 @@ def _walk_directory(top: str, below: str, above: frozenset[tuple[int, int]]) -> 
 
 
 def has_database_data(files: t.Iterable[str]) -> bool:
-    """Return whether these are the files of a database, and not only its logs or settings."""
+    """Return whether these files include database data rather than only logs or settings."""
     return any(_WITH_DATA.fullmatch(os.path.basename(name)) for name in files)
 
 
 def require_free_space(files: t.Mapping[str, DatabaseFile], place: str, may_link: bool, may_write: bool = True) -> None:
-    """Raise ENOSPC unless the files fit into a directory, which may not exist yet, and leave the kubelet enough.
+    """Raise ENOSPC unless the files fit in ``place`` and leave enough free space for the kubelet.
 
-    :param may_write: without it, links are not tried, and are assumed to work within a file system
+    :param place: the destination directory, which may not exist yet
+    :param may_write: if False, hard links are not tested and are assumed to work within a file system
     """
     existing = place
     while not os.path.isdir(existing):
@@ -118,7 +119,10 @@ def require_free_space(files: t.Mapping[str, DatabaseFile], place: str, may_link
 
 
 def _try_links(files: t.Iterable[DatabaseFile], place: str) -> tuple[bool, set[DatabaseFile]]:
-    """Return whether hard links work within a place, and which files can be linked to it. A bind mount forbids that."""
+    """Return whether hard links work within ``place``, and which files can be linked into it.
+
+    Links cannot cross a bind mount, even on the same file system.
+    """
     work = os.path.join(place, INCOMPLETE)
     os.makedirs(work, 0o700)
     try:
@@ -131,12 +135,12 @@ def _try_links(files: t.Iterable[DatabaseFile], place: str) -> tuple[bool, set[D
 
 
 def _count_bytes(files: t.Iterable[DatabaseFile]) -> int:
-    """Return the size of files. One with several names counts once."""
+    """Return the total size of the files, counting hard links to the same file only once."""
     return sum({file.identity: file.size for file in files}.values())
 
 
 def copy_database(wanted: KeptCopy, may_link: bool) -> KeptCopy:
-    """Copy ``wanted.source`` to ``wanted.path``, which only exists once the copy is complete and on the disk."""
+    """Copy ``wanted.source`` to ``wanted.path``, which appears only once the copy is complete and synced to disk."""
     place = os.path.dirname(wanted.path)
     work = os.path.join(place, INCOMPLETE)
     try:
@@ -162,13 +166,13 @@ def copy_database(wanted: KeptCopy, may_link: bool) -> KeptCopy:
 
 
 def write_manifest(copy: KeptCopy, directory: str) -> None:
-    """Write what is known about a copy. Its path is left out, because people may move it."""
+    """Write a copy's manifest. The path is omitted because operators may move the copy."""
     manifest = {name: value for name, value in copy._asdict().items() if name != "path"}
     write_json(os.path.join(directory, MANIFEST), dict(manifest, schema=SCHEMA))
 
 
 class _CopyInProgress:
-    """The files of a copy that is being made."""
+    """Tracks the files in a copy while it is being made."""
 
     def __init__(self, source: str, target: str, may_link: bool) -> None:
         self._source = source
@@ -177,14 +181,15 @@ class _CopyInProgress:
         self.files: dict[str, DatabaseFile] = {}
         self.lines: dict[str, bytes] = {}
         self.is_linked: dict[str, bool] = {}
-        #: the name under which a file was taken last, by its identity
+        #: file identity -> the name under which the file was last copied
         self._names: dict[tuple[int, ...], str] = {}
 
     def take_all(self) -> bool:
-        """Take the files, and return whether they are those that the database had at one time.
+        """Copy all files, and return whether they match the database's file set at a single point in time.
 
-        A flush or a compaction moves data to a new file and then deletes the old one. So passes are repeated until
-        no file came or went during one. The first never counts: it is long, and the commit log has grown meanwhile.
+        A flush or compaction writes data to a new file and then deletes the old file, so passes are repeated until one
+        finishes with no files added or removed. At least two passes are made, because the commit log grows during the
+        long first pass.
         """
         present = list_database_files(self._source)
         for number in range(_PASSES):
@@ -199,9 +204,9 @@ class _CopyInProgress:
         return False
 
     def _take(self, name: str, file: DatabaseFile) -> None:
-        """Link or copy a file. If it has vanished, what an earlier pass took of it stays."""
+        """Link or copy a file. If the file has disappeared, keep the version from an earlier pass."""
         target = os.path.join(self._target, name)
-        # Never written in place, because an earlier pass may have made a link to the live file.
+        # Never write the target in place, because an earlier pass may have linked it to the live file.
         new = os.path.join(os.path.dirname(self._target), "next")
         try:
             is_linked = self._link_or_copy(file, new)
@@ -218,7 +223,7 @@ class _CopyInProgress:
         self._names[file.identity] = name
 
     def _link_or_copy(self, file: DatabaseFile, target: str) -> bool:
-        """Take a file in the way that needs the least space. Return whether the result is a link to the live file."""
+        """Link or copy a file, whichever uses less space. Return whether the result is a link to the live file."""
         if self._may_link and file.is_final and _try_hard_link(file.path, target):
             return True
         twin = self._names.get(file.identity, "")
@@ -229,7 +234,7 @@ class _CopyInProgress:
         return False
 
     def _drop(self, names: t.Iterable[str]) -> None:
-        """Leave out the files that the database has replaced by others."""
+        """Remove files from the copy that the database has since replaced."""
         for name in names:
             os.unlink(os.path.join(self._target, name))
             del self.files[name], self.lines[name], self.is_linked[name]
@@ -240,7 +245,7 @@ def _is_commit_log(path: str) -> bool:
 
 
 def _try_hard_link(source: str, target: str) -> bool:
-    """Return whether a hard link was made. Its mode and owner stay, because they are also those of the live file."""
+    """Create a hard link and return whether it succeeded. Mode and owner are shared with the live file, so are kept."""
     try:
         os.link(source, target)
     except OSError:
@@ -252,7 +257,7 @@ def _copy_file(source: str, target: str, file: DatabaseFile) -> None:
     with open(source, "rb") as reading, open(target, "xb") as copy:
         os.fchmod(copy.fileno(), 0o600)
         shutil.copyfileobj(reading, copy)
-    # When it starts, Cassandra compares the times of files with its log of an unfinished compaction.
+    # At startup, Cassandra compares file timestamps with the log of any unfinished compaction.
     os.utime(target, ns=(file.modified, file.modified))
 
 
@@ -262,7 +267,7 @@ def _sync(path: str) -> None:
 
 
 def _build_checksum_line(name: str, path: str) -> bytes:
-    """Return the line for a file of the database, as ``sha256sum`` writes it in the directory of a copy."""
+    """Return a database file's checksum line, as ``sha256sum`` would print it from the copy's directory."""
     checksum = hashlib.sha256()
     for piece in read_in_chunks(path):
         checksum.update(piece)
@@ -277,7 +282,7 @@ def _read_checksums(copy: KeptCopy) -> set[bytes]:
 
 
 def is_intact(copy: KeptCopy) -> bool:
-    """Return whether a copy has all its files, with their checksums."""
+    """Return whether all of a copy's files are present and match their checksums."""
     top = os.path.join(copy.path, DATABASE)
     try:
         return _read_checksums(copy) <= {
@@ -288,7 +293,7 @@ def is_intact(copy: KeptCopy) -> bool:
 
 
 def has_current_files(copy: KeptCopy, files: t.Iterable[str]) -> bool:
-    """Return whether a copy has these files of its source as they are now."""
+    """Return whether a copy contains the current contents of these source files."""
     try:
         checksums = _read_checksums(copy)
         return all(_build_checksum_line(name, os.path.join(copy.source, name)) in checksums for name in files)
@@ -297,13 +302,13 @@ def has_current_files(copy: KeptCopy, files: t.Iterable[str]) -> bool:
 
 
 def delete_copy(copy: KeptCopy) -> None:
-    """Delete a copy. If that is interrupted, what is left is not listed."""
+    """Delete a copy. It is renamed first, so that a partly deleted copy is never listed."""
     place = os.path.dirname(copy.path)
     os.rename(copy.path, os.path.join(place, INCOMPLETE))
     delete_incomplete_copy(place)
 
 
 def delete_incomplete_copy(place: str) -> None:
-    """Delete what a killed run has left."""
+    """Delete any incomplete copy left by a killed run."""
     with contextlib.suppress(FileNotFoundError):
         shutil.rmtree(os.path.join(place, INCOMPLETE))

@@ -32,42 +32,42 @@ _FLUSH_SECONDS = 120.0
 
 
 class _CopyTerms(t.NamedTuple):
-    """How a copy is made, and how long it stays."""
+    """How a copy is made and how long it is kept."""
 
     may_link: bool
-    #: None: until a person deletes it
+    #: None keeps the copy until an operator deletes it
     days: int | None = None
     last_backup: str = ""
 
 
 class DatabaseKeeper:
-    """Puts the database of this node aside, checks the copy after the reset, and deletes expired ones."""
+    """Copies this node's database, verifies the copy after the reset and deletes expired copies."""
 
     def __init__(self, context: ModuleContext) -> None:
         self._context = context
         self._place = os.path.normpath(context.appliance.kept_path)
         self._source = context.appliance.database_path
-        # A copy stays until the clocks of both the node and the controller say that its days are over.
+        # A copy is kept until it has expired according to both the node's clock and the controller's.
         controller = peer_results.read_peer_results(context.params["testimony"]) or peer_results.PeerResults()
         self._earliest, self._latest = sorted((time.time(), controller.time or time.time()))
         self._kept: KeptCopy | None = None
         self._deleted: list[str] = []
-        #: a copy that only shows what a reset does to one, and what it has shown
+        #: a test copy that shows whether copies survive a reset, and the result of that test
         self._sample: KeptCopy | None = None
         self._tried: dict[str, t.Any] | None = None
 
     @property
     def kept(self) -> dict[str, t.Any] | None:
-        """The copy that this run has made, as modules return it."""
+        """The copy made by this run, in the format that modules return."""
         return self._kept._asdict() if self._kept else None
 
     def build_result(self) -> dict[str, t.Any]:
-        """Return the values for the result of the module."""
+        """Return the copy-related values for the module result."""
         return {"kept": self.kept, "expired": self._deleted, "tried": self._tried}
 
     @contextlib.contextmanager
     def report_copies_on_error(self) -> t.Iterator[None]:
-        """Let a failure tell what was kept and deleted before it."""
+        """If an error occurs, add the copies that were already made or deleted to its details."""
         try:
             yield
         except DsmError as error:
@@ -77,23 +77,26 @@ class DatabaseKeeper:
             raise
 
     def list_expired(self) -> list[KeptCopy]:
-        """Return the copies that this module may delete. It does not see the store; a playbook asks that itself."""
+        """Return the expired copies that this module may delete.
+
+        The module cannot query the backup store, so copies that depend on a stored backup are left to the playbook.
+        """
         if self._context.params["because"] == "planned":
             return []
         copies = kept_copies.list_kept_copies(self._place)
         return [copy for copy in copies if copy.has_expired(self._earliest) and not copy.last_backup]
 
     def delete_expired(self) -> None:
-        """Delete the copies whose days are over. One that cannot be deleted stops no wipe."""
+        """Delete expired copies. A failure to delete a copy never prevents the wipe."""
         for copy in self.list_expired():
             if self._context.check_mode or self._delete(copy):
                 self._deleted.append(copy.path)
 
     def copy_before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
-        """Make the copy if one is needed. Return the accepted reason if it cannot be made.
+        """Copy the database if necessary. If the copy fails and the operator has overridden this, return the reason.
 
-        :param pods: those of this node
-        :raises Refused: there is no copy, and nobody has accepted that for this cluster on this host
+        :param pods: this node's pods
+        :raises Refused: the copy failed, and there is no override for this cluster on this host
         """
         self.delete_expired()
         days = self._context.params["keep_days"]
@@ -113,14 +116,14 @@ class DatabaseKeeper:
         return []
 
     def copy_before_restore(self, host: str, fingerprint: str) -> list[Reason]:
-        """Like :meth:`copy_before_reset`, but without links, because a restore may write into the files of its node."""
+        """Like :meth:`copy_before_reset`, but without hard links, because a restore may modify files in place."""
         pods: t.Sequence[Pod] = ()
         with contextlib.suppress(DsmError):
             pods = build_cluster_reader(self._context).pods()
         return self._keep(host, fingerprint, pods, _CopyTerms(may_link=False), "overwritten")
 
     def note(self) -> dict[str, str]:
-        """Return what later runs learn from the record of this reset: its copy, and where a database was seen."""
+        """Return the data to record with this reset for later runs: the copy's path and the confirmed database path."""
         is_known_place = self._was_database_seen()
         with contextlib.suppress(OSError):
             is_known_place = is_known_place or database_copy.has_database_data(
@@ -129,12 +132,12 @@ class DatabaseKeeper:
         return {"kept": self._kept.path if self._kept else "", "database": self._source if is_known_place else ""}
 
     def resume(self) -> None:
-        """Take up the copy that was made before the reset that is running."""
+        """Load the details of the copy that was made before the running reset started."""
         path = self._last_note().get("kept")
         self._kept = kept_copies.read_kept_copy(path) if path else None
 
     def verify_after_reset(self, host: str) -> None:
-        """Raise an error if the reset has harmed the copy. That stops the run before it wipes the next node."""
+        """Raise an error if the reset damaged the copy, so that the run stops before wiping another node."""
         if self._sample:
             self._tried = {"problem": "", "linked": self._sample.linked, "wrong": _find_wrong_setting(self._sample)}
             if os.path.lexists(self._sample.path):
@@ -157,7 +160,7 @@ class DatabaseKeeper:
         return (last.note if last else None) or {}
 
     def _was_database_seen(self) -> bool:
-        """Return whether an earlier reset has found a database in ``database_path``, which proves that setting."""
+        """Return whether an earlier reset found a database in ``database_path``, which confirms that setting."""
         return self._last_note().get("database") == self._source
 
     def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms, fate: str) -> list[Reason]:
@@ -182,7 +185,7 @@ class DatabaseKeeper:
         return []
 
     def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
-        """Copy a database without value. If the run is killed, that copy has expired at once."""
+        """Make a test copy of a disposable database. The copy expires immediately, in case the run is killed."""
         try:
             self._sample = self._copy(fingerprint, pods, _CopyTerms(self._context.appliance.reset_unlinks, days=0))
         except OSError as error:
@@ -198,7 +201,10 @@ class DatabaseKeeper:
         return True
 
     def _copy(self, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms) -> KeptCopy | None:
-        """Return a copy that has all of the database, or None if there is none. In check mode, that is predicted."""
+        """Return a complete copy of the database, or None if there is no database.
+
+        Check mode only predicts the result.
+        """
         self._check_place()
         notes = () if self._context.check_mode else self._flush(pods)
         until = "" if terms.days is None else format_utc_time(self._latest + terms.days * DAY)
@@ -208,7 +214,7 @@ class DatabaseKeeper:
             if not has_data and self._may_be_elsewhere(pods):
                 raise FileNotFoundError(errno.ENOENT, "it contains no database, although the node belongs to a cluster")
             earlier = self._earlier(fingerprint)
-            # A copy that is tried out gets deleted, so it must be a new one.
+            # A test copy is deleted afterwards, so it must never reuse an existing copy.
             reusable = [copy for copy in earlier if terms.days != 0 and (terms.may_link or not copy.linked)]
             if sufficient := _find_sufficient_copy(reusable, files):
                 return self._renewed(sufficient, until, terms.last_backup)
@@ -223,7 +229,7 @@ class DatabaseKeeper:
             return wanted if self._context.check_mode else database_copy.copy_database(wanted, terms.may_link)
 
     def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
-        """Return whether a missing database may mean a wrong setting, and not a half-done creation or reset."""
+        """Return whether a missing database may indicate a wrong setting rather than an unfinished operation."""
         is_running = any(pod.app == DATABASE and pod.ready for pod in pods)
         return is_running or not self._was_database_seen()
 
@@ -236,7 +242,7 @@ class DatabaseKeeper:
                 raise OSError(errno.EINVAL, f"the destination overlaps with {wiped}, which the reset deletes")
 
     def _flush(self, pods: t.Sequence[Pod]) -> tuple[str, ...]:
-        """Let the database write its memory to files. Return a note if it has not, which never stops the copy."""
+        """Flush the database's memtables to disk. If this fails, return a note; the copy proceeds regardless."""
         with contextlib.suppress(DsmError):
             _output, problem = build_cluster_reader(self._context).ask_database(
                 pods, ["flush"], str, seconds=_FLUSH_SECONDS
@@ -246,7 +252,10 @@ class DatabaseKeeper:
         return ("the database was not flushed, so its latest writes are in the commit log",)
 
     def _earlier(self, fingerprint: str) -> list[KeptCopy]:
-        """Return the copies that may be of this cluster, the newest first. A half-done reset leaves no fingerprint."""
+        """Return the copies that may belong to this cluster, newest first.
+
+        An empty fingerprint matches every copy, because an unfinished reset leaves the node without a fingerprint.
+        """
         copies = [copy for copy in reversed(kept_copies.list_kept_copies(self._place)) if copy.source == self._source]
         return [copy for copy in copies if fingerprint in ("", copy.fingerprint)]
 
@@ -259,7 +268,7 @@ class DatabaseKeeper:
 
     @contextlib.contextmanager
     def _own_place(self) -> t.Iterator[None]:
-        """Wait until no other run works in the place of the copies, and clear what a killed one has left."""
+        """Lock the directory that holds the copies, and delete any incomplete copy left by a killed run."""
         os.makedirs(self._place, mode=0o700, exist_ok=True)
         descriptor = os.open(self._place, os.O_RDONLY)
         try:
@@ -289,7 +298,7 @@ class DatabaseKeeper:
 
 
 def _find_sufficient_copy(earlier: t.Iterable[KeptCopy], files: t.Collection[str]) -> KeptCopy | None:
-    """Return an earlier copy that has all that is left of the database, as after a reset that has failed."""
+    """Return an earlier copy that already contains every remaining database file, for example after a failed reset."""
     return next(
         (copy for copy in earlier if database_copy.has_current_files(copy, files) and database_copy.is_intact(copy)),
         None,
@@ -297,7 +306,7 @@ def _find_sufficient_copy(earlier: t.Iterable[KeptCopy], files: t.Collection[str
 
 
 def _find_wrong_setting(copy: KeptCopy) -> str:
-    """Return the key of ``dsm_appliance`` whose guess the reset has proved wrong; empty if it has spared the copy."""
+    """Return the ``dsm_appliance`` key that the reset proved wrong, or an empty string if the copy is intact."""
     if database_copy.is_intact(copy):
         return ""
     has_its_manifest = os.path.exists(os.path.join(copy.path, kept_copies.MANIFEST))

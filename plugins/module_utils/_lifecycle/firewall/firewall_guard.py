@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps the rules that isolate this node in its firewall: after a reboot, and after any command has flushed them.
+"""Keeps this node's isolation rules loaded, restoring them after a reboot or a firewall flush.
 
-While the node is isolated, a copy of this file runs as a service, so it can only import the standard library.
-Its argument is ``load``, ``watch``, or ``lift``, which removes the rules, the service and this copy.
+While the node is isolated, a copy of this file runs as a service, so it must import only the standard library. It takes
+one argument: ``load``, ``watch`` or ``lift``. ``lift`` removes the rules, the service and the copy.
 """
 
 from __future__ import annotations
@@ -26,18 +26,18 @@ from pathlib import Path
 
 DIRECTORY = "/var/lib/kmsops/firewall"
 RECORD = f"{DIRECTORY}/rules.json"
-#: The destinations that the node has tried in vain, one in each line
+#: Lists the blocked destinations that the node has tried to reach, one per line
 BLOCKED = f"{DIRECTORY}/blocked"
 UNIT = "kmsops-isolation.service"
 UNIT_FILE = f"/etc/systemd/system/{UNIT}"
 #: Our table in nftables
 TABLE = "kmsops"
-#: Our chains in the table ``mangle`` of iptables, by the chains that lead there
+#: Our chains in the iptables ``mangle`` table, keyed by the built-in chain that jumps to each
 CHAINS = {"PREROUTING": "KMSOPS-IN", "POSTROUTING": "KMSOPS-OUT"}
-#: Where services such as netfilter-persistent save all rules, to load them at the next boot
+#: Where services such as netfilter-persistent save the rules that they load at boot
 SAVED_IN = "/etc"
 _SAVED_AS = ("*tables*", "*tables*/*", "sysconfig/*tables*")
-#: Seconds between two looks at the rules
+#: Seconds between checks of the rules
 INTERVAL = 0.5
 
 _RULE_OF_NFT = re.compile(r"(?m)^\s*(?!\s|table |set |chain ).* # handle \d+$")
@@ -45,11 +45,11 @@ _JUMPS = {f"-A {hook} -j {chain}" for hook, chain in CHAINS.items()}
 _SAVED = re.compile(
     "|".join(
         [
-            # As iptables-save prints our chains, their rules, and those that lead there
+            # Our chains, their rules and the jumps to them, as printed by iptables-save
             r"^(?::|(?:\[\d+:\d+\] )?-A (?:\w+ -j )?)KMSOPS-(?:IN|OUT)\b.*\n",
-            # As nft prints our table
+            # Our table, as printed by nft
             rf"^table inet {TABLE} \{{.*\n(?:\t.*\n|\n)*\}}$\n?",
-            # As nft prints the chains of iptables-nft, and the rules that lead there
+            # Our iptables-nft chains and the jumps to them, as printed by nft
             r"^\tchain KMSOPS-(?:IN|OUT) \{.*\n(?:\t\t.*\n)*\t\}\n",
             r"^\t\t.*\bjump KMSOPS-(?:IN|OUT)\b.*\n",
         ]
@@ -62,35 +62,35 @@ _PROTOCOLS = {"6": "tcp", "17": "udp"}
 
 
 class FirewallCommandError(Exception):
-    """A command has failed. The message has its words."""
+    """A firewall command failed. The message contains the command's error output."""
 
 
-#: Runs a command with a text as its input, and returns its output. Raises :class:`FirewallCommandError`.
+#: Runs a command with the given standard input and returns its output. Raises :class:`FirewallCommandError`.
 Run = t.Callable[[t.Sequence[str], str], str]
 
 
 class RuleTable(t.NamedTuple):
-    """The rules for one program: ``nft``, or one of the programs of iptables."""
+    """The rules for one program: ``nft`` or one of the iptables variants."""
 
     program: str
     rules: str
     count_of_rules: int
 
     def read_rules(self, run: Run) -> str:
-        """Return the rules that the kernel has. It is empty if the table does not exist."""
+        """Return the rules currently loaded in the kernel, or an empty string if the table does not exist."""
         of_nft = ["nft", "-a", "-n", "list", "table", "inet", TABLE]
-        # "iptables -S" would take the lock, on which the commands of others fail unless they wait for it.
+        # "iptables -S" would take the lock, causing other programs' commands to fail unless they wait for it.
         of_iptables = [f"{self.program}-save", "-t", "mangle"]
         with contextlib.suppress(FirewallCommandError):
             return run(of_nft if self.program == "nft" else of_iptables, "")
         return ""
 
     def has_traces_in(self, listing: str) -> bool:
-        """Return whether the kernel has our table, or one of our chains."""
+        """Return whether the listing contains our table or one of our chains."""
         return f"table inet {TABLE} " in listing or any(f":{chain} " in listing for chain in CHAINS.values())
 
     def is_whole_in(self, listing: str) -> bool:
-        """Return whether no rule is missing or was added, and whether they come before all others."""
+        """Return whether the listing has the expected number of rules and, for iptables, runs our chains first."""
         if self.program == "nft":
             return len(_RULE_OF_NFT.findall(listing)) == self.count_of_rules
         lines = listing.splitlines()
@@ -101,36 +101,36 @@ class RuleTable(t.NamedTuple):
         return sum(line.startswith("-A KMSOPS-") for line in lines) == self.count_of_rules
 
     def load(self, run: Run) -> None:
-        """Put the rules into the kernel. They replace earlier ones without a gap."""
+        """Load the rules into the kernel, atomically replacing any earlier version."""
         if self.program == "nft":
             run(["nft", "-f", "/dev/stdin"], f"{self.rules}\n")
         else:
             self._change_chains(run, [self.rules, *(f"-I {hook} -j {chain}" for hook, chain in CHAINS.items())])
 
     def remove(self, run: Run) -> None:
-        """Take the rules out of the kernel, if they are there."""
+        """Remove the rules from the kernel if they are loaded."""
         if self.program == "nft":
             run(["nft", "-f", "/dev/stdin"], f"table inet {TABLE}\ndelete table inet {TABLE}\n")
         else:
             self._change_chains(run, [f"-X {chain}" for chain in CHAINS.values()])
 
     def _change_chains(self, run: Run, changes: t.Sequence[str]) -> None:
-        """Empty our chains, delete the rules that lead there, and make these changes, all at once."""
+        """Flush our chains, delete the jumps to them and apply ``changes``, all in one transaction."""
         deletions = [line.replace("-A", "-D", 1) for line in self.read_rules(run).splitlines() if line in _JUMPS]
         lines = ["*mangle", *(f":{chain} - [0:0]" for chain in CHAINS.values()), *deletions, *changes, "COMMIT", ""]
         run([f"{self.program}-restore", "-w", "--noflush"], "\n".join(lines))
 
 
 class IsolationRecord(t.NamedTuple):
-    """The isolation of this node."""
+    """The saved state of this node's isolation."""
 
     tables: list[RuleTable]
-    #: When the rules are removed unless a new login has confirmed them, in seconds since 1970. 0 once it has.
+    #: The deadline (Unix time) for a new login to confirm the rules before they are removed; 0 once confirmed.
     confirm_by: float = 0
 
 
 def read_isolation_record() -> IsolationRecord | None:
-    """Return the record, or None if the node is not isolated."""
+    """Return the isolation record, or None if the node is not isolated."""
     try:
         with open(RECORD, encoding="utf-8") as file:
             found = json.load(file)
@@ -141,7 +141,7 @@ def read_isolation_record() -> IsolationRecord | None:
 
 @contextlib.contextmanager
 def lock_rules() -> t.Iterator[None]:
-    """Keep the service and a module from changing the rules at the same time."""
+    """Prevent the service and a module from changing the rules at the same time."""
     descriptor = os.open(os.path.dirname(DIRECTORY), os.O_RDONLY)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
@@ -151,7 +151,7 @@ def lock_rules() -> t.Iterator[None]:
 
 
 def repair_rules(record: IsolationRecord, run: Run) -> None:
-    """Load the rules again unless they are whole, and note what they have blocked."""
+    """Reload the rules if they are incomplete, and record the destinations that they have blocked."""
     for table in record.tables:
         listing = table.read_rules(run)
         if not table.is_whole_in(listing):
@@ -161,7 +161,7 @@ def repair_rules(record: IsolationRecord, run: Run) -> None:
 
 
 def record_blocked_destinations(listing: str) -> list[str]:
-    """Add the destinations that the kernel has noted to :data:`BLOCKED`, where no flush loses them. Return all."""
+    """Save the kernel's blocked destinations in :data:`BLOCKED` so that they survive a flush. Return the full list."""
     noted = _NOTED_BY_NFT.findall(listing)
     for family in ("ipt", "ip6t"):
         for protocol in ("tcp", "udp"):
@@ -170,14 +170,14 @@ def record_blocked_destinations(listing: str) -> list[str]:
     known = set(_read_text(BLOCKED).splitlines())
     found = known.union(filter(None, (_format_destination(*entry) for entry in noted)))
     if found != known:
-        # A full disk must not end the service.
+        # A full disk must not stop the service.
         with contextlib.suppress(OSError), open(BLOCKED, "w", encoding="utf-8") as file:
             file.writelines(f"{line}\n" for line in sorted(found))
     return sorted(found)
 
 
 def _format_destination(address: str, protocol: str, port: str) -> str:
-    """Return a destination as ``192.0.2.7:443/tcp``. It is empty for multicast, which every host sends."""
+    """Format a destination as ``192.0.2.7:443/tcp``. Return an empty string for multicast, which every host sends."""
     parsed = ipaddress.ip_address(address)
     host = f"[{parsed}]" if parsed.version == 6 else parsed
     return "" if parsed.is_multicast else f"{host}:{port}/{_PROTOCOLS.get(protocol, protocol)}"
@@ -191,7 +191,7 @@ def _read_text(path: str) -> str:
 
 
 def find_saved_rules() -> list[str]:
-    """Return the files in which somebody has saved our rules with all others. They would come back at a boot."""
+    """Return the saved firewall files that contain our rules and would reload them at boot."""
     paths = {os.path.realpath(path) for name in _SAVED_AS for path in glob.glob(f"{SAVED_IN}/{name}")}
     found = []
     for path in sorted(filter(os.path.isfile, paths)):
@@ -201,7 +201,7 @@ def find_saved_rules() -> list[str]:
 
 
 def _remove_saved_rules(path: str) -> None:
-    """Take our rules out of a file. Its other lines, its owner and its mode stay."""
+    """Remove our rules from a file, preserving its other lines, owner and mode."""
     before = os.stat(path)
     directory, name = os.path.split(path)
     temporary = f"{directory}/.{name}.{TABLE}"
@@ -218,12 +218,13 @@ def _remove_saved_rules(path: str) -> None:
 
 
 def remove_isolation(tables: t.Iterable[RuleTable], run: Run) -> str:
-    """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone.
+    """Remove the rules, the service and all related files.
 
-    Return a warning about saved rules that stay, or an empty text.
+    The record is deleted last, which makes the service exit. Return a warning if any saved rules could not be removed,
+    otherwise an empty string.
     """
     if os.path.exists(UNIT_FILE):
-        # Deleting the file is enough, so these two commands may fail.
+        # Deleting the unit file is sufficient, so failures in these two commands are ignored.
         with contextlib.suppress(FirewallCommandError):
             run(["systemctl", "disable", "--no-reload", UNIT], "")
         os.unlink(UNIT_FILE)
@@ -246,7 +247,7 @@ def remove_isolation(tables: t.Iterable[RuleTable], run: Run) -> str:
 
 
 def _print_line(line: str) -> None:
-    """Write a line to the journal of the service, or to the terminal."""
+    """Write a line to standard output, which is the service's journal or the terminal."""
     os.write(1, f"{line}\n".encode())
 
 
@@ -264,7 +265,7 @@ def _run_command(argv: t.Sequence[str], text: str) -> str:
 
 
 def _run_guard_once(wish: str) -> bool:
-    """Do what is due, and return whether the node is still isolated."""
+    """Remove or repair the rules as required, and return whether the node is still isolated."""
     with lock_rules():
         record = read_isolation_record()
         is_unconfirmed = record is not None and 0 < record.confirm_by < time.time()

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the firewall of an isolated node lets through. All other packets to and from other hosts are dropped. Pure.
+"""Defines the traffic that an isolated node allows. All other traffic with other hosts is dropped. No side effects.
 
-The rules see a packet where it enters or leaves the machine: before Kubernetes changes the destination of one that
-arrives, and before it changes the source of one that leaves. So they hold for the host and its pods alike. No rule
-lets a packet pass because its connection is open already.
+The rules match packets as they enter or leave the machine, before Kubernetes rewrites an incoming packet's destination
+or an outgoing packet's source. They therefore apply equally to the host and its pods. No rule allows a packet merely
+because its connection is already established.
 """
 
 from __future__ import annotations
@@ -25,100 +25,101 @@ _NAME = re.compile(r"(?=.*[A-Za-z])[A-Za-z0-9]([\w.-]*[A-Za-z0-9.])?", re.ASCII)
 _WITH_PORT = re.compile(r"(?:\[(?P<v6>.+)\]|(?P<other>[^:]+)):(?P<port>[0-9]{1,5})")
 _PORTS_OF_SCHEMES = {"http": 80, "https": 443, "ldap": 389, "ldaps": 636}
 _DNS, _NTP = 53, 123
-#: The ports of client and server, for IPv4 and IPv6. Without DHCP, a node may lose its address.
+#: DHCP client and server ports for IPv4 and IPv6. Without DHCP, a node could lose its address.
 _DHCP = ((68, 67), (546, 547))
-#: Types of ICMP. Without these errors, SSH hangs on a path with a smaller MTU.
+#: ICMP error types. If these are blocked, SSH hangs on a path with a smaller MTU.
 _ERRORS = {4: (3, 11), 6: (1, 2, 3)}
-#: Types of ICMPv6 that do the work of ARP: multicast listeners, routers, and neighbours
+#: ICMPv6 types that replace ARP: multicast listener, router and neighbour discovery
 _DISCOVERY = (130, 131, 132, 133, 134, 135, 136, 143)
-#: Where the holder of a virtual address says so, with VRRP. No router forwards these groups.
+#: The multicast groups on which VRRP advertises a virtual address. Routers do not forward them.
 _VRRP_GROUPS = (ipaddress.ip_network("224.0.0.18"), ipaddress.ip_network("ff02::12"))
 _VRRP = 112
 
 
 class AllowedDestination(t.NamedTuple):
-    """An entry of :data:`VARIABLE`."""
+    """An entry in :data:`VARIABLE`."""
 
     #: a name, an address or a network
     host: str
-    port: int = 0  # 0 stands for all
+    port: int = 0  # 0 means all ports
 
 
 class ForbiddenHost(t.NamedTuple):
     """A host that an isolated node should not reach."""
 
-    what: str  # as a message calls it
+    what: str  # the host's description in messages
     address: Network
-    port: int = 0  # 0 stands for all
+    port: int = 0  # 0 means all ports
 
     def is_opened_by(self, allowed: Network, port: int) -> bool:
-        """Return whether an allowed network and its port lead there."""
+        """Return whether an allowed network and port match this destination."""
         has_port = 0 in (port, self.port) or port == self.port
         return has_port and self.address.network_address in allowed
 
 
 class FirewallPolicy(t.NamedTuple):
-    """Who an isolated node may talk to."""
+    """The hosts that an isolated node may communicate with."""
 
-    #: beginnings of the names of interfaces that lead to pods
+    #: name prefixes of the pod interfaces
     pod_interfaces: t.Sequence[str]
     ssh_ports: t.Sequence[int]
     api_port: int
-    #: the other nodes of the recovery
+    #: the restored cluster's other nodes
     peers: t.Sequence[Network]
-    #: the hosts that check its API
+    #: the hosts that check this node's API
     checkers: t.Sequence[Network]
-    #: what it may connect to, each with a port or 0
+    #: the networks that this node may connect to, each with a port (0 means all ports)
     allowed: t.Sequence[tuple[Network, int]]
 
 
 class FirewallRule(t.NamedTuple):
-    """Packets that pass. Empty fields match all."""
+    """A rule that allows matching packets. Empty fields match everything."""
 
-    interface: str = ""  # with * at its end, the beginning of a name
+    interface: str = ""  # a trailing * matches any name with this prefix
     remote: Network | None = None
-    group: Network | None = None  # of multicast, to which it is sent
-    protocol_number: int = 0  # of a protocol without ports
+    group: Network | None = None  # the destination multicast group
+    protocol_number: int = 0  # for protocols without ports
     protocol: t.Literal["", "tcp", "udp"] = ""
     local_port: int = 0
     remote_port: int = 0
-    icmp: tuple[int, int] | None = None  # version of IP, and type
-    is_reply: bool = False  # it goes to the host that has opened its connection
-    opens_nothing: bool = False  # it is not the first packet of a TCP connection
+    icmp: tuple[int, int] | None = None  # IP version and ICMP type
+    is_reply: bool = False  # match only packets sent to the host that opened the connection
+    opens_nothing: bool = False  # do not match the first packet of a TCP connection
 
     @property
     def version(self) -> int:
-        """The version of IP that it is about, or 0 for both."""
+        """The IP version that this rule applies to, or 0 for both."""
         if addresses := self.remote or self.group:
             return addresses.version
         return self.icmp[0] if self.icmp else 0
 
 
 def build_incoming_rules(policy: FirewallPolicy) -> list[FirewallRule]:
-    """Return the rules for packets that arrive."""
+    """Return the rules for incoming packets."""
     errors = [FirewallRule(icmp=(version, kind)) for version, kinds in _ERRORS.items() for kind in kinds]
     replies = [rule._replace(is_reply=True) for rule in _build_connection_rules(policy)]
     checks = [FirewallRule(remote=checker, protocol="tcp", local_port=policy.api_port) for checker in policy.checkers]
-    # A node that does not hear the holder of a virtual address takes it, with ARP, which no rule sees.
+    # A node that receives no VRRP advertisements claims the virtual address using ARP, which these rules cannot block.
     of_holders = [FirewallRule(protocol_number=_VRRP), *_build_vrrp_rules()]
     return [*_build_two_way_rules(policy), *_build_ssh_rules(policy), *checks, *replies, *errors, *of_holders]
 
 
 def build_outgoing_rules(policy: FirewallPolicy) -> list[FirewallRule]:
-    """Return the rules for packets that leave.
+    """Return the rules for outgoing packets.
 
-    Answers of SSH need no tracked connection, because the session that loads these rules is older than the tracking.
+    SSH replies do not require a tracked connection, because the session that loads these rules was opened before
+    connection tracking began.
     """
     of_ssh = [rule._replace(opens_nothing=True) for rule in _build_ssh_rules(policy)]
-    # Here, an answer of the API still has the port of its pod.
+    # At this point, an API reply still has its pod's source port, so it cannot be matched by port.
     of_api = [FirewallRule(remote=checker, is_reply=True) for checker in policy.checkers]
-    # Peers have to agree on who holds their virtual address. A node that stays alone has nobody to tell.
+    # Peers must agree on which node holds the virtual address. A single node does not need to advertise it.
     to_peers = _build_vrrp_rules() if policy.peers else []
     return [*_build_two_way_rules(policy), *of_ssh, *of_api, *_build_connection_rules(policy), *to_peers]
 
 
 def _build_vrrp_rules() -> list[FirewallRule]:
-    """Return the rules for VRRP by multicast. They name no protocol, because keepalived may wrap it in IPsec's AH."""
+    """Return the rules for multicast VRRP. They match any protocol, because keepalived may wrap VRRP in IPsec AH."""
     return [FirewallRule(group=group) for group in _VRRP_GROUPS]
 
 
@@ -133,12 +134,12 @@ def _build_two_way_rules(policy: FirewallPolicy) -> list[FirewallRule]:
 
 
 def _build_ssh_rules(policy: FirewallPolicy) -> list[FirewallRule]:
-    """Return the rules for SSH. It is open to all, because no run can know each jump host."""
+    """Return the rules for SSH. Any source is allowed, because a run cannot know every jump host."""
     return [FirewallRule(protocol="tcp", local_port=port) for port in policy.ssh_ports]
 
 
 def _build_connection_rules(policy: FirewallPolicy) -> list[FirewallRule]:
-    """Return what the node may connect to."""
+    """Return the rules for connections that the node may open."""
     rules = [FirewallRule(protocol="udp", remote_port=_NTP), *_build_port_rules(None, _DNS)]
     for network, port in policy.allowed:
         rules += _build_port_rules(network, port) if port else [FirewallRule(remote=network)]
@@ -153,7 +154,7 @@ def _build_port_rules(network: Network | None, port: int) -> list[FirewallRule]:
 
 
 def parse_network(text: str) -> Network | None:
-    """Return an address or a network, or None if the text is neither."""
+    """Parse an address or network. Return None if the text is neither."""
     try:
         return ipaddress.ip_network(text.partition("%")[0], strict=False)
     except ValueError:
@@ -161,7 +162,10 @@ def parse_network(text: str) -> Network | None:
 
 
 def parse_destination(entry: t.Any) -> AllowedDestination | None:
-    """Return what an entry of :data:`VARIABLE` means, or None. It may be a URL, as the vendor's articles have them."""
+    """Parse an entry in :data:`VARIABLE`, or return None if it is invalid.
+
+    URLs are accepted because the vendor's articles specify destinations that way.
+    """
     host, port = _parse_host_and_port(entry.strip()) if isinstance(entry, str) else ("", None)
     is_port = port is None or 0 < port < 65536
     is_host = parse_network(host) is not None or _NAME.fullmatch(host) is not None
@@ -181,7 +185,7 @@ def _parse_host_and_port(text: str) -> tuple[str, int | None]:
 
 
 def warn_of_reachable_production(allowed: t.Sequence[tuple[Network, int]], kept_from: t.Sequence[ForbiddenHost]) -> str:
-    """Return a warning if the allowed networks have production or its delivery host, or an empty text."""
+    """Return a warning if the allowed networks include production or its delivery host, otherwise an empty string."""
     opened: dict[str, dict[str, None]] = {}
     wide: dict[str, None] = {}
     for host in kept_from:
@@ -199,7 +203,7 @@ def warn_of_reachable_production(allowed: t.Sequence[tuple[Network, int]], kept_
 
 
 def check_allowed_destinations(entries: t.Iterable[t.Any]) -> list[Reason]:
-    """Return what is wrong with the entries of :data:`VARIABLE`. None is quoted, because a URL may have a login."""
+    """Validate the entries in :data:`VARIABLE`. Messages never quote an entry, since a URL may contain credentials."""
     reasons = Reasons()
     for number, entry in enumerate(entries, 1):
         found = parse_destination(entry)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads whether the firewall of this node isolates it."""
+"""Reads whether this node's firewall is isolating it."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from ..._base.process.runner import Runner
 from ..._cluster import local_node
 from . import firewall_guard as guard
 
-#: A flush may have come just before. The service has this many of its turns to put the rules back.
+#: The rules may just have been flushed, so allow the service this many check intervals to reload them.
 _PATIENCE = 6
 
 
 def build_command_runner(runner: Runner) -> guard.Run:
-    """Return how a module runs the commands of the guard."""
+    """Return a function that runs the firewall guard's commands through a module's runner."""
 
     def run(argv: t.Sequence[str], text: str) -> str:
         is_listing = "list" in argv or argv[0].endswith("-save")
@@ -32,7 +32,7 @@ def build_command_runner(runner: Runner) -> guard.Run:
 
 
 def read_isolation_state(runner: Runner) -> t.Literal["holds", "broken"] | None:
-    """Return whether the isolation is complete and its rules are in the kernel, or None if there is none."""
+    """Return ``holds`` if isolation is complete and loaded, ``broken`` if it is not, or None if none is recorded."""
     try:
         record = guard.read_isolation_record()
     except PermissionError:

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes a policy in the languages of ``nft`` and ``iptables``.
+"""Translates a firewall policy into ``nft`` and ``iptables`` rules.
 
-If ``records`` is set, the kernel also notes the destinations of connections that are dropped. Not every kernel can.
+If ``records`` is set, the rules also record the destinations of dropped connections. Not all kernels support this.
 """
 
 from __future__ import annotations
@@ -12,16 +12,16 @@ from __future__ import annotations
 from .firewall_guard import CHAINS, TABLE, RuleTable
 from .firewall_policy import FirewallPolicy, FirewallRule, build_incoming_rules, build_outgoing_rules
 
-#: After the tracking of connections, and before both kinds of address translation
+#: Runs after connection tracking, but before both destination and source NAT
 _PRIORITY = -160
-#: Destinations that the kernel notes at most, and for how long, in milliseconds
+#: The maximum number of destinations that the kernel records, and how long it keeps them (in milliseconds)
 _MOST_NOTED, _NOTED_FOR = 1024, 86_400_000
 _NFT_IP = {4: "ip", 6: "ip6"}
 _NFT_OPENING = "tcp flags & (syn | ack) == syn"
 
 
 def build_nft_table(policy: FirewallPolicy, records: bool) -> RuleTable:
-    """Return a table of its own, which replaces an earlier one at once."""
+    """Return a dedicated nftables table that atomically replaces any earlier version."""
     versions = _NFT_IP if records else {}
     sets = [
         f"set blocked{version} {{ type ipv{version}_addr . inet_proto . inet_service; "
@@ -72,7 +72,7 @@ def _format_nft_rule(rule: FirewallRule, arrives: bool) -> str:
 
 
 def build_iptables_table(policy: FirewallPolicy, records: bool, program: str, version: int) -> RuleTable:
-    """Return two chains of the table ``mangle``. What they let pass goes on to the rules of others."""
+    """Return two chains for the ``mangle`` table. Packets that they allow are still subject to other rules."""
     noting = [
         f"{match} -m hashlimit --hashlimit-name {TABLE}_{protocol} --hashlimit-mode dstip,dstport "
         f"--hashlimit-above 1/second --hashlimit-htable-max {_MOST_NOTED} --hashlimit-htable-expire {_NOTED_FOR}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks from this host whether it is isolated from production, right before ``create`` and ``restore``."""
+"""Checks that this host is isolated from production immediately before ``create`` and ``restore``."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..._cluster.own_membership import ConnectionAttempt
 
 
 def build_isolation_spec() -> dict[str, t.Any]:
-    """Return the option ``isolation`` of the doc fragment of the same name."""
+    """Return the argument spec for the ``isolation`` option (see the documentation fragment of the same name)."""
     endpoint = {"address": {"type": "str", "required": True}, "port": {"type": "int", "default": 443}}
     return {
         "isolation": {
@@ -36,13 +36,14 @@ def build_isolation_spec() -> dict[str, t.Any]:
 def probe_isolation(
     isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str], is_recovery: bool = False
 ) -> list[Reason]:
-    """Return why this host is not isolated: it reaches production, or the service name leads to it.
+    """Return reasons if this host can reach production or the service name resolves to this host.
 
-    The endpoints are tried in parallel, so that no result is older than one timeout.
+    The endpoints are probed in parallel, so that no result is older than one timeout.
 
-    :param own_addresses: every address of this host, including those on loopback, where a service address is often
-        kept (``HostIdentity.every_address``)
-    :param is_recovery: the cluster is meant for clients, so people may have pointed the service name there early
+    :param own_addresses: all of this host's addresses (``HostIdentity.every_address``), including the loopback
+        interface, which often holds a service address
+    :param is_recovery: whether the cluster is intended for clients, in which case operators may have repointed the
+        service name early
     """
     seconds = float(isolation.get("timeout") or 3)
     endpoints = isolation.get("production_endpoints") or []
@@ -53,7 +54,7 @@ def probe_isolation(
     with ThreadPoolExecutor(max_workers=len(endpoints) or 1) as pool:
         probes = list(pool.map(connect, endpoints))
     mine = names.normalise_names(own_addresses)
-    # This host may have been a node of production itself.
+    # Ignore this host's own addresses, since it may once have been a production node.
     others = [probe for probe in probes if probe.address not in mine]
     reached = _list_endpoints_by_outcome("open", others)
     refused = _list_endpoints_by_outcome("refused", others)
@@ -95,12 +96,12 @@ def probe_isolation(
 
 
 def _list_endpoints_by_outcome(outcome: str, probes: t.Iterable[ConnectionAttempt]) -> list[str]:
-    """Return ``address:port`` of the probes that had this outcome."""
+    """Return ``address:port`` for each probe with this outcome."""
     return [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == outcome]
 
 
 def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str], is_recovery: bool) -> list[Reason]:
-    """Return reasons if clients would reach this host, whose addresses are ``mine``, or if that cannot be checked."""
+    """Return reasons if clients would reach one of this host's addresses (``mine``), or if this cannot be checked."""
     reasons = Reasons()
     name = isolation.get("service_name") or ""
     address = isolation.get("service_address") or ""
@@ -132,7 +133,7 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
 
 
 def resolve_service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the addresses that clients use, as far as this host can tell."""
+    """Return the addresses that clients use, as resolved on this host."""
     by_name = _resolve_addresses(isolation.get("service_name") or "")
     return by_name + _resolve_addresses(isolation.get("service_address") or "")
 

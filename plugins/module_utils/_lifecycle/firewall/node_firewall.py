@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Isolates this node with its own firewall, and lifts that again. ``firewall_policy.py`` says what passes."""
+"""Applies and removes network isolation with this node's own firewall. See ``firewall_policy.py`` for the rules."""
 
 from __future__ import annotations
 
@@ -52,14 +52,14 @@ WantedBy=multi-user.target
 
 
 class SshSession(t.NamedTuple):
-    """The SSH connection in which this module runs."""
+    """The SSH connection that this module is running over."""
 
     client: str = ""
     port: int = 22
 
 
 def isolate_node(context: ModuleContext) -> ModuleOutcome:
-    """Load the rules, and start the service that keeps them there."""
+    """Load the isolation rules and start the service that keeps them in place."""
     params = context.params
     refuse_unless_accepted(
         firewall_policy.check_allowed_destinations(params["allowed"]), (), "The node was not isolated."
@@ -101,14 +101,14 @@ def isolate_node(context: ModuleContext) -> ModuleOutcome:
 
 
 def _list_peers(context: ModuleContext) -> list[str]:
-    """Return the other nodes of the recovery, and the virtual address that one of them may hold."""
+    """Return the restored cluster's other nodes, plus the virtual address that one of them may hold."""
     nodes: list[str] = context.params["peers"]
     virtual = names.normalise_host(context.appliance.recovery_address)
     return [*nodes, virtual] if nodes and virtual else nodes
 
 
 def confirm_isolation(context: ModuleContext) -> ModuleOutcome:
-    """Keep provisional rules for good."""
+    """Make provisional isolation rules permanent."""
     with guard.lock_rules():
         record = guard.read_isolation_record()
         if record is None:
@@ -123,7 +123,7 @@ def confirm_isolation(context: ModuleContext) -> ModuleOutcome:
 
 
 def lift_isolation(context: ModuleContext) -> ModuleOutcome:
-    """Remove all that :func:`isolate_node` has made, also rules that were saved, and return what was blocked."""
+    """Undo :func:`isolate_node`, including any saved copies of its rules, and return the blocked destinations."""
     run = build_command_runner(context.runner)
     record = guard.read_isolation_record()
     tables = record.tables if record else _find_unrecorded_tables(context, run)
@@ -145,14 +145,14 @@ def lift_isolation(context: ModuleContext) -> ModuleOutcome:
 
 
 def _find_unrecorded_tables(context: ModuleContext, run: guard.Run) -> list[guard.RuleTable]:
-    """Return the tables in the kernel that have our rules, because somebody has saved them and loaded them again."""
+    """Return the kernel tables that contain our rules without a record, as happens when saved rules are reloaded."""
     programs = ["nft", *(program for program, _version in _list_iptables_programs(context))]
     tables = [guard.RuleTable(program, rules="", count_of_rules=0) for program in programs]
     return [table for table in tables if table.has_traces_in(table.read_rules(run))]
 
 
 def _list_probed_destinations(endpoints: t.Iterable[t.Mapping[str, t.Any]]) -> set[str]:
-    """Return the destinations that our own modules try, to check the isolation and to find the service."""
+    """Return the destinations that our own modules probe to check isolation and locate the service."""
     return {
         f"{_bracket_ipv6(str(network.network_address))}:{port}/tcp"
         for endpoint in endpoints
@@ -171,11 +171,14 @@ def _start_isolation(
     before: guard.IsolationRecord | None,
     confirm_by: float,
 ) -> None:
-    """Load the first rules that the kernel takes. The service runs before that, so that none can stay by mistake."""
+    """Load the first rule set that the kernel accepts.
+
+    The service is started first, so that unconfirmed rules cannot be left in place by accident.
+    """
     run = build_command_runner(context.runner)
     os.makedirs(os.path.dirname(guard.DIRECTORY), mode=0o700, exist_ok=True)
     if before:
-        # A change of the program would leave a gap, or rules that nothing removes.
+        # Keep the same program. Switching would leave a gap in the isolation, or orphaned rules.
         programs = [table.program for table in before.tables]
         choices = [tables for tables in choices if [table.program for table in tables] == programs] or choices
     try:
@@ -191,7 +194,7 @@ def _start_isolation(
 
 
 def _install_service(run: guard.Run, record: guard.IsolationRecord) -> None:
-    """Start the service. One that has loaded rules from the same files needs no reload of systemd, and no restart."""
+    """Install and start the service. Skip the reload and restart if it has already loaded rules from the same files."""
     program = inspect.getsource(guard).encode()
     unit = _UNIT.format(python=sys.executable).encode()
     if record.tables and _has_content(_PROGRAM, program) and _has_content(guard.UNIT_FILE, unit):
@@ -234,7 +237,10 @@ def _write_record(record: guard.IsolationRecord) -> None:
 
 
 def _build_table_choices(context: ModuleContext, policy: FirewallPolicy) -> list[list[guard.RuleTable]]:
-    """Return the rules for each program that the node has, the best first. No flush of iptables touches nft's."""
+    """Return a rule set for each firewall program on the node, in order of preference.
+
+    nft comes first because flushing iptables does not affect its rules.
+    """
     has_nft = bool(_read_command_output(context, "nft", "--version"))
     of_iptables = _list_iptables_programs(context)
     choices = []
@@ -247,7 +253,10 @@ def _build_table_choices(context: ModuleContext, policy: FirewallPolicy) -> list
 
 
 def _list_iptables_programs(context: ModuleContext) -> list[tuple[str, int]]:
-    """Return the program for each version of IP, by the name of its back end. An installation may switch that."""
+    """Return the iptables program for each IP version.
+
+    The names specify the back end where possible, because installing a package can change the default back end.
+    """
     said = _read_command_output(context, "iptables", "--version")
     if not said:
         return []
@@ -258,7 +267,7 @@ def _list_iptables_programs(context: ModuleContext) -> list[tuple[str, int]]:
 
 
 def _read_command_output(context: ModuleContext, *argv: str) -> str:
-    """Return what a command prints, or nothing if it is missing or fails."""
+    """Return a command's output, or an empty string if the command is missing or fails."""
     try:
         return context.runner.run(argv, timeout=10, reading=True).stdout
     except DsmError:
@@ -266,7 +275,7 @@ def _read_command_output(context: ModuleContext, *argv: str) -> str:
 
 
 def _require_non_pod_interface(context: ModuleContext) -> None:
-    """Refuse if the rules would not apply to the interface that has the address of the node."""
+    """Refuse if the node's address is on an interface that the isolation rules would exempt."""
     address = re.escape(names.normalise_name(context.params["address"]))
     found = re.search(
         rf"(?m)^\d+: (\S+)\s+inet6? {address}/", _read_command_output(context, "ip", "-o", "addr", "show")
@@ -282,7 +291,7 @@ def _read_sshd_ports(context: ModuleContext) -> list[int]:
 
 
 def _find_ssh_session() -> SshSession:
-    """Return the SSH connection. ``sudo`` drops its variable, so the parents of this process are asked."""
+    """Return the current SSH connection. Parent processes are searched too, since ``sudo`` drops ``SSH_CONNECTION``."""
     process = str(os.getpid())
     with contextlib.suppress(OSError):
         while process != "0":
@@ -294,7 +303,10 @@ def _find_ssh_session() -> SshSession:
 
 
 def _resolve_allowed(entries: t.Sequence[str]) -> tuple[list[tuple[Network, int]], list[str]]:
-    """Return the networks with their ports, and the names without an address. No recovery waits for a lost DNS."""
+    """Return the allowed networks with their ports, and the names that could not be resolved.
+
+    Unresolved names are not an error, because a DNS outage must not hold up a recovery.
+    """
     destinations = list(filter(None, map(firewall_policy.parse_destination, entries)))
     found = _resolve_each_host([destination.host for destination in destinations])
     allowed = [(network, one.port) for one, networks in zip(destinations, found) for network in networks]
@@ -309,13 +321,13 @@ def _resolve_forbidden_hosts(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> list[F
 
 
 def _resolve_each_host(hosts: t.Sequence[str]) -> list[list[Network]]:
-    """Return the networks of each host. Names are resolved at the same time."""
+    """Return each host's networks, resolving names in parallel."""
     with ThreadPoolExecutor(max_workers=len(hosts) or 1) as pool:
         return list(pool.map(_resolve_networks, ([host] for host in hosts)))
 
 
 def _resolve_networks(hosts: t.Iterable[str]) -> list[Network]:
-    """Return the networks that addresses, networks and names stand for."""
+    """Convert addresses, networks and host names to a list of networks."""
     texts = [
         text for host in hosts for text in ([host] if firewall_policy.parse_network(host) else resolve_host_name(host))
     ]

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The facts about a reset, and the checks that the guards of resets, removals and new clusters share. Pure."""
+"""Data and checks shared by the guards for resets, removals and cluster creation. No side effects."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..._base.reasons import Reason, Reasons
 from ..._cluster.cluster_model import NodeIdentity
 from ..._cluster.peer_results import PeerResults
 
-#: Inventory roles of hosts that may be reset after their removal, and on which a cluster may be created.
+#: The inventory roles that may be reset after removal, and the roles on which a cluster may be created.
 SET_ASIDE_ROLES = ("dr", "spare", "rollback", "retired")
 NEW_CLUSTER_ROLES = ("dr", "spare", "rollback")
 
@@ -26,36 +26,36 @@ REMOVE_THERE = (
 
 @dataclass(frozen=True)
 class ResetCase:
-    """The facts that decide whether a host may be reset."""
+    """The facts that determine whether a host may be reset."""
 
     #: this host
     subject: NodeIdentity
     host_role: str
     membership: str
     membership_why: str
-    #: of the cluster on this host; None if it cannot be read
+    #: the fingerprint of this host's cluster; None if it cannot be read
     fingerprint: str | None
-    #: says that this collection created the cluster on this host; None if there is none
+    #: the marker showing that this collection created this host's cluster; None if there is none
     marker: dict[str, t.Any] | None
-    #: whether clients were redirected to that cluster
+    #: whether clients were redirected to this host's cluster
     opened: bool
-    #: the members that the control plane of this host lists
+    #: the members listed by this host's control plane
     own_listed: tuple[NodeIdentity, ...]
-    #: the DR, spare and rollback hosts of the inventory
+    #: the DR, spare and rollback hosts in the inventory
     declared_hosts: tuple[str, ...]
     approval: dict[str, t.Any] | None
     observations: PeerResults
-    #: whether the journal of this host says that a restore into this cluster succeeded
+    #: whether this host's journal records a successful restore into this cluster
     restored: bool = False
 
     @property
     def approved(self) -> bool:
-        """Whether a person gave a name and a reason."""
+        """Whether the approval includes both a name and a reason."""
         return bool((self.approval or {}).get("by")) and bool((self.approval or {}).get("reason"))
 
 
 def build_unknown_membership_reason(why: str, hard: bool = True) -> Reason:
-    """Return the reason for a host that may be a member."""
+    """Return the reason to refuse when a host's cluster membership cannot be determined."""
     remedy = "Find out why its control plane is neither responding nor refusing connections."
     return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
 
@@ -73,5 +73,5 @@ def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
 
 
 def is_planned(step: str, node: str, observations: PeerResults) -> bool:
-    """Whether this step on this node comes next in the last plan of this run."""
+    """Return whether this step on this node is the next step in the run's latest plan."""
     return observations.planned.name == step and may_be_same_node(observations.planned.node, node)

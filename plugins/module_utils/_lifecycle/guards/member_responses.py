@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Summarises the responses of hosts that may be members of a cluster, and picks a healthy member to rely on.
+"""Summarises the responses from possible cluster members and selects a healthy member. No side effects.
 
-Pure. The input is the results of ``cluster_info`` as Ansible registers them in a loop over hosts.
+The input is the list of ``cluster_info`` results that Ansible registers when looping over hosts.
 """
 
 from __future__ import annotations
@@ -17,12 +17,13 @@ Result = t.Mapping[str, t.Any]
 
 
 def summarise_responses(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> dict[str, t.Any]:
-    """Summarise the responses of members for playbooks.
+    """Summarise the members' responses for use in playbooks.
 
-    :param clusters: fingerprints of the clusters whose members may be picked; any cluster if empty
-    :returns: ``answers`` (results of the hosts that responded), ``member`` (the first healthy one, a host name or
-        empty), ``address`` (where other nodes reach it), ``cluster`` and ``marker`` as this member reports them,
-        ``moving`` (nodes that are joining or leaving) and ``problems`` (host, code and message of all other hosts)
+    :param clusters: fingerprints of the clusters whose members may be selected; any cluster if empty
+    :returns: ``answers`` (results from the hosts that responded), ``member`` (the first healthy member's host name, or
+        empty), ``address`` (where other nodes reach that member), ``cluster`` and ``marker`` (as reported by that
+        member), ``moving`` (nodes that are joining or leaving) and ``problems`` (the host, code and message for each
+        host that cannot be selected)
     """
     results = list(results)
     answers = [result for result in results if result.get("membership")]
@@ -44,17 +45,17 @@ def summarise_responses(results: t.Iterable[Result], clusters: t.Collection[str]
 
 
 def is_healthy_member(result: Result) -> bool:
-    """Whether a host belongs to a cluster that has quorum."""
+    """Return whether a host belongs to a cluster that has quorum."""
     return result.get("membership") == "member" and bool(result.get("cluster")) and has_quorum(result["cluster"])
 
 
 def read_inventory_host(result: Result) -> str:
-    """Return the inventory host that a result is from."""
+    """Return the inventory host that produced a result."""
     return str(result.get("__witnesses_member") or "")
 
 
 def find_member_address(result: Result) -> str:
-    """Return the address of a member that Kubernetes knows."""
+    """Return the member's address as registered in Kubernetes."""
     here = normalise_names((result.get("host") or {}).get("addresses") or ())
     known = [
         address for node in (result.get("cluster") or {}).get("nodes") or () for address in node.get("addresses") or ()
@@ -63,7 +64,7 @@ def find_member_address(result: Result) -> str:
 
 
 def has_quorum(cluster: Result) -> bool:
-    """Whether a cluster has quorum, according to its API, or by the state of its nodes if the API was not queried."""
+    """Return whether a cluster has quorum according to its API or, if the API was not queried, its node states."""
     quorum = (cluster.get("health") or {}).get("quorum")
     if quorum:
         return bool(quorum.get("status") == 204)
@@ -71,7 +72,10 @@ def has_quorum(cluster: Result) -> bool:
 
 
 def list_changing_nodes(cluster: Result) -> list[str]:
-    """Return the nodes whose join or removal is unfinished: not normal in the ring, or not in both lists of nodes."""
+    """Return the nodes with an unfinished join or removal.
+
+    These nodes are either not in the normal ring state, or are missing from Kubernetes or the ring.
+    """
     found = []
     for node in cluster.get("nodes") or ():
         only_in_ring = not node.get("in_kubernetes", True)
@@ -83,7 +87,7 @@ def list_changing_nodes(cluster: Result) -> list[str]:
 
 
 def _build_member_problem(result: Result) -> dict[str, str]:
-    """Return why a host is not a healthy member."""
+    """Describe why a host is not a healthy member."""
     host = read_inventory_host(result)
     membership = result.get("membership")
     if not membership:

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a module checks on its host before it joins or removes a node, or creates a cluster. Pure.
+"""Checks that a module may join a node, remove a node or create a cluster. No side effects.
 
-Every function returns all reasons at once; an empty list allows the change. :mod:`reset_guards` checks a reset.
+Each check returns all of its reasons at once. An empty list allows the change. Resets are checked in
+:mod:`reset_guards`.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from ..._cluster.parsers.kubeadm import TOKEN
 from ..._cluster.peer_results import PeerResults
 from .common import NEW_CLUSTER_ROLES, REMOVE_THERE, build_unknown_membership_reason, check_host_role, is_planned
 
-#: etcd changes its members only while a majority of them works: https://etcd.io/docs/latest/op-guide/runtime-configuration
+#: etcd needs quorum to change its membership: https://etcd.io/docs/latest/op-guide/runtime-configuration
 IF_NODETOOL_FAILS = (
     "If the database is up, "
     f"check {format_appliance_keys('database_pods', 'database_container', 'nodetool', 'nodetool_login')}."
@@ -49,13 +50,13 @@ def check_removal(
     minimum_size: int,
     observations: PeerResults,
 ) -> list[Reason]:
-    """Return the reasons why ``target`` may not leave ``cluster`` now, as seen by the member ``here``."""
+    """Return the reasons against removing ``target`` from ``cluster`` now, as seen from the member ``here``."""
     reasons = Reasons()
     others = [member for member in cluster.members if member is not target]
     others_up = sum(member.up(cluster.ring_known) for member in others)
     size = len(cluster.members)
     target_is_up = target.up(cluster.ring_known)
-    # The node that leaves only counts for the quorum of its own removal if the planner has chosen this step.
+    # The departing node counts towards the quorum for its own removal only if the planner chose this step.
     target_votes = target_is_up and is_planned("remove", target.name, observations)
     if target.answers_to(here.names):
         reasons.add("SELF_REMOVAL", f"{target.name} cannot remove itself.", "Run the removal on another member.")
@@ -100,7 +101,7 @@ def check_removal(
 
 
 def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Reason]:
-    """Return reasons unless ``also_dead`` names all other nodes that are down, and none that is up."""
+    """Return reasons unless ``also_dead`` lists exactly the other nodes that are down."""
     reasons = Reasons()
     declared_dead = [member for member in others if _is_named(member, also_dead)]
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
@@ -120,12 +121,12 @@ def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ri
 
 
 def _is_named(member: Member, names: t.Sequence[str]) -> bool:
-    """Whether one of the names is a name, address or host id of the member, or its name with another domain."""
+    """Return whether any of ``names`` is the member's name, address or host ID, allowing for a different domain."""
     return member.answers_to(names) or any(may_be_same_node(member.name, name) for name in names)
 
 
 def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> list[Reason]:
-    """Return a reason for each member that lists other nodes, unless it reported before the last change."""
+    """Return a reason for each member that lists different nodes. Reports older than the last change are ignored."""
     reasons = Reasons()
     mine = {member.name for member in cluster.members}
     for report in observations.list_member_reports(cluster.fingerprint) if cluster.fingerprint else []:
@@ -145,10 +146,10 @@ def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> l
 def check_join_arguments(
     token: str | None, peer: str, own_names: t.Iterable[str], members: t.Sequence[str] = ()
 ) -> list[Reason]:
-    """Return the reasons against a join that follow from its arguments alone; they never contain the token.
+    """Validate the arguments for a join. The returned reasons never contain the token.
 
-    :param token: None if there is none yet
-    :param members: names and addresses of the cluster's nodes, if they are known
+    :param token: None if no token has been created yet
+    :param members: the names and addresses of the cluster's nodes, if known
     """
     reasons = Reasons()
     if token is not None and not TOKEN.match(token):
@@ -172,9 +173,11 @@ def check_join_arguments(
 
 
 def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
-    """Return a reason if the token has expired by this host's clock; soft, because the cluster's clock decides.
+    """Return a reason if the token has expired according to this host's clock.
 
-    :param expires: seconds since the epoch, None if unknown
+    The reason can be overridden, because expiry is enforced by the cluster's clock.
+
+    :param expires: seconds since the epoch, or None if unknown
     """
     if expires is None or now < expires:
         return []
@@ -187,7 +190,7 @@ def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
 
 
 def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
-    """Return reasons if the host or the cluster is too old for disaster recovery, or if their releases differ."""
+    """Return reasons if the host's or cluster's DSM version is too old for disaster recovery, or if they differ."""
     reasons = Reasons()
     for whose, version in (("this host", own), ("the cluster", cluster)):
         if version and versions.is_unsupported_release(version):
@@ -212,7 +215,7 @@ def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
 
 @dataclass(frozen=True)
 class CreateCase:
-    """The facts that decide whether a cluster may be created on a host."""
+    """The facts that determine whether a cluster may be created on a host."""
 
     subject: NodeIdentity
     host_role: str
@@ -226,10 +229,10 @@ class CreateCase:
 
 
 def check_cluster_creation(case: CreateCase) -> list[Reason]:
-    """Return the reasons against creating a cluster here. An interrupted creation of the same run may continue."""
+    """Return the reasons against creating a cluster on this host. A run may resume its own interrupted creation."""
     reasons = Reasons()
     marker = case.marker or {}
-    # An earlier attempt of this run has left what is on this host.
+    # True if the data on this host was left by an earlier attempt in this run.
     same_run = marker.get("host") == case.subject.name and marker.get("run_id") == case.run_id
     reasons += check_host_role(case.host_role, NEW_CLUSTER_ROLES)
     if case.fingerprint and case.fingerprint == case.observations.log.production:

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a module checks on its host before it resets the node (safety rule "never reset a member"). Pure.
+"""Checks that a node may be reset (safety rule "never reset a member"). No side effects.
 
-Playbooks of this collection reset ``because: planned``, so that the rules of ``_plan`` decide. The other causes are in
-:mod:`unplanned_resets`. Every function returns all reasons at once; an empty list allows the reset.
+This collection's playbooks reset with ``because: planned``, which leaves the decision to the rules in ``_plan``.
+:mod:`unplanned_resets` checks the other causes. Each check returns all of its reasons at once. An empty list allows the
+reset.
 """
 
 from __future__ import annotations
@@ -30,9 +31,10 @@ def check_reset(because: str, case: ResetCase) -> list[Reason]:
 
 
 def _check_planned_reset(case: ResetCase) -> list[Reason]:
-    """Return a reason unless the plan wipes this cluster next. Another run may have put another one here since.
+    """Return a reason unless wiping this cluster is the plan's next step.
 
-    That also holds if the plan has found no cluster here, or one whose fingerprint could not be read.
+    Another run may have put a different cluster on this host since the plan was made. The check also applies if the
+    plan found no cluster here or could not read its fingerprint.
     """
     if not is_planned("reset", case.subject.name, case.observations):
         message = "wiping this host is not the next step in this run's latest plan."

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks a reset that no plan has decided: the caller states why it is safe, and this verifies it. Pure.
+"""Checks a reset that is not part of a plan by verifying the caller's stated cause. No side effects.
 
-Every function returns all reasons at once; an empty list means yes.
+Each check returns all of its reasons at once. An empty list allows the reset.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from .common import (
 
 
 def check_removed_node(case: ResetCase) -> list[Reason]:
-    """Return the reasons against wiping a host that is said to have been removed from its cluster."""
+    """Return the reasons against wiping a host that the caller says was removed from its cluster."""
     reasons = Reasons()
     observations = case.observations
     cluster = _find_former_cluster(case)
@@ -83,7 +83,7 @@ def check_removed_node(case: ResetCase) -> list[Reason]:
 
 
 def _find_former_cluster(case: ResetCase) -> str | None:
-    """Return the fingerprint of the cluster that this host was a node of: production, or an unaccepted recovery."""
+    """Return the fingerprint of this host's former cluster: production or an unaccepted restored cluster."""
     observations = case.observations
     if case.fingerprint and case.fingerprint == observations.log.newest:
         return case.fingerprint
@@ -91,9 +91,9 @@ def _find_former_cluster(case: ResetCase) -> str | None:
 
 
 def _list_hosts_missing_production(case: ResetCase, cluster: str | None) -> list[str]:
-    """Return the hosts that reached no other recorded node of production; empty if there are fewer than two.
+    """Return the hosts that could not reach any other recorded production node, if there are at least two such hosts.
 
-    If this host is the only recorded node, it is the one that must not respond.
+    If this host is the only recorded node, return the hosts that could not reach this host instead.
     """
     if not cluster or case.fingerprint != cluster or case.observations.list_member_reports(cluster):
         return []
@@ -106,11 +106,11 @@ def _list_hosts_missing_production(case: ResetCase, cluster: str | None) -> list
 def _check_majority_reported(
     subject: NodeIdentity, observations: PeerResults, cluster: str | None, removed: bool
 ) -> list[Reason]:
-    """Return a reason if less than a majority of the recorded members reported their state in this run.
+    """Return a reason unless a majority of the recorded members reported their state in this run.
 
-    Without a recorded list, all members that the queried hosts list are used. The subject itself is not counted: its
-    own state does not matter, and its removal is often recorded only after the reset. The reason is soft if the removal
-    is recorded, because production may be gone by then.
+    If no member list is recorded, the members listed by the queried hosts are used. The subject is not counted, because
+    its own state is irrelevant and its removal is often recorded only after the reset. If the removal is recorded, the
+    reason can be overridden, since production may have been lost since then.
     """
     reports = observations.list_member_reports(cluster) if cluster else []
     members = observations.recorded_members(cluster) or _collect_listed_nodes(reports)
@@ -137,7 +137,7 @@ def _check_majority_reported(
 
 
 def _collect_listed_nodes(reports: t.Iterable[HostReport]) -> list[NodeIdentity]:
-    """Return the nodes that the reports list. A node that an earlier report lists is not repeated."""
+    """Return the nodes listed in the reports, without duplicates."""
     nodes: list[NodeIdentity] = []
     for report in reports:
         new = [node for node in report.listed if not any(map(node.is_same_as, nodes))]
@@ -150,13 +150,13 @@ def _has_reported(member: NodeIdentity, reports: t.Iterable[HostReport]) -> bool
 
 
 def _find_common_fingerprint(observations: PeerResults) -> str | None:
-    """Return the cluster of the queried members, if all of them belong to the same one."""
+    """Return the queried members' cluster fingerprint, or None unless they all belong to the same cluster."""
     found = {report.fingerprint for report in observations.list_member_reports(None) if report.fingerprint}
     return found.pop() if len(found) == 1 else None
 
 
 def check_unapproved_cluster(case: ResetCase) -> list[Reason]:
-    """Return the reasons against wiping a cluster that this collection created, and that clients never used."""
+    """Return the reasons against wiping a cluster that this collection created and clients have never used."""
     return [
         *check_host_role(case.host_role, NEW_CLUSTER_ROLES),
         *_check_creation_marker(case),
@@ -169,7 +169,7 @@ def check_unapproved_cluster(case: ResetCase) -> list[Reason]:
 
 
 def _check_not_production(case: ResetCase) -> list[Reason]:
-    """Return a reason if the cluster on this host is production, or if nothing says which cluster is production."""
+    """Return a reason if the cluster on this host is production, or if production's fingerprint is unknown."""
     marker = case.marker or {}
     production = {case.observations.log.production, marker.get("production_fingerprint")} - {None, ""}
     if not production:
@@ -187,7 +187,7 @@ def _check_not_production(case: ResetCase) -> list[Reason]:
 
 
 def _check_never_redirected(case: ResetCase) -> list[Reason]:
-    """Return reasons if the cluster was opened to clients, or if the host that would know has not reported."""
+    """Return reasons if clients were redirected to the cluster, or if the host that created it has not reported."""
     reasons = Reasons()
     marker = case.marker or {}
     reports = case.observations.reports
@@ -224,7 +224,7 @@ def _check_not_listed_elsewhere(case: ResetCase) -> list[Reason]:
 
 
 def _check_recovery_wipe(case: ResetCase) -> list[Reason]:
-    """Return a reason if the cluster is a recovery, and no person has approved to wipe it."""
+    """Return a reason if the cluster holds a recovery and no operator has approved wiping it."""
     if not _holds_recovery(case) or case.approved:
         return []
     return Reasons.of(
@@ -251,7 +251,7 @@ def _check_members_declared(case: ResetCase) -> list[Reason]:
 
 
 def _holds_recovery(case: ResetCase) -> bool:
-    """Whether this cluster holds restored data and is not known to belong to a rehearsal."""
+    """Return whether this cluster holds restored data and is not known to belong to a rehearsal."""
     log = case.observations.log
     if log.generation(case.fingerprint).get("backup"):
         return not log.is_called_off(case.fingerprint)
@@ -262,7 +262,7 @@ def _holds_recovery(case: ResetCase) -> bool:
 
 
 def _check_creation_marker(case: ResetCase) -> list[Reason]:
-    """Return reasons unless a marker shows that this collection created this cluster, on this host."""
+    """Return reasons unless a marker shows that this collection created this cluster on this host."""
     marker = case.marker
     if marker is None:
         message = (
@@ -290,7 +290,7 @@ def _check_creation_marker(case: ResetCase) -> list[Reason]:
 
 
 def _list_cluster_members(case: ResetCase) -> list[NodeIdentity]:
-    """Return the members of the cluster on this host, as this host and the others in that cluster list them."""
+    """Return the members of this host's cluster, as listed by this host and by the other members."""
     found = list(case.own_listed)
     if case.fingerprint:
         for report in case.observations.list_member_reports(case.fingerprint):
@@ -299,7 +299,7 @@ def _list_cluster_members(case: ResetCase) -> list[NodeIdentity]:
 
 
 def check_retired_node(case: ResetCase) -> list[Reason]:
-    """Return the reasons against wiping a node of an old production, which a newer generation has replaced."""
+    """Return the reasons against wiping a node from a former production cluster that has been superseded."""
     reasons = Reasons(check_host_role(case.host_role, ("retired",)))
     log = case.observations.log
     if case.observations.ledger is None:
@@ -329,7 +329,7 @@ def check_retired_node(case: ResetCase) -> list[Reason]:
 
 
 def _check_newest_generation(case: ResetCase) -> list[Reason]:
-    """Return reasons unless the newest generation is accepted, healthy and backed up, and does without this host."""
+    """Return reasons unless the newest generation is accepted, healthy and backed up, and does not list this host."""
     reasons = Reasons()
     log = case.observations.log
     newest = log.newest
@@ -353,6 +353,6 @@ def _check_newest_generation(case: ResetCase) -> list[Reason]:
 
 
 def _has_verified_backup(log: EventLog, fingerprint: str | None) -> bool:
-    """Whether the event log records a verified backup of this cluster."""
+    """Return whether the event log records a verified backup of this cluster."""
     backups = log.backups.values()
     return any(entry.get("verdict") == "ok" and entry.get("fingerprint") == fingerprint for entry in backups)

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Notices a ``config.yaml`` that would bring the service address to a DR node. Pure.
+"""Detects a ``config.yaml`` that would make a DR node claim the service address. No side effects.
 
-With the built-in load balancer, the nodes of a cluster hold that address themselves.
+With the built-in load balancer, the cluster nodes hold the service address themselves.
 """
 
 from __future__ import annotations
@@ -33,10 +33,10 @@ _REMEDY_FOR_DERIVED = (
 def check_service_address(
     path: str, in_config: t.Iterable[str], service: t.Iterable[str], nodes: t.Iterable[str]
 ) -> list[Reason]:
-    """Return a reason against creating a cluster from a file.
+    """Return a reason if a cluster created from this file would claim the service address.
 
     :param service: the addresses that clients use
-    :param nodes: addresses of nodes. If the service name leads to them, it has no virtual address.
+    :param nodes: the nodes' own addresses; a service address that is also a node address is not virtual
     """
     taken = sorted(names.normalise_names(in_config) & names.normalise_names(service) - names.normalise_names(nodes))
     message = f"{path} contains the service address {', '.join(taken)}, which the new cluster would claim"

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Collects the facts from a host that show whether the assumptions about appliances hold. Changes nothing.
+"""Collects facts from a host to check the collection's assumptions about appliances. Makes no changes.
 
-People send the answers back, so they only have what is known to be harmless. That part stays as the tools printed it,
-so that it can be replayed through the parsers.
+Operators share the results, so they contain only data that is known to be harmless. This data keeps the tools' original
+format so that it can be replayed through the parsers.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ from .workloads import Workloads, without_secrets
 
 Answer = t.Dict[str, t.Any]
 
-#: Runs in a container. Of a file with logins, it prints the names of the first three users, and never a
-#: password. The first may be one who can only monitor.
+#: Runs in a container to locate nodetool and JMX password files. It prints the first three user names in each
+#: file, because the first user may only have monitoring rights. It never prints a password.
 SEARCH = "; ".join(
     (
         'for file in "$CASSANDRA_HOME"/bin/nodetool /opt/*/bin/nodetool /opt/*/*/bin/nodetool /usr/*/*/bin/nodetool',
@@ -50,12 +50,12 @@ SEARCH = "; ".join(
 _USUAL_PORTS = (443, 8443)
 _PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 _LONGEST = 500_000
-#: An attempt that has timed out is repeated with more time. These are the factors of the time limit.
+#: Timeout multipliers for successive attempts. An attempt that times out is retried with a longer limit.
 _PATIENCE = (1, 3)
 
 
 class ApplianceSurvey:
-    """Body of ``appliance_info``."""
+    """Implements the ``appliance_info`` module."""
 
     def __init__(self, context: ModuleContext) -> None:
         self._context = context
@@ -65,7 +65,7 @@ class ApplianceSurvey:
         self._timed_out: set[str] = set()
 
     def collect_answers(self) -> Answer:
-        """Return all answers of this host."""
+        """Return all survey results for this host."""
         system = re.search(r'^PRETTY_NAME="?([^"\n]*)', disk_survey.read_file_start("/etc/os-release"), re.MULTILINE)
         found = {
             "host": self._host.name,
@@ -103,7 +103,7 @@ class ApplianceSurvey:
         return found
 
     def _help(self, *command: str) -> str:
-        """Only for a host without a cluster: it is not known that the commands do nothing else with ``--help``."""
+        """Return redacted help text. Use only on a host without a cluster, because ``--help`` may have side effects."""
         answer = self._run("sdkms-cluster", *command, "--help")
         return "" if answer["rc"] is None else output_redaction.redact_help(answer["stdout"] + answer["stderr"])
 
@@ -136,7 +136,7 @@ class ApplianceSurvey:
     # -- the database -------------------------------------------------------------------------------------------------
 
     def _of_database(self, pod: Pod, workloads: Workloads) -> Answer:
-        """Return the attempts to run nodetool, and its answers with the first settings that work."""
+        """Return each attempt to run nodetool, and the output from the first settings that work."""
         attempts: list[Answer] = []
         for settings in self._nodetool_settings(pod, workloads, attempts):
             tried = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
@@ -152,7 +152,7 @@ class ApplianceSurvey:
         return {**answer, "stdout": output_redaction.redact_nodetool_output(command, answer["stdout"][:_LONGEST])}
 
     def _nodetool_settings(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
-        """Yield settings to try. Each depends on the error of the last of the ``attempts``."""
+        """Yield nodetool settings to try, choosing each according to the latest error in ``attempts``."""
         for container in dict.fromkeys([self._settings.database_container, *workloads.containers(pod)]):
             given = self._settings._replace(database_container=container)
             yield given
@@ -174,7 +174,7 @@ class ApplianceSurvey:
     # -- the API ------------------------------------------------------------------------------------------------------
 
     def _of_api(self, address: str, of_pods: t.Iterable[int], nodes: t.Sequence[str]) -> Answer:
-        """Return the port of the API, its certificates, and where its name leads."""
+        """Return the API's port and certificates, and the addresses that its name resolves to."""
         ports: list[Answer] = []
         for port in dict.fromkeys([self._settings.api_port, *_USUAL_PORTS, *of_pods]):
             endpoint = ApiEndpoint(address, port, self._params["api_host"])
@@ -213,7 +213,10 @@ class ApplianceSurvey:
         }
 
     def _certificates(self, address: str, port: int, *options: str) -> list[str]:
-        """Return the certificates that a server shows. The rest of the output has the keys of the session."""
+        """Return the certificates that a server presents.
+
+        Other output is discarded because it contains session keys.
+        """
         place = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
         return _PEM.findall(self._run("openssl", "s_client", "-showcerts", "-connect", place, *options)["stdout"])
 
@@ -224,7 +227,7 @@ class ApplianceSurvey:
         return {**answer, "stdout": without_secrets(answer["stdout"], self._settings.backend_label)}
 
     def _kubectl(self, *arguments: str) -> Answer:
-        """Run kubectl. Of a failure, the answer only has the known phrases in all that was printed."""
+        """Run kubectl. If it fails, keep only the recognised error phrases from its output."""
         answer = self._run("kubectl", *arguments, environ={"KUBECONFIG": self._params["kubeconfig"]})
         if answer["rc"] is None:
             return answer
@@ -237,7 +240,7 @@ class ApplianceSurvey:
         }
 
     def _run(self, *argv: str, environ: t.Mapping[str, str] | None = None) -> Answer:
-        """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
+        """Return a command's ``rc``, ``stdout`` and ``stderr``. ``rc`` is None if it failed to start or timed out."""
         for factor in _PATIENCE:
             try:
                 done = self._context.runner.run(
@@ -259,7 +262,7 @@ class ApplianceSurvey:
 
 
 def read_certificate_names(pems: t.Sequence[str]) -> tuple[str, ...]:
-    """Return the names in the first of these certificates."""
+    """Return the names in the first certificate, or an empty tuple if it cannot be parsed."""
     try:
         return certificate.parse_certificate(ca_fingerprint.convert_pem_to_der(pems[0])).names
     except (IndexError, ValueError):

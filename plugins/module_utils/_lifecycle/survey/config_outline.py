@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes a ``config.yaml`` so that it can be compared with that of another host, without showing it. Pure."""
+"""Summarises a ``config.yaml`` for comparison between hosts without revealing its contents. No side effects."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ from ..derived_config import BACKUP_BLOCKS
 
 
 class ConfigSection(t.NamedTuple):
-    """A top-level block."""
+    """A top-level block in ``config.yaml``."""
 
     key: str
-    digest: str  # without addresses and comments, and without passwords, which a hash would help to guess
-    addresses: tuple[str, ...] = ()  # in their order, with prefix lengths
+    digest: str  # excludes addresses, comments and passwords (a hash would make passwords guessable)
+    addresses: tuple[str, ...] = ()  # in file order, with prefix lengths
 
 
-#: The sections of a file, except for those about backups, which a recovery replaces. Empty if it cannot be read.
+#: A file's sections, excluding the backup sections that a recovery replaces. Empty if the file is unreadable.
 Outline = t.Tuple[ConfigSection, ...]
 
 
 def build_outline(text: str) -> Outline:
-    """Return the outline of a text, sorted by keys."""
+    """Return the outline of a configuration file, sorted by key."""
     lines = text_encoding.split_lines(text)
     text = "\n".join(lines)
     try:
@@ -44,24 +44,24 @@ def build_outline(text: str) -> Outline:
 
 
 def serialise_outline(sections: Outline) -> list[dict[str, t.Any]]:
-    """Return an outline as plain values."""
+    """Convert an outline to plain lists and dictionaries."""
     return [{**section._asdict(), "addresses": list(section.addresses)} for section in sections]
 
 
 def read_outline(sections: t.Iterable[t.Mapping[str, t.Any]]) -> Outline:
-    """Return the outline that :func:`serialise_outline` has written."""
+    """Rebuild an outline from the output of :func:`serialise_outline`."""
     return tuple(ConfigSection(section["key"], section["digest"], tuple(section["addresses"])) for section in sections)
 
 
 def list_addresses(sections: Outline) -> frozenset[str]:
-    """Return all addresses, without prefix lengths."""
+    """Return all addresses in an outline, without prefix lengths."""
     return frozenset(
         config_addresses.strip_prefix_length(mention) for section in sections for mention in section.addresses
     )
 
 
 def replace_address(sections: Outline, old: str, new: str) -> Outline:
-    """Return the outline that a file has after one address has taken the place of another."""
+    """Return the outline that would result from replacing address ``old`` with ``new``."""
 
     def afterwards(mention: str) -> str:
         return (
@@ -74,9 +74,9 @@ def replace_address(sections: Outline, old: str, new: str) -> Outline:
 
 
 def list_differing_sections(first: Outline, second: Outline, is_meant: t.Callable[[str, str], bool]) -> list[str]:
-    """Return the keys of the sections that differ, or that only one of two files has.
+    """Return the keys of sections that differ between two files or appear in only one.
 
-    :param is_meant: whether the first file may have one address where the second has another
+    :param is_meant: returns whether a difference between an address in the first file and one in the second is intended
     """
 
     def are_alike(one: ConfigSection, other: ConfigSection) -> bool:

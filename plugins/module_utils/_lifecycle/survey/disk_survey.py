@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads what the disk of a host tells about the appliance: names of files, and a few facts from ``config.yaml``.
+"""Surveys an appliance's disk, collecting file names and a few facts from ``config.yaml``.
 
-The contents of files are never returned. What cannot be read is left out.
+File contents are never returned. Unreadable files and directories are skipped.
 """
 
 from __future__ import annotations
@@ -22,16 +22,16 @@ from ..._base.filesystem import small_files, text_encoding
 from ..._cluster.config import config_addresses, config_file, config_yaml
 from .. import backup_config_rules
 
-#: The account with which the vendor's articles log in
+#: The login account used in the vendor's articles
 _VENDOR_ACCOUNT = "administrator"
 _HOME = re.compile(r"/home/([^/]+)/")
 
-#: Where ``config.yaml`` and the data of a cluster are searched
+#: Where to search for ``config.yaml`` and for cluster data
 CONFIG_ROOTS = ("/etc", "/home", "/root", "/opt/fortanix", "/srv", "/data")
 DATA_ROOTS = ("/data", "/var/lib", "/srv", "/mnt")
-#: Files, and directories with files, that set variables for people who log in
+#: Files and directories that set environment variables at login
 LOGIN_SCRIPTS = ("/etc/environment", "/etc/profile.d", "/etc/bash.bashrc", "/root/.bashrc", "/root/.profile")
-#: Directories that are large, and have nothing of what is searched
+#: Large directories that contain nothing relevant to the search
 _SKIPPED = re.compile(r"\..*|docker|containerd|containers|kubelet|kmsops.*|apt|dpkg|snapd|lost\+found")
 _DEPTH = 4
 _MOST_SEARCHED = 20000
@@ -40,12 +40,12 @@ _KUBECONFIG = re.compile(r"""^\s*(?:export\s+)?KUBECONFIG=["']?(/[\w./-]+)["']?\
 _DESTINATION = ("server_ip", "username", "path")
 _CONFIG = re.compile(r"/config\.ya?ml$")
 _PLAIN_PATH = re.compile(r"[\w./-]+", re.ASCII)
-#: Keys that read like the name of a setting. Others may be data, such as tokens.
+#: Matches keys that look like setting names. Other keys may be data, such as tokens.
 _SETTING = re.compile(r"[A-Za-z_][A-Za-z_.-]{0,40}[0-9]{0,3}[A-Za-z_]{0,30}")
 
 
 def read_file_start(path: str) -> str:
-    """Return the beginning of a text file, or an empty text."""
+    """Return the beginning of a text file, or an empty string if it cannot be read."""
     try:
         return text_encoding.decode_text(small_files.read_file_beginning(path).data)
     except OSError:
@@ -53,7 +53,7 @@ def read_file_start(path: str) -> str:
 
 
 def list_directory(directory: str) -> list[str]:
-    """Return the names in a directory."""
+    """Return the sorted entries in a directory, or an empty list if it cannot be read."""
     try:
         return sorted(os.listdir(directory))
     except OSError:
@@ -61,7 +61,7 @@ def list_directory(directory: str) -> list[str]:
 
 
 def list_paths_below(top: str, most: int = _MOST_LISTED) -> list[str]:
-    """Return the paths below a directory, the shallow ones first. Links are not followed."""
+    """Return the paths under a directory in breadth-first order, without following symbolic links."""
     found: list[str] = []
     waiting = collections.deque([(top, 1)])
     while waiting and len(found) < most:
@@ -76,7 +76,7 @@ def list_paths_below(top: str, most: int = _MOST_LISTED) -> list[str]:
 
 
 def find_data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
-    """Return the directories that have the commit log of a ``database``, and those with a member of ``etcd``."""
+    """Return the directories that contain a database commit log (``database``) or etcd member data (``etcd``)."""
     paths = sorted({path for top in (*also, *DATA_ROOTS) for path in list_paths_below(top, _MOST_SEARCHED)})
     logs = [path for path in paths if path.endswith("/commitlog") and list_directory(path)]
     members = [path for path in paths if path.endswith("/member") and {"snap", "wal"} & set(list_directory(path))]
@@ -84,9 +84,9 @@ def find_data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
 
 
 def find_config_files(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
-    """Return facts about the named files and about others that are called ``config.yaml``, as ``configs``.
+    """Return facts about the specified files and any other ``config.yaml`` files under the key ``configs``.
 
-    Those of ordinary users are not read. ``configs_of_users`` has their paths.
+    Files that belong to ordinary users are not read. Their paths are listed under ``configs_of_users``.
     """
     paths = (path for top in CONFIG_ROOTS for path in list_paths_below(top, _MOST_SEARCHED))
     others = [path for path in paths if _CONFIG.search(path) and path not in named]
@@ -98,7 +98,7 @@ def find_config_files(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
 
 
 def _read_config_facts(path: str, is_named: bool) -> dict[str, t.Any]:
-    """Return facts about a file, or none if it cannot be a ``config.yaml`` of DSM."""
+    """Return facts about a file, or an empty dictionary if it is unreadable, untrusted or too large."""
     try:
         file = small_files.read_file_beginning(path)
         text = config_file.decode_config_text(path, file.data)
@@ -120,7 +120,7 @@ def _parse_config_facts(text: str) -> dict[str, t.Any]:
 
 
 def _read_scp_destination(block: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return where a backup section delivers to by SCP."""
+    """Return a backup section's SCP destination."""
     scp = (backup_config_rules.redact_block(block) or {}).get("scp")
     if not isinstance(scp, dict):
         return {}
@@ -128,7 +128,7 @@ def _read_scp_destination(block: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 
 def _list_setting_names(block: t.Mapping[str, t.Any], above: str = "") -> t.Iterator[str]:
-    """Yield the names of the settings in a block, with dots between their levels."""
+    """Yield the setting names in a block as dotted paths."""
     for key, value in block.items():
         if not _SETTING.fullmatch(key):
             continue
@@ -138,14 +138,14 @@ def _list_setting_names(block: t.Mapping[str, t.Any], above: str = "") -> t.Iter
 
 
 def read_login_variables() -> dict[str, str]:
-    """Return ``KUBECONFIG`` if people get it when they log in. Other variables may be secrets."""
+    """Return ``KUBECONFIG`` if a login script sets it. Other variables are ignored because they may be secrets."""
     scripts = [path for named in LOGIN_SCRIPTS for path in (named, *list_paths_below(named))]
     found = next(filter(None, (_KUBECONFIG.search(read_file_start(path)) for path in scripts)), None)
     return {"KUBECONFIG": found.group(1)} if found else {}
 
 
 def list_deliveries(directory: str) -> list[dict[str, t.Any]] | None:
-    """Return name, size and time of the newest entries of a directory, or None if the host does not have it."""
+    """Return the name, size and time of a directory's newest entries, or None if the directory does not exist."""
     if not os.path.isdir(directory):
         return None
     found: list[dict[str, t.Any]] = []
@@ -160,16 +160,16 @@ def list_deliveries(directory: str) -> list[dict[str, t.Any]] | None:
 
 
 def read_file_system_types() -> dict[str, str]:
-    """Return the type of each mounted file system, without those of the kernel and of containers."""
+    """Return the type of each mounted file system, excluding kernel and container mounts."""
     mounts = (line.split() for line in read_file_start("/proc/mounts").splitlines())
     hidden = re.compile(r"/(proc|sys|dev|run|snap|var/lib/(kubelet|docker|containerd|containers))(/|$)")
     return {words[1]: words[2] for words in mounts if len(words) > 2 and not hidden.match(words[1])}
 
 
 def _is_trusted_place(path: str) -> bool:
-    """Whether a path is outside the homes of ordinary users, and it and its directories belong to administrators.
+    """Return whether administrators own a path and its parents, and it is outside ordinary users' home directories.
 
-    What a ``config.yaml`` says is used as root, and gets into the inventory.
+    This matters because values from a ``config.yaml`` are used as root and written to the inventory.
     """
     home = _HOME.match(path)
     if home and home[1] not in _list_administrators():
@@ -183,18 +183,18 @@ def _is_trusted_place(path: str) -> bool:
 
 
 def _is_owned_by_administrator(status: os.stat_result) -> bool:
-    """Whether an administrator owns a file or a directory, and not everybody may write it."""
+    """Return whether a file or directory is owned by an administrator and is not world-writable."""
     return status.st_uid in _list_administrator_uids() and not status.st_mode & stat.S_IWOTH
 
 
 def _list_parent_directories(path: str) -> list[str]:
-    """Return the directories of a path, without the root."""
+    """Return a path's parent directories, excluding the root directory."""
     parts = path.split("/")
     return ["/".join(parts[:depth]) for depth in range(2, len(parts))]
 
 
 def _list_administrators() -> set[str]:
-    """Return the vendor's account, and the one with which this run has logged in."""
+    """Return the vendor's account and the account that this run logged in with."""
     return {_VENDOR_ACCOUNT, os.environ.get("SUDO_USER") or os.environ.get("USER") or "root"}
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds secrets that lie on a node although no run needs them."""
+"""Finds secrets that were left on a node and are no longer needed by any run."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ import re
 from ..._base.filesystem import text_encoding
 from ..._store.bundle_rules import is_encrypted
 
-#: Lists each ``authorized_keys`` to which a run has added the key of the store, for the copy of a backup.
+#: Lists each ``authorized_keys`` file to which a run added the backup store's key to transfer a backup.
 STORE_KEY_NOTE = "/var/lib/kmsops/store-key-files"
-#: The line of that key, as module ``store_access`` writes it
+#: Matches that key's line, as written by the ``store_access`` module
 STORE_KEY = r'^restrict,expiry-time="\d+",command="(internal-sftp" |.*/kmsops-sftp\.py)'
 _MOST_BYTES = 1 << 20
 
 
 def list_store_key_files() -> list[str]:
-    """Return the files that still let the store in, because the run that copied a backup was killed."""
+    """Return the files that still authorise the backup store's SSH key because a backup transfer was killed."""
     noted = text_encoding.decode_text(_read_file_start(STORE_KEY_NOTE)).splitlines()
     return [
         path for path in noted if re.search(STORE_KEY, text_encoding.decode_text(_read_file_start(path)), re.MULTILINE)
@@ -28,13 +28,13 @@ def list_store_key_files() -> list[str]:
 
 
 def has_plain_secrets(path: str) -> bool:
-    """Return whether the file for production's Kubernetes secrets exists, and is not encrypted."""
+    """Return whether the file containing production's Kubernetes secrets exists and is unencrypted."""
     head = _read_file_start(path)
     return bool(head.strip()) and not is_encrypted(head)
 
 
 def _read_file_start(path: str) -> bytes:
-    """Return the beginning of a regular file, or nothing."""
+    """Return the beginning of a regular file, or empty bytes if it cannot be read."""
     try:
         if not os.path.isfile(path):
             return b""

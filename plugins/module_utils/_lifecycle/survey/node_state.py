@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the state of this node and of its cluster, as module ``cluster_info`` returns it."""
+"""Reads the state of this node and its cluster for the ``cluster_info`` module."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
     reader = _cluster.build_cluster_reader(context, context.params["timeout"])
     api = _cluster.build_local_api_client(context.params, host.addresses)
     with ThreadPoolExecutor(3) as pool:
-        # The API and the control plane are queried in parallel, because each may respond late or not at all.
+        # Query the API and the control plane in parallel, because either may be slow or unresponsive.
         health = pool.submit(api.run_health_checks) if api is not None else None
         version = pool.submit(_cluster.read_dsm_version, api) if api is not None else None
         printed = pool.submit(_read_release_from_command, context.runner, context.params["version_argv"])
@@ -58,7 +58,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
             unfit += appliance_mismatch.check_api_port(
                 cluster.member(*me.names), context.params["api_port"], is_connected
             )
-        # The API of a host that is no member may be that of another one, behind a load balancer.
+        # If this host is not a member, the API response may have come from another host through a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
     copies = kept_copies.list_kept_copies(context.appliance.kept_path)
     firewall = firewall_state.read_isolation_state(context.runner)
@@ -94,7 +94,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
 
 
 def _describe_failure(error: DsmError | None, quorum_status: int | None) -> dict[str, t.Any] | None:
-    """Return why kubectl has failed, with what DSM says about its quorum. That works without Kubernetes."""
+    """Describe why kubectl failed. Include DSM's own quorum status, which is available without Kubernetes."""
     if error is None:
         return None
     return {
@@ -105,7 +105,7 @@ def _describe_failure(error: DsmError | None, quorum_status: int | None) -> dict
 
 
 def _is_joining(context: module.ModuleContext, membership: str) -> bool:
-    """Return whether a join runs on this host, or has succeeded after the task that began it was interrupted."""
+    """Return whether a join is running on this host, or succeeded after its task was interrupted."""
     try:
         join = context.operations.status("join")
     except PermissionError:
@@ -116,7 +116,7 @@ def _is_joining(context: module.ModuleContext, membership: str) -> bool:
 
 
 def _read_config_results(context: module.ModuleContext, config: str, membership: str) -> dict[str, t.Any]:
-    """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
+    """Return the results derived from ``config.yaml``. A host without a cluster may have a recovery configuration."""
     state_dir = os.path.dirname(local_node.CREATION_MARKER)
     for_recovery = context.appliance.config_of_recovery
     found = _read_backup_config_state(config, state_dir)
@@ -148,7 +148,7 @@ def _build_outline_result(text: str | None) -> list[dict[str, t.Any]]:
 
 
 def _read_release_from_command(runner: Runner, argv: list[str] | None) -> str | None:
-    """Return the release that a command prints, or None."""
+    """Run a command and return the DSM version that it prints, or None."""
     if not argv:
         return None
     try:
@@ -158,7 +158,7 @@ def _read_release_from_command(runner: Runner, argv: list[str] | None) -> str | 
 
 
 def build_node_state_spec() -> dict[str, t.Any]:
-    """Return the options of module ``cluster_info``."""
+    """Return the argument spec for the ``cluster_info`` module."""
     spec = dict(module.build_kubeconfig_spec(60.0), **local_node.build_state_paths_spec())
     spec.update(local_node.build_local_api_spec())
     spec.update(module.build_appliance_spec())
@@ -172,7 +172,7 @@ def build_node_state_spec() -> dict[str, t.Any]:
 
 
 def _read_backup_config_state(config: str, state_dir: str) -> dict[str, bool] | None:
-    """Return whether a ``config.yaml`` has a backup destination, and was applied. None if it cannot be read."""
+    """Return whether ``config.yaml`` has a backup destination and has been applied, or None if it is unreadable."""
     file = ConfigFile(config, state_dir)
     try:
         has_destination = bool(config_yaml.read_block(file.read(), "backup"))

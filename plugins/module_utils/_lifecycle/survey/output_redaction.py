@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Redacts the output of tools to the parts that are known to be harmless, for the answers of a survey. Pure.
+"""Redacts tool output for a survey, keeping only the parts that are known to be harmless. No side effects.
 
-Programs repeat their variables and arguments in notices, errors and help texts. Java does so each time that it starts.
+Programs can echo their environment variables and arguments in notices, errors and help text. Java does so every time it
+starts.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import re
 
 LEFT_OUT = "(left out)"
 
-#: What errors say about their cause. Nothing of the text around it is kept.
+#: Phrases that identify an error's cause. All surrounding text is discarded.
 _KNOWN_ERRORS = re.compile(
     "|".join(
         (
@@ -36,7 +37,7 @@ _KNOWN_ERRORS = re.compile(
 _NAME = r"[\w.-]+"
 _ADDRESSES = r"\[[0-9A-Fa-f.:,\[\] ]*\]"
 _NUMBER = r"-?[0-9][0-9.,]*(?: ?(?:[KMGT]?i?B|bytes|ms))?"
-#: The lines of each command of nodetool
+#: The recognised output lines for each nodetool command
 _NODETOOL_LINES = {
     "version": (rf"ReleaseVersion: {_NAME}",),
     "status": (
@@ -58,7 +59,7 @@ _NODETOOL_LINES = {
         rf"(?:Total number of tables|SSTable count|Space used \((?:live|total)\)|Memtable data size): {_NUMBER}",
     ),
 }
-#: The indentation of a line, and the words that introduce its value. They show how a format has changed.
+#: Matches a line's indentation and label. These are kept to show how an output format has changed.
 _LABEL = re.compile(r"[ \t]*(?:[A-Z][A-Za-z ()/-]*:(?=\s|$))?")
 
 _NAMES_IN_KUBERNETES = re.compile(r"NAMESPACE +NAME *|[a-z0-9-]+ +[a-z0-9.-]+ *")
@@ -71,13 +72,13 @@ _KNOWN_WORDS = ("usage:", "sdkms-cluster", "create", "join", "remove", "reset", 
 
 
 def redact_error(text: str) -> str:
-    """Return the known phrases in what a failed command has printed."""
+    """Return only the recognised error phrases from a failed command's output."""
     phrases = dict.fromkeys(_KNOWN_ERRORS.findall(text))
     return " ... ".join([*phrases, LEFT_OUT]) if text.strip() else ""
 
 
 def redact_nodetool_output(command: str, text: str) -> str:
-    """Return the output of nodetool. A line that is not known stays without its content, and so stays unknown."""
+    """Redact nodetool output. Unrecognised lines are replaced rather than dropped, so parsers still encounter them."""
     known = re.compile("|".join(_NODETOOL_LINES[command]))
     return "\n".join(line if known.fullmatch(line.strip()) else _redact_line(line) for line in text.split("\n"))
 
@@ -92,18 +93,18 @@ def _redact_line(line: str) -> str:
 
 
 def redact_kubectl_names(text: str) -> str:
-    """Return the lines of kubectl that have a namespace and a name."""
+    """Return the lines of kubectl output that consist of a namespace and a name."""
     return "".join(f"{line}\n" for line in text.splitlines() if _NAMES_IN_KUBERNETES.fullmatch(line))
 
 
 def parse_umask(text: str) -> str:
-    """Return the mask that a shell has printed last, or an empty text."""
+    """Return the umask on the last line of shell output, or an empty string."""
     last = text.strip().rpartition("\n")[2]
     return last if re.fullmatch(r"[0-7]{3,4}", last) else ""
 
 
 def redact_help(text: str) -> str:
-    """Return the usage in a help, and the names of the options after it. Descriptions may quote default values."""
+    """Reduce help text to its usage and option names. Descriptions are dropped because they may quote defaults."""
     usage = _USAGE.search(text)
     paragraphs = [_WORD_OF_USAGE.sub(_redact_usage_word, usage[0])] if usage else []
     options = dict.fromkeys(_OPTION.findall(_USAGE.sub("", text, 1)))

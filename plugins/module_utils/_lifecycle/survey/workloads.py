@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Recognises DSM among the objects of Kubernetes if it has other names than expected. Pure.
+"""Identifies DSM's Kubernetes objects even if they do not have the expected names. No side effects.
 
-Pods can have passwords in their variables, arguments, labels and annotations. So only listed fields are ever kept.
+Pod variables, arguments, labels and annotations can contain passwords, so only allowlisted fields are kept.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from ..._cluster.parsers import kubectl, pod_roles
 Item = t.Mapping[str, t.Any]
 
 _CONDITIONS = {"type": None, "status": None}
-#: The fields that are kept, each with those below it. None keeps a single value.
+#: The allowlisted fields, each mapped to its allowlisted subfields. None keeps a scalar value.
 _KEPT: dict[str, t.Any] = {
     "kind": None,
     "metadata": dict.fromkeys(("name", "namespace", "creationTimestamp", "deletionTimestamp")),
@@ -39,18 +39,18 @@ _KEPT: dict[str, t.Any] = {
         "nodeInfo": {"kubeletVersion": None, "containerRuntimeVersion": None},
     },
 }
-#: Labels that name an application
+#: Labels that identify an application
 _NAMING = ("app", "app.kubernetes.io/name", "app.kubernetes.io/component", "component", "k8s-app")
 #: Labels whose values are kept
 _KNOWN_LABELS = (*_NAMING, DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, "kubernetes.io/hostname")
 _CQL_PORT = 9042
 _BACKEND_PORT = 4444
-#: Ports of the back end that are not those of the API: between back ends, of health checks, and KMIP
+#: Back-end ports that do not serve the API: internal traffic, health checks and KMIP
 _OTHER_PORTS = (_BACKEND_PORT, 4445, 5696)
 
 
 def without_secrets(text: str, backend_label: str = "") -> str:
-    """Return the output of ``kubectl get -o json`` with the listed fields only, or nothing if it is no list."""
+    """Reduce ``kubectl get -o json`` output to the allowlisted fields. Return an empty string if it is not a list."""
     labels = (*_KNOWN_LABELS, backend_label.partition("=")[0])
     try:
         listed = json.loads(text)
@@ -62,7 +62,7 @@ def without_secrets(text: str, backend_label: str = "") -> str:
 
 
 def _item(item: Item, known_labels: t.Container[str]) -> Item:
-    """Return the listed fields of an object. Labels that are not known keep their names alone."""
+    """Return an object's allowlisted fields. Unknown labels keep their names, but their values are blanked."""
     kept: dict[str, t.Any] = _kept(item, _KEPT)
     if labels := (item.get("metadata") or {}).get("labels"):
         kept["metadata"]["labels"] = {name: value if name in known_labels else "" for name, value in labels.items()}
@@ -80,10 +80,10 @@ def _kept(value: t.Any, fields: t.Mapping[str, t.Any] | None) -> t.Any:
 
 
 class Workloads:
-    """The pods of a cluster that run on a node.
+    """The cluster's pods that have been scheduled on a node.
 
     :param text: output of ``kubectl get pods -o json``
-    :raises Unreadable: it is not understood
+    :raises Unreadable: the output cannot be parsed
     """
 
     def __init__(self, text: str) -> None:
@@ -92,11 +92,11 @@ class Workloads:
         self._pods = [pod for pod in kubectl.parse_pods(text) if pod.node]
 
     def select_pods(self, role: str, settings: Appliance) -> list[Pod]:
-        """Return the pods of the database or of the back end."""
+        """Return the database pods or the back-end pods, depending on ``role``."""
         return [pod for pod in pod_roles.select_dsm_pods(self._pods, settings) if pod.app == role]
 
     def recognised(self, settings: Appliance) -> Appliance:
-        """Return the settings with the namespace, the names and the label that DSM seems to have."""
+        """Return the settings, updated with the namespace, pod names and label that DSM appears to use."""
         anywhere = settings._replace(namespace="")
         pattern, namespace = self._database(anywhere)
         found = anywhere._replace(database_pods=pattern)
@@ -105,17 +105,17 @@ class Workloads:
         return found if self.select_pods(BACKEND, found) else found._replace(backend_label=self._backend(found))
 
     def containers(self, pod: Pod) -> list[str]:
-        """Return the names of the containers of a pod, those that look like the database first."""
+        """Return a pod's container names, starting with likely database containers."""
         ordered = sorted(self._containers(pod), key=lambda container: not _is_database(container))
         return [str(container.get("name")) for container in ordered]
 
     def host_paths(self, pod: Pod) -> list[str]:
-        """Return the directories of its node that a pod uses."""
+        """Return the host directories that a pod mounts."""
         volumes = self._specs[pod.namespace, pod.name].get("volumes") or ()
         return [str(volume["hostPath"]["path"]) for volume in volumes if (volume.get("hostPath") or {}).get("path")]
 
     def api_ports(self, pod: Pod) -> list[int]:
-        """Return the ports of a pod of the back end that may be that of the API."""
+        """Return the ports on a back-end pod that could be the API port."""
         return [port for port in self._ports_of(pod) if port not in _OTHER_PORTS]
 
     def _ports_of(self, pod: Pod) -> list[int]:
@@ -125,7 +125,11 @@ class Workloads:
         return list(self._specs[pod.namespace, pod.name].get("containers") or ())
 
     def _database(self, settings: Appliance) -> tuple[str, str]:
-        """Return pattern and namespace of the database: what is on most nodes, and of those what is set already."""
+        """Return the database's pod name pattern and namespace.
+
+        The candidate that runs on the most nodes wins. Ties go to a namespace with DSM pods, then to the configured
+        pattern.
+        """
         nodes = group_by_key(
             ((settings.database_pods, pod.namespace), str(pod.node)) for pod in self.select_pods(DATABASE, settings)
         )
@@ -140,7 +144,7 @@ class Workloads:
         return best[0] if best else (settings.database_pods, "")
 
     def _backend(self, settings: Appliance) -> str:
-        """Return the label of the pods that look most like the back end."""
+        """Return the label that most likely identifies the back-end pods."""
         database = {pod.name for pod in self.select_pods(DATABASE, settings)}
         pods = [pod for pod in self._pods if self._is_of_dsm(pod) and pod.name not in database]
         labels = {label for pod in pods for label in pod.labels if label.partition("=")[0] in _NAMING}
