@@ -210,8 +210,8 @@ def _check_layout(cluster: ClusterReading) -> t.Iterator[tuple[str, str]]:
         yield (
             "FEWER_THAN_THREE_DATACENTERS",
             (
-                f"there are fewer than three data centres ({len(picture.datacenters)}), so losing the largest will stop "
-                "all writes."
+                f"there are fewer than three data centres ({len(picture.datacenters)}), so losing the largest will "
+                "stop all writes."
             ),
         )
     bare = [member.name for member in cluster.members if not member.datacenter]
