@@ -37,6 +37,15 @@ class Played(NamedTuple):
         """What the run printed last, line by line."""
         return self.output.partition("\nSUMMARY ")[2].splitlines()[1:]
 
+    def entries(self, label: str) -> list[str]:
+        """The text after each occurrence of a label in the summary, such as each "Warning", on one line each."""
+        text = "\n".join(self.summary_lines)
+        return [" ".join(entry.split()) for entry in re.findall(rf"(?m)^{label}: (.*(?:\n .*)*)", text)]
+
+    def field(self, label: str) -> str:
+        """The text of one field of the summary, such as "Result" or "Next", on one line. It is empty if absent."""
+        return " ".join(self.entries(label))
+
     @property
     def codes(self) -> set[str]:
         """Codes of the errors and warnings in the output."""

@@ -40,7 +40,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_v
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
     SHOW,
     read_result_attribute,
-    read_shown_messages,
+    read_returned_values,
 )
 
 
@@ -65,8 +65,10 @@ class CallbackModule(UsualOutput):
             and stdout_owner.is_steps_callback_active()
             and read_result_attribute(result, "task").action == SHOW
         ):
-            for lines in read_shown_messages(result).values():
-                self._display.display("\n".join(lines))
+            found = read_returned_values(result)
+            for one in found.get("results") or [found]:
+                if "fields" in one and one["msg"]:
+                    self._display.display(one["msg"])
         self._pass_on("v2_runner_on_ok", result)
 
     def v2_on_file_diff(self, result: t.Any) -> None:

@@ -12,36 +12,85 @@ version_added: 0.2.0
 description:
   - Prints lines as they are, where M(ansible.builtin.debug) prints JSON. They also appear if Ansible is configured to
     hide tasks that change nothing.
-  - Each option takes a text or a list of lines, and says where the summary of the run repeats it.
+  - Each option from O(result) to O(next) is a field of the run's summary. It takes one entry or a list of entries.
+    The summary adds the labels and the step numbers.
   - Always runs on the controller.
 options:
-  standing:
-    description: Who serves clients. It opens the summary.
+  result:
+    description: The outcome of the run or of a role.
     type: raw
-    version_added: 0.3.0
+    version_added: 0.7.0
+  clients:
+    description: Which cluster is serving clients.
+    type: raw
+    version_added: 0.7.0
+  data_loss:
+    description: The data that is lost, or would be lost.
+    type: raw
+    version_added: 0.7.0
+  backups:
+    description: The state of the backups.
+    type: raw
+    version_added: 0.7.0
+  error:
+    description: Errors. The summary always repeats them.
+    type: raw
+    version_added: 0.7.0
   warning:
-    description: It is repeated however the run ends.
+    description: Warnings. The summary always repeats them.
     type: raw
     version_added: 0.3.0
-  outcome:
-    description: An answer that also stays in the short summary of a disaster or a move.
+  table:
+    description: Rows that are printed unchanged.
+    type: raw
+    version_added: 0.7.0
+  plan:
+    description: Planned steps. The summary omits them once the run has a result, except in check mode.
+    type: raw
+    version_added: 0.3.0
+  note:
+    description: Other facts. The summary omits them if the run fails.
+    type: raw
+    version_added: 0.7.0
+  report:
+    description: Paths of reports.
+    type: raw
+    version_added: 0.7.0
+  next:
+    description: The operator's next steps, in order.
+    type: raw
+    version_added: 0.7.0
+  severity:
+    description: V(good), V(caution) or V(bad). It selects the colour of the result in a terminal.
+    type: str
+    version_added: 0.7.0
+  fields:
+    description: All of the options above in one dictionary. Options that are also set separately are appended.
+    type: dict
+    version_added: 0.7.0
+  is_lasting:
+    description: Keep all fields in the summary, even if a later plan supplies the result.
+    type: bool
+    version_added: 0.7.0
+  details:
+    description: Lines that are printed, but not repeated in the summary.
+    type: raw
+    version_added: 0.3.0
+  standing:
+    description: The former name of O(clients).
     type: raw
     version_added: 0.3.0
   answer:
-    description: The result of the run, or of one of its roles.
+    description: The former name of O(result).
     type: raw
     version_added: 0.3.0
-  plan:
-    description: It is left out once the run has reached its goal and has an answer.
+  outcome:
+    description: The same as O(result) with O(is_lasting=true).
     type: raw
     version_added: 0.3.0
   msg:
-    description: A note. It is left out if the run fails.
+    description: The former name of O(note).
     type: raw
-  details:
-    description: It is not repeated.
-    type: raw
-    version_added: 0.3.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -62,11 +111,11 @@ msg:
   description: The printed text.
   returned: success
   type: str
-parts:
-  description: The text of each option that was given.
+fields:
+  description: The entries of each field that is not empty.
   returned: success
   type: dict
-  version_added: 0.3.0
+  version_added: 0.7.0
 """
 
 import typing as t
@@ -76,17 +125,39 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+    LABELS,
+    SummaryFields,
+    label_entry,
+    list_entries,
+)
 
-#: In the order in which they are printed
-PARTS = ("standing", "warning", "outcome", "answer", "plan", "msg", "details")
-ARGUMENT_SPEC = {part: {"type": "raw"} for part in PARTS}
+#: Options of earlier releases, and their fields
+FORMER_OPTIONS = {"standing": "clients", "outcome": "result", "answer": "result", "msg": "note"}
+ARGUMENT_SPEC = {
+    **{name: {"type": "raw"} for name in (*LABELS, *FORMER_OPTIONS, "details")},
+    "severity": {"type": "str"},
+    "fields": {"type": "dict"},
+    "is_lasting": {"type": "bool"},
+}
 
 
 def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the results."""
-    parts = {part: format_terminal_text(options[part]) for part in PARTS if options.get(part)}
-    return {"msg": "\n".join(parts.values()), "parts": parts}
+    """Return the text to print, and the fields for the summary."""
+    fields = SummaryFields.from_result(options.get("fields") or {}).extended(SummaryFields.from_result(options))
+    for option, name in FORMER_OPTIONS.items():
+        lines = list_entries(options.get(option))
+        fields = fields.extended(SummaryFields.from_result({name: "\n".join(lines)}))
+    details = list_entries(options.get("details"))
+    printed: list[str] = []
+    for name in LABELS:
+        printed += [label_entry(name, entry) for entry in getattr(fields, name)]
+    return {
+        "msg": "\n".join([*printed, *details]),
+        "fields": fields.as_result(),
+        "details": list(details),
+        "is_lasting": bool(options.get("is_lasting") or options.get("outcome")),
+    }
 
 
 def build_message_outcome(context: ModuleContext) -> ModuleOutcome:

@@ -126,13 +126,18 @@ def list_error_reasons(error: DsmError) -> list[Reason]:
     return list(error.reasons) or [Reason(error.code, error.message, error.remedy)]
 
 
-def _format_message(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[str]) -> str:
-    if not reasons:
-        return message
+def format_reason_list(reasons: t.Iterable[Reason]) -> str:
+    """Return the sentence in a module's message that lists its reasons."""
     parts = [
         f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (can be overridden)'}"
         for reason in reasons
     ]
+    return f"{'; '.join(parts)}."
+
+
+def _format_message(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[str]) -> str:
+    if not reasons:
+        return message
     offer = build_accept_offer(reasons, accepted)
     accept = describe_override(offer) if offer else ""
-    return f"{message} {'; '.join(parts)}.{accept}"
+    return f"{message} {format_reason_list(reasons)}{accept}"

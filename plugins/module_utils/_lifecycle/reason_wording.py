@@ -58,10 +58,12 @@ def _merge_alike_reasons(reasons: t.Sequence[Reason]) -> list[Reason]:
 def build_refusal_result(
     reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
-    """Return the result of a task that refuses: these sentences after the notes, and the offers in them."""
+    """Return the result of a task that refuses: its message, the same content as data, and its offers."""
     lines = [*notes, *format_reasons(reasons, accepted, condensed=True)]
+    merged = _merge_alike_reasons([Reason.from_dict(given) for given in reasons])
     return {
         "msg": "\n".join(lines),
+        "refusal": {"reasons": [reason.as_dict() for reason in merged], "notes": list(notes)},
         **build_offers_field(list_refusal_offers(_replace_codes_with_tokens(reasons), accepted)),
     }
 
@@ -73,7 +75,7 @@ def _replace_codes_with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
 
 def _format_remedy(text: str) -> str:
     """Return a remedy as a sentence. A question such as "Did you mean dsm_keep?" needs no introduction."""
-    return text if text.startswith("Did you mean ") else f"What to do: {text.rstrip('.')}."
+    return text if text.startswith("Did you mean ") else f"Fix: {text.rstrip('.')}."
 
 
 def format_expansion_shortfall(

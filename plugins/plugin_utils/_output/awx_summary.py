@@ -2,20 +2,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a job in AWX ends with: its summary, and the artefacts for its details, its mail and later steps. Pure."""
+"""Builds the summary of an AWX job, and the artefacts for its details page, its mail and later steps.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
-import itertools
 import re
 import typing as t
+from dataclasses import replace
 
 from ...module_utils._base.output.awx_launch import LAUNCH_WORKFLOW
-from ...module_utils._base.output.command_lines import split_at_commands
-from ...module_utils._base.output.line_wrapping import wrap_summary_lines
+from ...module_utils._base.output.line_wrapping import wrap_messages
 from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command, format_person
-from ...module_utils._base.output.run_notes import MessagePart, RunNotes
-from .summary import RunSummary, build_run_summary, strip_ansible_prefixes
+from ...module_utils._base.output.run_notes import RunNotes
+from ...module_utils._base.output.summary_fields import SummaryFields, list_entries
+from .failure_fields import build_failure_fields
+from .reported_fields import merge_reported_fields
+from .summary import RunSummary, build_run_summary
+from .summary_layout import Block, lay_out_fields, list_lines, read_blocks, sort_blocks
 
 #: Artefacts for the report of a workflow. Each stays until a later step sets it again.
 _FAILURE = "__dsm_failure"
@@ -23,7 +29,7 @@ _DATA_LOSS = "__dsm_data_loss"
 _ACCEPTED_LOSS = "__dsm_accepted_loss"
 #: The first character of what begins a Jinja template
 _TEMPLATE_BRACE = re.compile(r"\{(?=[{%#])")
-_LAUNCH_AGAIN = f"To go on with the same answers: {format_command(THIS_RUN)}"
+_LAUNCH_AGAIN = f"To continue with the same survey answers: {format_command(THIS_RUN)}"
 
 
 def add_awx_names(given: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
@@ -34,80 +40,111 @@ def add_awx_names(given: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
 
 
 def build_job_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
-    """Return the summary of a job. That of a report is about its whole workflow."""
-    if run.playbook == "report_failover" and run.awx_job.workflow and run.messages(MessagePart.OUTCOME):
+    """Return the summary of a job. The summary of a report job covers its whole workflow."""
+    run = replace(run, has_failed=bool(failed))
+    if _is_workflow_report(run):
         return _build_workflow_report(run, failed)
     summary = build_run_summary(run, failed)
-    if failed and run.typed.get("__dsm_asks_gate"):
-        return summary._replace(verdict="The check for data loss has stopped the workflow.")
     if run.awx_job.workflow and run.last_plan.data_loss and not failed:
-        return summary._replace(lines=[*summary.lines, *_wrap_texts(run, [_describe_launcher(run)])])
+        fields = summary.fields.extended(SummaryFields(note=[_describe_launcher(run)]))
+        return RunSummary(fields, lay_out_fields(run, fields))
     return summary
 
 
-def build_job_artefacts(run: RunNotes, summary: RunSummary) -> dict[str, str]:
-    """Return the artefacts of a job. They become extra variables of later jobs, so none has a template."""
+def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> dict[str, str]:
+    """Return the artefacts of a job. Later jobs get them as extra variables, so none may contain a template."""
+    run = replace(run, has_failed=bool(failed))
+    failure = _select_failure_blocks(run, summary)
+    steps = [block for block in summary.blocks if block.has_command or block.field == "next"]
     artefacts = {
-        "kmsops_verdict": summary.verdict,
+        "kmsops_verdict": _choose_verdict(run, summary.fields),
         "kmsops_summary": "\n".join(summary.lines),
-        "kmsops_next_step": "\n".join(_select_launches(summary.lines) or summary.failure),
+        "kmsops_next_step": "\n".join(list_lines(steps or failure)),
     }
     if run.awx_job.workflow:
-        artefacts.update(_build_report_artefacts(run, summary))
+        artefacts.update(_build_report_artefacts(run, failure))
     return {name: _TEMPLATE_BRACE.sub("{ ", text) for name, text in artefacts.items()}
 
 
-def _select_launches(lines: t.Iterable[str]) -> list[str]:
-    """Return the paragraphs that have a command, so that each remedy stays with its finding."""
-    paragraphs = re.split(r"\n(?! )", "\n".join(lines))
-    return [paragraph for paragraph in paragraphs if "\n    " in paragraph]
+def _is_workflow_report(run: RunNotes) -> bool:
+    return run.playbook == "report_failover" and bool(run.awx_job.workflow) and bool(_find_workflow_ending(run).result)
 
 
-def _build_report_artefacts(run: RunNotes, summary: RunSummary) -> dict[str, str]:
-    """Return what a step tells the report. A backup that is only planned may not be the one that is restored."""
+def _find_workflow_ending(run: RunNotes) -> SummaryFields:
+    """Return the first message with a result, in which report_failover says how the workflow has ended."""
+    return next((message.fields for message in run.list_messages() if message.fields.result), SummaryFields())
+
+
+def _select_failure_blocks(run: RunNotes, summary: RunSummary) -> list[Block]:
+    if not run.has_failed or _is_workflow_report(run):
+        return []
+    return [block for block in summary.blocks if block.field in ("error", "warning", "next")]
+
+
+def _choose_verdict(run: RunNotes, fields: SummaryFields) -> str:
+    """Return the outcome on one line."""
+    if run.has_failed and run.typed.get("__dsm_asks_gate"):
+        return "The data loss check stopped the workflow."
+    sentences = [_read_first_line(fields.result)]
+    if _is_workflow_report(run) and fields.clients:
+        sentences.append(f"Clients: {_read_first_line(fields.clients)}")
+    elif run.check and not run.has_failed and run.last_plan.data_loss:
+        sentences.append(f"Data loss: {run.last_plan.data_loss}")
+    return " ".join(line.strip() for line in wrap_messages(run, sentences, run.columns))
+
+
+def _read_first_line(entries: t.Sequence[str]) -> str:
+    return entries[0].partition("\n")[0]
+
+
+def _build_report_artefacts(run: RunNotes, failure: t.Sequence[Block]) -> dict[str, str]:
+    """Return what a step passes to the report. A backup that is only planned may not be the one that is restored."""
     artefacts = {}
-    if summary.failure and not run.awx_job.may_fail:
-        artefacts[_FAILURE] = "\n".join(summary.failure)
+    if failure and not run.awx_job.may_fail:
+        artefacts[_FAILURE] = "\n".join(list_lines(failure))
     is_only_planned = run.check and run.last_plan.goes_on
     if run.playbook == "fail_over" and not is_only_planned:
         artefacts[_DATA_LOSS] = run.last_plan.data_loss
-        # Once clients are served, the gate has no question any more.
+        # Once clients are served, the data loss check has nothing left to confirm.
         if not run.typed.get("dsm_open_service"):
             artefacts[_ACCEPTED_LOSS] = run.last_plan.accepted_loss
     return artefacts
 
 
 def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
-    """Return where a workflow has ended. The status gives the state, and the next step unless a job has failed."""
-    ending, *record = run.messages(MessagePart.OUTCOME)[0]
-    standing = next(iter(run.messages(MessagePart.STANDING)), [])
-    next_step = _read_artefact(run, _FAILURE) or _wrap_texts(run, run.outlook.next_step)
-    if failed and not any(LAUNCH_WORKFLOW in line for line in next_step):
-        next_step += _wrap_texts(run, [_LAUNCH_AGAIN])
-    causes = [strip_ansible_prefixes(run.failures.get(host, "")).split("\n") for host in failed]
-    findings = dict.fromkeys(itertools.chain([ending], *causes, *run.messages(MessagePart.WARNING)))
-    # A wrong variable fails the report as it has failed the step.
-    news = [text for text in findings if not set(_wrap_texts(run, [text])) <= set(next_step)]
-    losses = [*_read_artefact(run, _DATA_LOSS), *_read_artefact(run, _ACCEPTED_LOSS)]
-    lines = [
-        *_wrap_texts(run, [*standing, *news]),
-        *next_step,
-        *_wrap_texts(run, [*losses, _describe_launcher(run), *record]),
-    ]
-    return RunSummary(lines, verdict=" ".join([ending, *standing[:1]]), failure=[])
+    """Return how a workflow has ended. The next steps come from the job that failed, or else from the status."""
+    ending = _find_workflow_ending(run)
+    status = merge_reported_fields(run)
+    failure = "\n".join(_read_artefact(run, _FAILURE))
+    of_failed_job = read_blocks(failure.splitlines())
+    steps = [] if failure else list(run.outlook.next)
+    planned_steps = list_lines(lay_out_fields(run, SummaryFields(next=steps)))
+    if failed and LAUNCH_WORKFLOW not in "\n".join([failure, *planned_steps]):
+        steps.append(_LAUNCH_AGAIN)
+    repeats_ending = _read_first_line(ending.result)
+    errors = [error for error in build_failure_fields(run, failed).error if error != repeats_ending]
+    fields = ending._replace(next=()).extended(
+        SummaryFields(
+            clients=status.clients,
+            data_loss=_read_artefact(run, _DATA_LOSS),
+            error=[*errors, *status.error],
+            warning=[*status.warning, *_read_artefact(run, _ACCEPTED_LOSS)],
+            note=[_describe_launcher(run)],
+            next=steps,
+        )
+    )
+    # An invalid variable fails the report in the same way as it failed the job.
+    own_blocks = [block for block in lay_out_fields(run, fields) if block not in of_failed_job]
+    return RunSummary(fields, sort_blocks([*of_failed_job, *own_blocks]))
 
 
 def _describe_launcher(run: RunNotes) -> str:
-    """Return who has launched the workflow. Anybody can write any name into its survey."""
+    """Return who launched the workflow. The name in its survey is not verified."""
     user = format_person(run.typed.get("awx_user_name"))
     named = format_person(run.typed.get("dsm_attested_by") or run.typed.get("dsm_accepted_by"))
-    launcher = f"The AWX user {user}" if user else "No AWX user"
-    return f"{launcher} has launched this workflow, with {f'the name {named}' if named else 'no name'} in its survey."
+    launch = f"AWX user {user} launched this workflow." if user else "This workflow was not launched by an AWX user."
+    return f"{launch} The name in its survey is {named}." if named else f"{launch} Its survey contains no name."
 
 
-def _read_artefact(run: RunNotes, name: str) -> list[str]:
-    return str(run.typed.get(name) or "").splitlines()
-
-
-def _wrap_texts(run: RunNotes, texts: t.Iterable[str]) -> list[str]:
-    return wrap_summary_lines(run, map(split_at_commands, texts), run.columns)
+def _read_artefact(run: RunNotes, name: str) -> tuple[str, ...]:
+    return list_entries(run.typed.get(name))

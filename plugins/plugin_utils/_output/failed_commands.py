@@ -35,7 +35,7 @@ def describe_step_failure(result: Data, task: Data) -> str:
     is_foreign = "error_code" not in result
     if is_foreign and task.get("no_log"):
         return f"The task '{task.get('name')}' has failed: {quote_output(said)}"
-    return " What to do: ".join(filter(None, (said, result.get("remedy"))))
+    return " Fix: ".join(filter(None, (said, result.get("remedy"))))
 
 
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:

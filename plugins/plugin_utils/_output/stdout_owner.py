@@ -18,7 +18,9 @@ from ansible import constants
 from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
-from ...module_utils._base.output.line_wrapping import COLUMNS, break_command_line
+from ...module_utils._base.output.line_wrapping import COLUMNS, break_command_line, is_command_line
+from ...module_utils._base.output.summary_fields import BAD, CAUTION
+from .summary import RunSummary
 
 STEPS = "kmsops.fortanix_dsm.steps"
 #: The directory of the collection's playbooks
@@ -54,12 +56,34 @@ def shows_only_steps(playbook: t.Any) -> bool:
 
 def print_message(text: str, color: str | None = None) -> None:
     """Print text for people. It goes to standard error if a program may read the output, for example as JSON."""
-    stderr = "default" not in _list_stdout_callbacks()
+    stderr = _prints_to_stderr()
     on_screen = break_long_commands(text, 2 if stderr else 1)
     is_broken = on_screen != text
     Display().display(on_screen, color=color, stderr=stderr, screen_only=is_broken)
     if is_broken:
         log_message(text)
+
+
+def print_summary(summary: RunSummary) -> None:
+    """Print the lines of a summary. In a terminal, the result, errors and warnings get Ansible's colours."""
+    colors = _choose_colors(summary.fields.severity) if _is_terminal(2 if _prints_to_stderr() else 1) else {}
+    for block in summary.blocks:
+        for line in block.lines:
+            print_message(line, None if is_command_line(line) else colors.get(block.field))
+
+
+def _choose_colors(severity: str) -> dict[str, str]:
+    of_result = {BAD: constants.COLOR_ERROR, CAUTION: constants.COLOR_CHANGED}.get(severity, constants.COLOR_OK)
+    return {"result": of_result, "error": constants.COLOR_ERROR, "warning": constants.COLOR_WARN}
+
+
+def _prints_to_stderr() -> bool:
+    return "default" not in _list_stdout_callbacks()
+
+
+def _is_terminal(descriptor: int) -> bool:
+    """Return whether an operator is reading this output. The terminal of ansible-runner only feeds a log."""
+    return os.isatty(descriptor) and "AWX_ISOLATED_DATA_DIR" not in os.environ
 
 
 def break_long_commands(text: str, descriptor: int) -> str:
@@ -69,8 +93,8 @@ def break_long_commands(text: str, descriptor: int) -> str:
 
 
 def read_terminal_width(descriptor: int = 1) -> int | None:
-    """Return the width of the terminal that a person reads. That of ansible-runner only feeds a log."""
-    if not os.isatty(descriptor) or "AWX_ISOLATED_DATA_DIR" in os.environ:
+    """Return the width of the terminal that an operator is reading, if there is one."""
+    if not _is_terminal(descriptor):
         return None
     width = os.get_terminal_size(descriptor).columns
     return width if width >= _NARROWEST else None

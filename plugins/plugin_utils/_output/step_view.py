@@ -20,20 +20,21 @@ from ansible import constants, context
 from ansible.utils.display import Display
 
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.command_lines import split_at_commands
-from ...module_utils._base.output.line_wrapping import wrap_summary_lines
-from ...module_utils._base.output.run_notes import MessagePart
+from ...module_utils._base.output.line_wrapping import wrap_messages
+from ...module_utils._base.output.summary_fields import LABELS, label_entry
 from ...module_utils._report.formatting import format_seconds
 from . import stdout_owner, summary
+from .ansible_messages import strip_ansible_prefixes
 from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
+from .summary_layout import BANNER
 from .task_results import (
     format_failure_details,
     read_failure_message,
     read_result_attribute,
     read_returned_values,
-    read_shown_messages,
     read_task_host,
+    read_task_message,
 )
 
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
@@ -41,14 +42,14 @@ ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
 #: The file that copies a backup, and the variable of the loop in which it includes the rest of its round
 COPY_FILE, LATER_FILE = "copy_backup", "__carry_out_later_part"
 #: On a terminal, the first line takes its place.
-_PLACEHOLDER = "Asking the hosts ..."
+_PLACEHOLDER = "Querying the hosts ..."
 #: So many characters show that a message repeats another one. It may leave out the remedy at the end.
 _OPENING = 20
 PAUSE = ("ansible.builtin.pause", "ansible.legacy.pause", "pause")
 #: What a role says about its own work. Within a step, the line of that step says it.
-_OF_A_ROLE = (MessagePart.PLAN, MessagePart.ANSWER)
-#: What the summary is likely to repeat, and nobody has to act on before
-_RESULTS = (MessagePart.STANDING, MessagePart.OUTCOME)
+_OF_A_ROLE = ("result", "backups", "table", "plan", "next")
+#: The option of module ``show`` that is not a field of the summary
+_DETAILS = "details"
 
 
 @dataclass(eq=False)
@@ -79,10 +80,12 @@ class TaskFailure(t.NamedTuple):
 
 
 class PendingMessage(t.NamedTuple):
-    """A message for people."""
+    """The entries of one field that a task has shown."""
 
-    part: MessagePart
-    lines: list[str]
+    field: str
+    entries: t.Sequence[str]
+    #: Whether the summary will repeat them however the run ends
+    is_lasting: bool
 
 
 class StepView(Summarizer):
@@ -157,9 +160,12 @@ class StepView(Summarizer):
         # The status of the site, as after a failure, ends no step.
         if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
             self._note_plan(host, found)
-        for kind, lines in read_shown_messages(result).items():
-            if not (kind is MessagePart.DETAILS and found.get("details_are_extra")):
-                self._show(host, PendingMessage(kind, lines))
+        message = read_task_message(result)
+        for field in LABELS:
+            if entries := getattr(message.fields, field):
+                self._show(host, PendingMessage(field, entries, message.is_lasting))
+        if message.details and not found.get("details_are_extra"):
+            self._show(host, PendingMessage(_DETAILS, message.details, is_lasting=False))
         if found.get("shows_at_once"):
             self.make_room()
 
@@ -227,22 +233,21 @@ class StepView(Summarizer):
 
     def _show(self, host: str, shown: PendingMessage) -> None:
         is_in_a_step = host in self._steps
-        if is_in_a_step and shown.part in _OF_A_ROLE:
+        if is_in_a_step and shown.field in _OF_A_ROLE and not shown.is_lasting:
             return
         with self._lock:
             if shown not in self._waiting:
                 self._waiting.append(shown)
-        announces_work = shown.part is MessagePart.PLAN and not self._run.check
-        if announces_work or (is_in_a_step and shown.part not in _RESULTS):
+        announces_work = shown.field == "plan" and not self._run.check
+        can_wait = shown.is_lasting or shown.field == "clients"
+        if announces_work or (is_in_a_step and not can_wait):
             self.make_room()
 
     def make_room(self) -> None:
         """Print the messages that wait, so that what comes next has a line of its own."""
         with self._lock:
             self._end_line()
-            outcomes = [
-                shown for shown in self._waiting if shown.part is MessagePart.OUTCOME and self._has_begun_a_step
-            ]
+            outcomes = [shown for shown in self._waiting if shown.is_lasting and self._has_begun_a_step]
             self._print_messages([shown for shown in self._waiting if shown not in outcomes], repeated=())
             self._waiting = outcomes
 
@@ -255,11 +260,13 @@ class StepView(Summarizer):
     def _print_messages(self, messages: t.Iterable[PendingMessage], repeated: t.Collection[str]) -> None:
         left_out = {*repeated, *self._list_reworded_lines()}
         for shown in messages:
-            texts = [line for line in shown.lines if line not in left_out]
-            self._printed.update(texts)
-            lines = map(split_at_commands, texts)
-            color = constants.COLOR_WARN if shown.part is MessagePart.WARNING else None
-            self._print(wrap_summary_lines(self._run, lines, self._run.columns), color)
+            texts = []
+            for entry in shown.entries:
+                if lines := [line for line in entry.split("\n") if line not in left_out]:
+                    self._printed.update(lines)
+                    texts += label_entry(shown.field, "\n".join(lines)).split("\n")
+            color = constants.COLOR_WARN if shown.field == "warning" else None
+            self._print(wrap_messages(self._run, texts, self._run.columns), color)
 
     def _list_reworded_lines(self) -> t.Iterator[str]:
         """Yield the lines of plans that the steps or the summary say in other words."""
@@ -278,7 +285,7 @@ class StepView(Summarizer):
 
     def _note_failure(self, result: t.Any) -> None:
         found, host = read_returned_values(result), read_result_attribute(result, "host").name
-        message = summary.strip_ansible_prefixes(read_failure_message(found))
+        message = strip_ansible_prefixes(read_failure_message(found))
         # A role that answers an error of its own module with other words has said what that error means.
         self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
         failure = TaskFailure(
@@ -303,27 +310,26 @@ class StepView(Summarizer):
             said += lines
             color = constants.COLOR_ERROR if failure.host in failed else constants.COLOR_CHANGED
             self._print(self._wrapped(f"Failed on {failure.place}: {failure.task}"), color)
-            self._print(
-                wrap_summary_lines(self._run, [split_at_commands(f"  {line}") for line in lines], self._run.columns),
-                color,
-            )
+            self._print(wrap_messages(self._run, [f"  {line}" for line in lines], self._run.columns), color)
             self._print([f"  {line}" for line in failure.facts], color)
         self._failures = []
 
     # -- the screen ----------------------------------------------------------------------------------------------------
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
-        why = "waits for you" if summary.waits_for_manual_redirect(self._run, failed) else ""
+        run_summary = summary.build_run_summary(self._run, failed)
+        why = "waiting for you" if summary.is_waiting_for_operator(self._run, failed, run_summary) else ""
         for host in list(self._steps):
             self._end_step(host, is_done=False, why=why)
         self._end_line()
-        repeated = summary.list_summarised_lines(self._run, failed)
+        repeated = summary.list_summarised_lines(self._run, failed, run_summary)
         self._print_messages(self._waiting, repeated)
         self._print_failures(repeated, failed)
         if self._run.check or context.CLIARGS.get("diff"):
             self._print([row for line in summary.format_changed_tasks(self._run) for row in self._wrapped(line)])
-        banner = summary.BANNER if self._has_printed else f"\n{summary.BANNER}"
-        self._print([banner, *summary.format_run_summary(self._run, failed)])
+        self._print([BANNER if self._has_printed else f"\n{BANNER}"])
+        stdout_owner.print_summary(run_summary)
+        sys.stdout.flush()
 
     def _wrapped(self, line: str) -> list[str]:
         return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)

@@ -19,20 +19,25 @@ from ansible.parsing.splitter import parse_kv
 
 from ...module_utils._base import host_access
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.rerun_offers import read_offers
-from ...module_utils._base.output.run_notes import MessageKey, MessagePart, RunNotes, SiteOutlook
+from ...module_utils._base.output.run_notes import RunNotes
+from ...module_utils._base.output.summary_fields import SummaryFields
 from . import awx_summary, stdout_owner, summary
+from .ansible_messages import strip_ansible_prefixes
 from .masked_secrets import mask_secrets
 from .sign_of_life import SignOfLife
+from .summary_layout import BANNER
 from .task_results import (
     DEBUG,
     SHOW,
     read_failure_message,
+    read_failure_report,
+    read_outlook,
+    read_own_message,
     read_plan_digest,
     read_result_attribute,
     read_returned_values,
-    read_shown_messages,
     read_task_host,
+    read_task_message,
 )
 
 #: Actions that do not contact the host.
@@ -73,6 +78,8 @@ EXPIRED_COPY = "__carry_out_expired_copy"
 KEEP_COPIES = (".cluster_reset", ".restore")
 #: The tasks that may refuse between a plan and its first step
 PREFLIGHT = "/roles/preflight/"
+#: A variable of a failing task: the fields shown before it describe the failure, so its message is not repeated.
+IS_SUMMARISED = "__dsm_is_summarised"
 
 
 class Summarizer:
@@ -87,7 +94,7 @@ class Summarizer:
             self._run.own_file = _quote_for_shell(file)
         elif _read_cli_option("start_at_task"):
             # That option would skip a task that refuses it, along with the checks before its own task.
-            stdout_owner.print_message("\n".join([f"\n{summary.BANNER}", *summary.format_late_start(self._run)]))
+            stdout_owner.print_message("\n".join([f"\n{BANNER}", *summary.format_late_start(self._run)]))
             raise SystemExit(2)
         self._began = False
         self._task = "the start"
@@ -144,16 +151,14 @@ class Summarizer:
         ends_the_run = found.get("unreachable") and not read_result_attribute(result, "task").ignore_unreachable
         if ends_the_run and read_task_host(result) != host:
             problem = host_access.diagnose_connection(read_failure_message(found))
-            self._run.failures[host] = f"{problem.describe(read_task_host(result))}. What to do: {problem.remedy}."
+            self._run.failures[host] = f"{problem.describe(read_task_host(result))}. Fix: {problem.remedy}."
         self._note_module_without_result(result)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
         found = read_returned_values(result)
         self._run.failures[read_result_attribute(result, "host").name] = read_failure_message(found)
-        for one in found.get("results") or [found]:
-            if offers := read_offers(one):
-                self._run.offers[summary.strip_ansible_prefixes(terminal.format_terminal_text(one["msg"]))] = offers
+        self._note_failure_reports(result)
         self._note_response(result)
         self._note_module_without_result(result)
         if ignore_errors:
@@ -175,8 +180,8 @@ class Summarizer:
         found, host = read_returned_values(result), read_task_host(result)
         task = read_result_attribute(result, "task")
         if task.action in (SHOW, *DEBUG):
-            for kind, lines in read_shown_messages(result).items():
-                self._run.shown.setdefault(MessageKey(kind, task.get_path()), {})[host] = lines
+            message = read_task_message(result)
+            self._run.note_message(str(task.get_path()), host, message.fields, message.is_lasting)
             return
         self._note_response(result)
         if "page" in found and task.action.endswith(".report_page") and not self._run.check:
@@ -191,9 +196,7 @@ class Summarizer:
         self._selection = facts.get("__dsm_selection", self._selection)
         self._run.note_selection(self._selection)
         if outlook := facts.get("__dsm_outlook"):
-            self._run.outlook = SiteOutlook(
-                *(list(map(terminal.format_terminal_text, outlook[name])) for name in SiteOutlook._fields)
-            )
+            self._run.outlook = read_outlook(outlook)
         if (found.get("marker") or {}).get("purpose") == mask_secrets("recovery") and not self._run.changes:
             self._recoveries.add(host)
         self._note_change(result)
@@ -213,12 +216,21 @@ class Summarizer:
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
         """The view of the steps replaces this."""
-        changes = summary.format_changed_tasks(self._run)
-        for line in (*changes, f"\n{summary.BANNER}", *summary.format_run_summary(self._run, failed)):
+        for line in (*summary.format_changed_tasks(self._run), f"\n{BANNER}"):
             stdout_owner.print_message(line)
+        stdout_owner.print_summary(summary.build_run_summary(self._run, failed))
 
     def _say_alive(self, line: str) -> None:
         stdout_owner.print_message(line)
+
+    def _note_failure_reports(self, result: t.Any) -> None:
+        found = read_returned_values(result)
+        is_summarised = bool(read_result_attribute(result, "task").vars.get(IS_SUMMARISED))
+        for one in found.get("results") or [found]:
+            report = read_failure_report(one)._replace(is_summarised=is_summarised)
+            has_data = report.reasons or report.offers or report.is_summarised
+            if has_data and (message := read_own_message(one)):
+                self._run.failure_reports[message] = report
 
     def _note_ignored_failure(self, result: t.Any) -> None:
         """Warn of a failure in a task file of the site. The collection's own tasks say what theirs mean."""
@@ -226,11 +238,9 @@ class Summarizer:
         place = str(task.get_path())
         if self._run.own_file or stdout_owner.is_collection_file(place):
             return
-        said = summary.strip_ansible_prefixes(read_failure_message(read_returned_values(result)))
-        warning = f"The task '{task.name or task.action}' has failed, and its file ignores that: {said}"
-        self._run.shown.setdefault(MessageKey(MessagePart.WARNING, place), {})[read_task_host(result)] = warning.split(
-            "\n"
-        )
+        said = strip_ansible_prefixes(read_failure_message(read_returned_values(result)))
+        warning = f"The task '{task.name or task.action}' failed, but its task file ignores the error: {said}"
+        self._run.note_message(place, read_task_host(result), SummaryFields(warning=[warning]))
 
     def _note_module_without_result(self, result: t.Any) -> None:
         """Let the summary name a host on which a task could not run. The message of its failure only says "there"."""
@@ -277,9 +287,9 @@ def _end_awx_job(run: RunNotes, failed: t.Collection[str], of_tasks: t.Mapping[s
     for line in summary.format_changed_tasks(run):
         stdout_owner.print_message(line)
     told = awx_summary.build_job_summary(run, failed)
-    own = {name: mask_secrets(text) for name, text in awx_summary.build_job_artefacts(run, told).items()}
+    own = {name: mask_secrets(text) for name, text in awx_summary.build_job_artefacts(run, failed, told).items()}
     with stdout_owner.attach_artefacts({**of_tasks, **own}):
-        stdout_owner.print_message(f"\n{summary.BANNER}")
+        stdout_owner.print_message(f"\n{BANNER}")
     # Each message is an event, of which the web interface of AWX shows only 1,024 characters.
     for line in told.lines:
         stdout_owner.print_message(line)

@@ -10,10 +10,16 @@ from __future__ import annotations
 
 import json
 import typing as t
+from dataclasses import replace
 
 from ...module_utils._base import host_access
+from ...module_utils._base.errors import format_reason_list
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.run_notes import MessagePart, PlanDigest
+from ...module_utils._base.output.rerun_offers import read_offers
+from ...module_utils._base.output.run_notes import FailureReport, PlanDigest
+from ...module_utils._base.output.summary_fields import SummaryFields, list_entries
+from ...module_utils._base.reasons import Reason, describe_override
+from .ansible_messages import strip_ansible_prefixes
 from .masked_secrets import allow_plain_keys
 
 Data = t.Mapping[str, t.Any]
@@ -22,8 +28,17 @@ DEBUG = ("ansible.builtin.debug", "ansible.legacy.debug", "debug")
 #: Keys that only tell Ansible how a task has ended
 _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skipped", "unreachable", "warnings")
 #: Keys of a failure that say the same as its message
-_IN_THE_MESSAGE = ("msg", "parts", "remedy", "reasons", "offers", "censored", "failed_when_result")
-_HIDDEN = "no_log hides what the task has said. If ansible.cfg sets it, repeat the run with ANSIBLE_NO_LOG=false."
+_IN_THE_MESSAGE = ("msg", "fields", "remedy", "reasons", "refusal", "offers", "censored", "failed_when_result")
+_HIDDEN = "no_log hides this task's output. If no_log is set in ansible.cfg, rerun with ANSIBLE_NO_LOG=false."
+
+
+class TaskMessage(t.NamedTuple):
+    """The output of a ``show`` or ``debug`` task."""
+
+    fields: SummaryFields = SummaryFields()
+    #: Lines that are printed, but not repeated in the summary
+    details: t.Sequence[str] = ()
+    is_lasting: bool = False
 
 
 def read_result_attribute(result: t.Any, name: str) -> t.Any:
@@ -38,7 +53,16 @@ def read_returned_values(result: t.Any) -> t.Any:
 
 def read_plan_digest(summary: Data) -> PlanDigest:
     """Return the result ``summary`` of module ``plan``."""
-    return PlanDigest(**{name: summary[name] for name in PlanDigest._fields if name in summary})
+    digest = PlanDigest(**{name: summary[name] for name in PlanDigest._fields if name in summary})
+    given = summary.get("fields")
+    return digest._replace(fields=SummaryFields.from_result(given if isinstance(given, t.Mapping) else {}))
+
+
+def read_outlook(outlook: Data) -> SummaryFields:
+    """Return the fact ``__dsm_outlook``."""
+    step = "\n".join(outlook.get("next_step") or ())
+    of_old_keys = SummaryFields.from_result({"clients": outlook.get("standing"), "next": step})
+    return SummaryFields.from_result(outlook.get("fields") or {}).extended(of_old_keys)
 
 
 def read_task_host(result: t.Any) -> str:
@@ -51,12 +75,12 @@ def read_failure_message(found: Data) -> str:
     if items := _list_failed_items(found):
         return "\n".join(dict.fromkeys(read_failure_message(one) for one in items))
     if not found.get("unreachable") and (problem := host_access.diagnose_result(found)):
-        return f"{problem.why}. What to do: {problem.remedy}."
+        return f"{problem.why}. Fix: {problem.remedy}."
     silence = _HIDDEN if "censored" in found else "failed without a message"
     message = found.get("msg") or found.get("stderr") or silence
     text = terminal.format_terminal_text(message)
     remedy = terminal.format_terminal_text(found.get("remedy") or "")
-    return f"{text} What to do: {remedy}" if remedy and remedy not in text else text
+    return f"{text} Fix: {remedy}" if remedy and remedy not in text else text
 
 
 def format_failure_details(found: Data) -> list[str]:
@@ -70,18 +94,60 @@ def format_failure_details(found: Data) -> list[str]:
     return _format_key_values({key: value for key, value in facts.items() if key not in _IN_THE_MESSAGE and value})
 
 
-def read_shown_messages(result: t.Any) -> dict[MessagePart, list[str]]:
-    """Return the lines that a task of ``show`` or ``debug`` has for people."""
-    found, action = read_returned_values(result), read_result_attribute(result, "task").action
-    shown: dict[MessagePart, list[str]] = {}
-    for one in found.get("results") or [found] if action in (SHOW, *DEBUG) else ():
+def read_failure_report(found: Data) -> FailureReport:
+    """Return the data of a failed result. It has no reasons unless they cover everything that the message says."""
+    offers = read_offers(found)
+    if refusal := found.get("refusal"):
+        reasons = _read_reasons(refusal["reasons"])
+        return FailureReport(reasons, offers, notes=list_entries(refusal["notes"]), is_refusal=True)
+    report = FailureReport(offers=offers, remedy=terminal.format_terminal_text(found.get("remedy") or ""))
+    if "error_code" not in found or not found.get("reasons"):
+        return report
+    reasons = _read_reasons(found["reasons"])
+    message = read_own_message(found)
+    if [strip_ansible_prefixes(reason.message) for reason in reasons] == [message]:
+        return report._replace(reasons=reasons)
+    introduction, listed, rest = message.partition(strip_ansible_prefixes(format_reason_list(reasons)))
+    if not listed:
+        return report
+    for offer in offers:
+        rest = rest.replace(strip_ansible_prefixes(describe_override(offer)), "")
+    return report._replace(reasons=reasons, introduction=f"{introduction.strip()} {rest.strip()}".strip())
+
+
+def read_own_message(found: Data) -> str:
+    """Return the ``msg`` of a result without the text that Ansible adds."""
+    return strip_ansible_prefixes(terminal.format_terminal_text(found.get("msg") or ""))
+
+
+def read_task_message(result: t.Any) -> TaskMessage:
+    """Return what a ``show`` or ``debug`` task has printed, for all items of its loop."""
+    action = read_result_attribute(result, "task").action
+    message = TaskMessage()
+    if action not in (SHOW, *DEBUG):
+        return message
+    found = read_returned_values(result)
+    for one in found.get("results") or [found]:
         if one.get("skipped") or "censored" in one:
             continue
-        texts = one.get("parts", {}) if action == SHOW else {MessagePart.NOTE.value: _read_debug_output(one)}
-        for part in MessagePart:
-            if part.value in texts:
-                shown.setdefault(part, []).extend(terminal.format_terminal_text(texts[part.value]).split("\n"))
-    return shown
+        if action == SHOW:
+            fields = message.fields.extended(SummaryFields.from_result(one.get("fields", {})))
+            details = [*message.details, *list_entries(one.get("details"))]
+            message = TaskMessage(fields, details, bool(one.get("is_lasting")))
+        else:
+            note = SummaryFields(note=list_entries(terminal.format_terminal_text(_read_debug_output(one))))
+            message = TaskMessage(message.fields.extended(note))
+    return message
+
+
+def _read_reasons(given: t.Iterable[Data]) -> list[Reason]:
+    """Return reasons with control characters escaped, because they may quote the output of a host."""
+    reasons = []
+    for fields in given:
+        reason = Reason.from_dict(fields)
+        code, message, remedy = map(terminal.format_terminal_text, (reason.code, reason.message, reason.remedy))
+        reasons.append(replace(reason, code=code, message=message, remedy=remedy))
+    return reasons
 
 
 def _read_debug_output(found: Data) -> t.Any:

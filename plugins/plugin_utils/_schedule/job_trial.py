@@ -15,7 +15,7 @@ import typing as t
 from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings.unreadable_variables import has_vault_remedy, is_closed_vault
-from .._output.summary import strip_ansible_prefixes
+from .._output.ansible_messages import strip_ansible_prefixes
 from . import account
 from .crontab_text import COLLECTION
 from .job_command import VAULT_PASSWORD_FILE, JobCommand

@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, list_error_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.pasteable_commands import RunInvocation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import parse_cron_schedule
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.summary import BANNER
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.summary_layout import BANNER
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import account
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.crontab_text import format_cron_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.job_command import JobCommand

@@ -147,8 +147,8 @@ def format_host_key_remedy(hosts: t.Iterable[str]) -> str:
     """Return how a job goes on with hosts whose SSH host key it does not know. Git may be lost, too."""
     again = format_command(THIS_RUN, dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
     return (
-        "What to do: if nobody has replaced or reinstalled these hosts, another machine may respond. Otherwise add "
-        f"their keys to the project (docs/options/awx.md), or trust those that they show to one launch: {again}"
+        "Fix: If these hosts were not replaced or reinstalled, another machine may be responding. Otherwise, add "
+        f"their keys to the project (docs/options/awx.md), or trust their current keys for one launch: {again}"
     )
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Breaks the lines of a summary for a terminal. Each command gets a line of its own, so that it can be pasted. Pure."""
+"""Wraps text for a terminal, and puts each command on its own line so that it can be pasted. No side effects."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import typing as t
 from datetime import datetime
 
 from . import awx_launch
-from .command_lines import OPTION, AnsibleCommand, Piece, replace_options
+from .command_lines import OPTION, AnsibleCommand, replace_options, split_at_commands
 from .pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
 from .playbook_commands import THIS_RUN, format_value
 from .time_spans import format_moment
@@ -36,16 +36,22 @@ _TIME_IN_A_SENTENCE = re.compile(
     r"\b((?:after|and|at|before|between|from|of|on|since|taken|until) )(\d{4}-\d\d-\d\d)(?:(T[\d:]{8})Z|(?![\w-]| \d))"
 )
 _CONTINUED = " \\"
+#: A command is the only kind of line with exactly this indentation.
+COMMAND_INDENT = "    "
 
 
-def wrap_summary_lines(start: RunInvocation, lines: t.Iterable[t.Sequence[Piece]], columns: int) -> list[str]:
-    """Return the lines wrapped. If they have commands, a note on the options that those omit follows."""
-    screen = _LineWrapper(start, columns)
-    for line in lines:
-        screen.add([_name_own_groups(piece, start) if isinstance(piece, str) else piece for piece in line])
-    if screen.commands:
-        screen.add([describe_omitted_options(start)])
-    return screen.lines
+def wrap_messages(start: RunInvocation, texts: t.Iterable[str], columns: int) -> list[str]:
+    """Return unlabelled messages as wrapped lines. If their commands omit options, a reminder follows."""
+    wrapper = LineWrapper(start, columns)
+    lines = []
+    for text in texts:
+        lines += wrapper.wrap(text, "", "  ")
+    return [*lines, *wrapper.wrap_omitted_options("")]
+
+
+def is_command_line(line: str) -> bool:
+    """Return whether a wrapped line is a command, or a launch in AWX."""
+    return line.startswith(COMMAND_INDENT) and not line.startswith(f"{COMMAND_INDENT} ")
 
 
 def break_command_line(line: str, columns: int) -> list[str]:
@@ -71,36 +77,50 @@ def _name_own_groups(text: str, start: RunInvocation) -> str:
     return re.sub(r"(?<![\w/=])dsm_\w+", lambda word: start.group_names.get(word[0], word[0]), text)
 
 
-class _LineWrapper:
+class LineWrapper:
+    """Wraps the lines of one summary. It remembers their commands, so that none is printed twice."""
+
     def __init__(self, start: RunInvocation, columns: int) -> None:
         self._start = start
         self._columns = columns
-        self.lines: list[str] = []
-        #: the sorted words of each command so far, because none is printed twice
-        self.commands: set[str] = set()
+        #: The sorted words of each command so far
+        self._commands: set[str] = set()
 
-    def add(self, line: t.Sequence[Piece]) -> None:
+    def wrap(self, text: str, prefix: str, indent: str) -> list[str]:
+        """Return a text as lines. The first line starts with ``prefix``, and further lines with ``indent``."""
+        lines: list[str] = []
         words = ""
-        indent = ""
-        for piece in line:
+        for piece in split_at_commands(text):
             if isinstance(piece, str):
-                words += replace_options(piece, format_value) if self._start.template else piece
+                words += self._adapt_words(piece)
                 continue
             whole = format_pasteable_command(self._start, piece)
             if whole in (awx_launch.IN_A_LATER_STEP, awx_launch.NOT_NOW):
                 words += f"{whole}{piece.end or '.'}"
             elif self._is_new(whole):
-                self.lines += [*_wrap_text(words, indent, self._columns), f"    {whole}"]
+                needs_words = not words.strip() and bool(prefix.strip())
+                lines += _wrap_text("Run:" if needs_words else words, prefix, indent, self._columns)
+                lines.append(COMMAND_INDENT + whole)
                 words = ""
-                indent = "  "
+                prefix = indent
             else:
                 words = f"{words.rstrip()} (use the {self._name(piece)} above){piece.end}"
-        self.lines += _wrap_text(words, indent, self._columns)
+        return [*lines, *_wrap_text(words, prefix, indent, self._columns)]
+
+    def wrap_omitted_options(self, indent: str) -> list[str]:
+        """Return a reminder of the options that the commands so far have omitted, if there are any."""
+        if not self._commands:
+            return []
+        return _wrap_text(describe_omitted_options(self._start), indent, indent or "  ", self._columns)
+
+    def _adapt_words(self, words: str) -> str:
+        words = _name_own_groups(words, self._start)
+        return replace_options(words, format_value) if self._start.template else words
 
     def _is_new(self, whole: str) -> bool:
         words = " ".join(sorted(whole.split()))
-        is_new = words not in self.commands
-        self.commands.add(words)
+        is_new = words not in self._commands
+        self._commands.add(words)
         return is_new
 
     def _name(self, command: AnsibleCommand) -> str:
@@ -117,12 +137,12 @@ def _spell_time(found: t.Match[str]) -> str:
         return found[0]
 
 
-def _wrap_text(words: str, indent: str, columns: int) -> list[str]:
-    """Return text broken into lines. A row of a table would lose its columns."""
-    if words.count("  ") > 2 and not indent:
+def _wrap_text(words: str, prefix: str, indent: str, columns: int) -> list[str]:
+    """Return text broken into lines. An unlabelled table row stays whole, so that it keeps its columns."""
+    if words.count("  ") > 2 and not prefix:
         return [words.rstrip()]
     words = _TIME_IN_A_SENTENCE.sub(_spell_time, words)
-    text = _COPIED_STOP.sub(r"\1", words.strip() if indent else words.rstrip())
+    text = _COPIED_STOP.sub(r"\1", words.strip() if prefix else words.rstrip())
     glued = _COPIED.sub(lambda copied: copied[0].replace(" ", "\0"), text)
-    wrapper = textwrap.TextWrapper(columns, indent, "  ", break_long_words=False, break_on_hyphens=False)
+    wrapper = textwrap.TextWrapper(columns, prefix, indent, break_long_words=False, break_on_hyphens=False)
     return [line.replace("\0", " ") for line in wrapper.wrap(glued)]

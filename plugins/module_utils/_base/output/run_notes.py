@@ -2,191 +2,211 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the summary of a run is made from: what its tasks have shown, planned, changed and failed at. Pure."""
+"""Holds the input of a run's summary: messages, plans, changes and failures. No side effects."""
 
 from __future__ import annotations
 
-import enum
 import typing as t
 from dataclasses import dataclass, field
 
 from ..host_access import AccessProblem
+from ..reasons import Reason
 from .line_wrapping import COLUMNS
 from .pasteable_commands import RunInvocation
 from .rerun_offers import Offer
+from .summary_fields import SummaryFields
 
 
-class MessagePart(enum.Enum):
-    """The options of module ``show``, in the order in which it prints them. They say where a summary has a message."""
+class ShownMessage(t.NamedTuple):
+    """The fields that one task has shown for one host."""
 
-    STANDING = "standing"  # first
-    WARNING = "warning"  # however the run ends
-    OUTCOME = "outcome"  # an answer that also stays in the short summary of a disaster or a move
-    ANSWER = "answer"
-    PLAN = "plan"  # unless the run has reached its goal, and has an answer
-    NOTE = "msg"  # unless the run has failed
-    DETAILS = "details"  # nowhere
+    fields: SummaryFields
+    #: Whether all fields stay in the summary when a later plan supplies the result
+    is_lasting: bool = False
+    #: The number of plans that the run had made before this message
+    plans_before: int = 0
 
 
-class MessageKey(t.NamedTuple):
-    """A part of what a task shows. Tasks in different files may have the same name, so this has its place."""
+class FailureReport(t.NamedTuple):
+    """The data that a failed task has returned beside its message."""
 
-    part: MessagePart
-    place: str
+    reasons: t.Sequence[Reason] = ()
+    offers: t.Sequence[Offer] = ()
+    #: The part of a module's message that is not a reason
+    introduction: str = ""
+    #: The fix that a module gives for the failure as a whole
+    remedy: str = ""
+    #: Warnings and other facts that accompany a refusal
+    notes: t.Sequence[str] = ()
+    is_refusal: bool = False
+    #: Whether the task only sets the exit status, because the fields shown before it describe the failure
+    is_summarised: bool = False
 
 
 class PlanDigest(t.NamedTuple):
-    """What a plan gives to the summary, as the result ``summary`` of module ``plan``."""
+    """A plan's contribution to the summary. Module ``plan`` returns it as ``summary``."""
 
+    #: What the summary says if this is the last plan
+    fields: SummaryFields = SummaryFields()
     #: The state that the run leaves: who serves clients in a disaster or a move, and who is a guest in a preparation
     standing: t.Sequence[str] = ()
-    #: The same while the first step is under way, if that step changes it
+    #: The state while the first step is running, if that step changes it
     standing_meanwhile: t.Sequence[str] = ()
-    #: What to do at once if the run ends during that step
+    #: What the operator must do immediately if the run ends during that step
     alarm: str = ""
-    #: About the site as it is now
+    #: A warning about the current state of the site
     warning: str = ""
-    #: About choices for this failover that come from the inventory
+    #: Warnings about failover choices that come from the inventory
     choice_warnings: t.Sequence[str] = ()
-    #: About what the steps give up. It still holds when they are done.
+    #: A warning about data that the steps discard. It still applies after they have finished.
     loss: str = ""
     steps: t.Sequence[str] = ()
     notes: t.Sequence[str] = ()
-    #: Which backup is restored, and after that what it lacks
+    #: Which backup is restored, followed by the data that it lacks
     restore_notes: t.Sequence[str] = ()
-    #: The result of a disaster or a move that has reached its goal
+    #: The result of a failover or a move that has reached its goal
     ending: t.Sequence[str] = ()
     is_reached: bool = False
-    #: What people do after this run
+    #: The operator's next steps after a successful run
     following: t.Sequence[str] = ()
-    #: What they can do although it has failed
+    #: The operator's next steps after a failed run
     after_failure: t.Sequence[str] = ()
-    #: Whether a step comes next
+    #: Whether the plan has a step left to carry out
     goes_on: bool = False
-    #: For those who approve a failover in AWX: which backup clients get, and how old it is
+    #: For the approvers of a failover in AWX: which backup clients will get, and its age
     data_loss: str = ""
-    #: How old the restored data is, unless a person has named its ID or the time of the disaster, or was asked
+    #: The age of the restored data, unless the operator specified a backup ID or a disaster time, or had to confirm
     data_age: str = ""
-    #: What this run has accepted, and the next command does not need
+    #: Overrides of this run that the next command does not need
     unneeded: t.Sequence[str] = ()
-    #: What the gate would ask, if a run that only restores has accepted it
+    #: The data loss that a restore-only run has accepted in advance
     accepted_loss: str = ""
-    #: The note about hosts that do not respond. The summary names them in its own words, with the reason.
+    #: The plan's note about unreachable hosts. The summary lists these hosts itself, with the cause.
     silence: t.Sequence[str] = ()
-    #: Hosts of a lost production. A run that ends well need not say again that they are silent.
+    #: Hosts of a lost production cluster. A successful run does not report them as unreachable.
     lost_hosts: t.Sequence[str] = ()
 
+    @property
+    def result(self) -> t.Sequence[str]:
+        """The plan's entries for the Result field."""
+        return [*self.fields.result, *self.ending]
 
-class SiteOutlook(t.NamedTuple):
-    """What a run has seen when it looked at the whole site after its work. Role ``carry_out`` sets it as a fact."""
-
-    standing: t.Sequence[str] = ()
-    next_step: t.Sequence[str] = ()
+    def as_result(self) -> dict[str, t.Any]:
+        """Return the digest as plain data for a module result."""
+        return {**self._asdict(), "fields": self.fields.as_result()}
 
 
 @dataclass
 class RunNotes(RunInvocation):
     """The results of a playbook run so far."""
 
-    #: the width of the terminal
+    #: The width of the terminal
     columns: int = COLUMNS
-    #: whether it is a step of a workflow in AWX
+    #: Whether the run is a step of an AWX workflow
     is_in_workflow: bool = False
-    #: whether any task has changed something, also one that ``changes`` omits
+    #: Whether any task has changed something, including tasks that ``changes`` omits
     touched: bool = False
-    #: whether it has written a canary value, which even check mode does to see which cluster clients reach
+    #: Whether the run has written a canary value. Even check mode does that, to see which cluster clients reach.
     wrote_canary: bool = False
-    #: whether the last plan has a step, and nothing has refused it
+    #: Whether the last plan has a step that was not refused
     is_in_a_step: bool = False
-    #: its plans in their order, each with its host
+    #: All plans in order, each with its host
     plans: list[tuple[str, PlanDigest]] = field(default_factory=list)
-    #: what it has seen since its last plan
-    outlook: SiteOutlook = field(default_factory=SiteOutlook)
-    #: host that does not respond -> reason
+    #: The state of the whole site, if role ``carry_out`` has observed it since the last plan
+    outlook: SummaryFields = field(default_factory=SummaryFields)
+    #: Unreachable host -> cause
     silent: dict[str, str] = field(default_factory=dict)
-    #: host that could not be asked for another reason -> that reason
+    #: Host that could not be queried for another reason -> that reason
     inaccessible: dict[str, AccessProblem] = field(default_factory=dict)
-    #: hosts that have responded at least once
+    #: Hosts that have responded at least once
     heard: set[str] = field(default_factory=set)
-    #: host -> the last failure there
+    #: Host -> the message of its last failure
     failures: dict[str, str] = field(default_factory=dict)
-    #: message of a failure -> its offers. A later task may fail with the same message, and without them.
-    offers: dict[str, t.Sequence[Offer]] = field(default_factory=dict)
-    #: host -> names of the tasks that changed something
+    #: Failure message -> its data. A rescue may fail again with the same message but without the data.
+    failure_reports: dict[str, FailureReport] = field(default_factory=dict)
+    #: Host -> names of the tasks that changed something
     changes: dict[str, list[str]] = field(default_factory=dict)
-    #: message -> host -> the lines that it had last
-    shown: dict[MessageKey, dict[str, list[str]]] = field(default_factory=dict)
-    #: where the HTML pages of this run are
+    #: File and line of a task -> host -> its last message. The task that ran last comes last.
+    shown: dict[str, dict[str, ShownMessage]] = field(default_factory=dict)
+    #: Paths of this run's HTML reports
     pages: list[str] = field(default_factory=list)
-    #: until when copies of wiped databases are kept -> their hosts and paths
+    #: Expiry date of copies of wiped databases -> their hosts and paths
     kept: dict[str, set[tuple[str, str]]] = field(default_factory=dict)
-    #: a line for each copy that was deleted, or not made
+    #: A line for each copy that was deleted or not made
     copies: list[str] = field(default_factory=list)
-    #: the lines that callback ``steps`` has printed before the first step
+    #: The lines that callback ``steps`` printed before the first step
     announced: set[str] = field(default_factory=set)
 
     @property
     def last_plan(self) -> PlanDigest:
         return self.plans[-1][1] if self.plans else PlanDigest()
 
-    def messages(self, *parts: MessagePart) -> list[list[str]]:
-        """Return what tasks have shown as one of these parts on each host."""
-        return [texts for message, on in self.shown.items() if message.part in parts for texts in on.values()]
+    def note_message(self, place: str, host: str, fields: SummaryFields, is_lasting: bool = False) -> None:
+        """Record what a task has shown. If the task runs again, only its earlier errors and warnings are kept."""
+        by_host = self.shown.pop(place, {})
+        if host in by_host:
+            earlier = by_host[host].fields
+            fields = SummaryFields(error=earlier.error, warning=earlier.warning).extended(fields)
+        by_host[host] = ShownMessage(fields, is_lasting, len(self.plans))
+        self.shown[place] = by_host
 
-    def answers(self, *parts: MessagePart) -> list[list[str]]:
-        """Return the messages of these parts, the last task first. That one has the answer of the whole run."""
-        messages = [message for message in reversed(self.shown) if message.part in parts]
-        return [texts for message in messages for texts in self.shown[message].values()]
-
-    def list_failure_offers(self, failure: str) -> list[Offer]:
-        """Return the offers of all messages that a failure repeats."""
-        repeated = [text for text in self.offers if all(line in failure for line in text.split("\n"))]
-        return [offer for text in repeated for offer in self.offers[text]]
+    def list_messages(self) -> list[ShownMessage]:
+        """Return one message for each task, which combines the fields of all its hosts."""
+        messages = []
+        for by_host in self.shown.values():
+            fields = SummaryFields()
+            for message in by_host.values():
+                is_same_table = set(message.fields.table) <= set(fields.table)
+                fields = fields.extended(message.fields._replace(table=()) if is_same_table else message.fields)
+            latest = max(by_host.values(), key=lambda message: message.plans_before)
+            messages.append(latest._replace(fields=fields))
+        return messages
 
     def note_plan(self, host: str, planned: PlanDigest) -> None:
-        # A check leaves nothing half done.
+        # Check mode never leaves a step unfinished.
         self.plans.append((host, planned._replace(alarm="") if self.check else planned))
         self.unneeded = planned.unneeded
-        self.outlook = SiteOutlook()
+        self.outlook = SummaryFields()
         self.is_in_a_step = planned.goes_on and not self.check
 
     def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:
-        """Note which copies of databases a reset or a restore has kept and deleted."""
+        """Record which database copies a reset or a restore has kept and deleted."""
         for path in result.get("expired") or ():
             self.note_deleted_copy(host, path)
         if kept := result.get("kept"):
-            until = kept["until"][:10] or "you delete it, as it may have keys that exist nowhere else,"
-            self.kept.setdefault(until, set()).add((host, kept["path"]))
+            self.kept.setdefault(kept["until"][:10], set()).add((host, kept["path"]))
             self.copies += [f"The copy on {host}: {note}" for note in kept["notes"]]
         elif any(reason["code"] in ("NO_SPACE", "NOT_KEPT") for reason in result.get("accepted") or ()):
-            self.copies.append(f"No copy of the database of {host} is kept, as you have accepted.")
+            self.copies.append(f"No copy of the database on {host} was kept, because you overrode that check.")
 
     def describe_copies(self) -> list[str]:
-        """Return what became of the wiped databases. Those that are kept equally long share a line."""
+        """Describe the copies of wiped databases. Copies with the same expiry date share a line."""
         verb = "Would keep" if self.check else "Kept"
         lines = []
         for until, copies in self.kept.items():
             hosts, paths = zip(*sorted(copies))
             places = paths if len(paths) == 1 else sorted({path.rpartition("/")[0] for path in paths})
-            lines.append(
-                f"{verb} the database of {', '.join(dict.fromkeys(hosts))} until {until} in {', '.join(places)}"
-            )
+            copy = f"{verb} the database of {', '.join(dict.fromkeys(hosts))}"
+            if until:
+                lines.append(f"{copy} until {until} in {', '.join(places)}")
+            else:
+                lines.append(f"{copy} in {', '.join(places)} until you delete it. It may hold the only copy of a key.")
         return [*lines, *dict.fromkeys(self.copies)]
 
     def note_deleted_copy(self, host: str, path: str) -> None:
-        """Note that the copy of a database has expired."""
+        """Record that an expired database copy was deleted."""
         verb = "Would delete" if self.check else "Deleted"
-        self.copies.append(f"{verb} the expired copy of a database on {host}: {path}")
+        self.copies.append(f"{verb} an expired database copy on {host}: {path}")
 
     def note_selection(self, selection: t.Mapping[str, t.Any]) -> None:
-        """Note what has chosen the cluster, and the names that variables such as ``dsm_nodes_group`` give groups."""
+        """Record the limit that selects the cluster, and group names from variables such as ``dsm_nodes_group``."""
         self.cluster_limit = str(selection.get("cluster_limit") or "")
         for usual in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_home_nodes", "dsm_backup_sources"):
             if own := selection.get(f"{usual}_group"):
                 self.group_names[usual] = str(own)
 
     def note_response(self, host: str) -> None:
-        """Note that a host has responded."""
+        """Record that a host has responded."""
         self.heard.add(host)
         self.silent.pop(host, None)
         self.inaccessible.pop(host, None)

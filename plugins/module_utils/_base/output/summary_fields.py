@@ -8,10 +8,27 @@ from __future__ import annotations
 
 import typing as t
 
+from .terminal import format_terminal_text
+
 #: Severities of a result. The severity selects its colour in a terminal.
 GOOD = "good"
 CAUTION = "caution"
 BAD = "bad"
+
+#: The label of each field, in print order. A table has no label.
+LABELS = {
+    "result": "Result",
+    "clients": "Clients",
+    "data_loss": "Data loss",
+    "backups": "Backups",
+    "error": "Error",
+    "warning": "Warning",
+    "table": "",
+    "plan": "Plan",
+    "note": "Note",
+    "report": "Report",
+    "next": "Next",
+}
 
 
 class SummaryFields(t.NamedTuple):
@@ -39,6 +56,20 @@ class SummaryFields(t.NamedTuple):
     #: The severity of the result. If it is empty, the exit status decides.
     severity: str = ""
 
+    @classmethod
+    def from_result(cls, given: t.Mapping[str, t.Any]) -> SummaryFields:
+        """Return the fields in a mapping. Each value is a single entry or a list of entries."""
+        entries: dict[str, t.Any] = {name: list_entries(given.get(name)) for name in LABELS}
+        return cls(**entries, severity=str(given.get("severity") or ""))
+
+    def extended(self, more: SummaryFields) -> SummaryFields:
+        """Return these fields with more entries appended. Empty and repeated entries are left out."""
+        entries: dict[str, t.Any] = {}
+        for name in LABELS:
+            both = [*getattr(self, name), *getattr(more, name)]
+            entries[name] = tuple(both if name == "table" else dict.fromkeys(filter(None, both)))
+        return SummaryFields(**entries, severity=more.severity or self.severity)
+
     def as_result(self) -> dict[str, t.Any]:
         """Return the fields that are not empty, as a module or a filter can return them."""
         result: dict[str, t.Any] = {}
@@ -46,3 +77,17 @@ class SummaryFields(t.NamedTuple):
             if value:
                 result[name] = value if isinstance(value, str) else list(value)
         return result
+
+
+def list_entries(value: t.Any) -> tuple[str, ...]:
+    """Return a text or a list of texts as entries, with control characters escaped and blank entries left out."""
+    values = value if isinstance(value, (list, tuple)) else [value]
+    texts = [format_terminal_text(one).rstrip() for one in values if one is not None]
+    return tuple(filter(None, texts))
+
+
+def label_entry(name: str, entry: str) -> str:
+    """Return an entry as it is printed while the run is in progress. Results, plans and notes need no label there."""
+    if name in ("result", "plan", "note") or not LABELS.get(name):
+        return entry
+    return f"{LABELS[name]}: {entry}"

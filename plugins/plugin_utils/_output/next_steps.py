@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Chooses the next steps that follow from how a run has ended. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output import awx_launch
+from ...module_utils._base.output.command_lines import AnsibleCommand, split_at_commands
+from ...module_utils._base.output.pasteable_commands import format_pasteable_command
+from ...module_utils._base.output.playbook_commands import (
+    CHECK_BACKUP_JOB,
+    THIS_RUN,
+    format_command,
+    format_prepare_command,
+    format_rehearse_command,
+)
+from ...module_utils._base.output.run_notes import RunNotes
+from ...module_utils._base.output.summary_fields import SummaryFields
+
+#: The step after a first-day playbook that has changed something
+_AFTER_PLAYBOOK = {
+    "test_dr_node": f"Prepare the DR node, if you have not done so yet: {format_prepare_command()}",
+    "prepare_dr_node": (
+        f"Rehearse with this backup now, and again after the first scheduled backup: {format_rehearse_command()}"
+    ),
+}
+_RERUN = format_command(THIS_RUN)
+_STARTED_OVER = f"Rerun without dsm_start_over, which would wipe the newly restored cluster: {_RERUN}"
+
+
+def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) -> SummaryFields:
+    """Return the fields with the steps that the site needs first, and with those that follow this run last.
+
+    :param has_own_rerun: whether the failure already says how to rerun
+    """
+    site_steps = () if run.plans else run.outlook.next
+    if _find_first_playbook(site_steps) == "fail_over":
+        fields = _postpone_backup_check(fields)
+    later_steps = _list_steps_after_failure(run, has_own_rerun) if run.has_failed else _list_steps_after_success(run)
+    findings = "\n".join([*fields.error, *fields.warning])
+    steps = [step for step in (*site_steps, *fields.next, *later_steps) if step not in findings]
+    if run.awx_job.stops_workflow and not _launches_a_workflow(run, [*fields.error, *steps]):
+        steps.append(f"After fixing the error: {_RERUN}")
+    return fields._replace(next=list(dict.fromkeys(steps)))
+
+
+def choose_step_after_interruption(run: RunNotes) -> str:
+    """Return how to continue after Ctrl-C."""
+    return _STARTED_OVER if run.has_started_over else "Rerun the same command. It will resume where it stopped."
+
+
+def _postpone_backup_check(fields: SummaryFields) -> SummaryFields:
+    """Replace the usual fix for late backups. While production is down, the outage is the cause."""
+    fix = "Backups cannot resume until production is running again"
+    return fields._replace(
+        error=[entry.replace(CHECK_BACKUP_JOB, fix) for entry in fields.error],
+        warning=[entry.replace(CHECK_BACKUP_JOB, fix) for entry in fields.warning],
+        next=[step for step in fields.next if CHECK_BACKUP_JOB not in step],
+    )
+
+
+def _list_steps_after_success(run: RunNotes) -> t.Sequence[str]:
+    if run.is_in_workflow:
+        return ()
+    has_changed = bool(run.changes) and not run.check
+    if has_changed and run.playbook in _AFTER_PLAYBOOK:
+        return [_AFTER_PLAYBOOK[run.playbook]]
+    return next((planned.following for _host, planned in reversed(run.plans) if planned.following), ())
+
+
+def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
+    steps: list[str] = []
+    if run.has_started_over:
+        steps.append(_STARTED_OVER)
+    elif run.is_in_a_step and not has_own_rerun and not run.last_plan.alarm:
+        # A rerun is better than the site's step for the same playbook, because it keeps choices and overrides.
+        is_other_work = _find_first_playbook(run.outlook.next) not in ("", run.playbook)
+        if is_other_work:
+            steps += run.outlook.next
+        steps.append(f"Fix the error, then rerun. The run will resume where it stopped: {_RERUN}")
+    if not run.is_in_workflow:
+        steps += run.last_plan.after_failure
+    return steps
+
+
+def _list_commands(texts: t.Iterable[str]) -> list[AnsibleCommand]:
+    pieces = split_at_commands("\n".join(texts))
+    return [piece for piece in pieces if isinstance(piece, AnsibleCommand)]
+
+
+def _find_first_playbook(texts: t.Iterable[str]) -> str:
+    return next((command.playbook for command in _list_commands(texts)), "")
+
+
+def _launches_a_workflow(run: RunNotes, texts: t.Iterable[str]) -> bool:
+    launches = [format_pasteable_command(run, command) for command in _list_commands(texts)]
+    return any(launch.startswith(awx_launch.LAUNCH_WORKFLOW) for launch in launches)

@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Selects and merges the fields that the tasks and plans of a run have supplied. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.command_lines import COMMAND
+from ...module_utils._base.output.run_notes import RunNotes, ShownMessage
+from ...module_utils._base.output.summary_fields import BAD, CAUTION, SummaryFields
+
+#: Fields that describe the current state. Only the latest source of each is kept.
+_STATE_FIELDS = ("clients", "data_loss", "backups")
+
+
+def merge_reported_fields(run: RunNotes, is_summarised: bool = False) -> SummaryFields:
+    """Return the fields of all tasks and plans. The latest result comes first, because it covers the whole run.
+
+    :param is_summarised: whether the tasks' fields describe why the run has failed
+    """
+    earlier: list[SummaryFields] = []
+    later: list[SummaryFields] = []
+    for message in run.list_messages():
+        is_before_last_plan = message.plans_before < len(run.plans)
+        fields = _select_task_fields(run, message, is_before_last_plan, is_summarised)
+        (earlier if is_before_last_plan else later).append(fields)
+    merged = _merge_sources([*earlier, _build_plan_fields(run), *later, _select_outlook_fields(run)])
+    if run.has_failed:
+        return merged._replace(plan=(), note=())
+    has_reached_goal = bool(merged.result) and not run.check
+    return merged._replace(plan=() if has_reached_goal else merged.plan, note=_drop_announced(run, merged.note))
+
+
+def find_plan_result(run: RunNotes) -> t.Sequence[str]:
+    """Return the result of the last plan that has one. With several hosts, the last plan may have been refused."""
+    if run.has_failed:
+        return ()
+    return _find_last(planned.result for _host, planned in run.plans)
+
+
+def _merge_sources(sources: t.Sequence[SummaryFields]) -> SummaryFields:
+    merged = SummaryFields()
+    results = SummaryFields()
+    for source in sources:
+        merged = merged.extended(source)
+        if source.result:
+            results = SummaryFields(source.result).extended(results)._replace(severity=source.severity)
+    state: dict[str, t.Any] = {name: _find_last(getattr(source, name) for source in sources) for name in _STATE_FIELDS}
+    return merged._replace(result=results.result, severity=results.severity, **state)
+
+
+def _find_last(candidates: t.Iterable[t.Sequence[str]]) -> t.Sequence[str]:
+    """Return the last list of entries that is not empty."""
+    return next(filter(None, reversed(list(candidates))), ())
+
+
+def _select_task_fields(
+    run: RunNotes, message: ShownMessage, is_before_last_plan: bool, is_summarised: bool
+) -> SummaryFields:
+    fields = message.fields
+    is_superseded = is_before_last_plan and (run.has_failed or bool(find_plan_result(run)))
+    if is_superseded and not message.is_lasting:
+        return SummaryFields(error=fields.error, warning=fields.warning, report=fields.report)
+    # Steps that assume success would mislead after a failure.
+    expects_failure = is_summarised or fields.severity in (BAD, CAUTION)
+    if run.has_failed and not expects_failure:
+        return fields._replace(next=())
+    return fields
+
+
+def _select_outlook_fields(run: RunNotes) -> SummaryFields:
+    """Return the state of the site. A job without a plan reports it only if the site needs attention."""
+    outlook = run.outlook
+    state = SummaryFields(clients=outlook.clients, error=outlook.error, warning=outlook.warning)
+    if run.plans:
+        return state
+    needs_attention = outlook.next or outlook.error or outlook.warning
+    return state if needs_attention else SummaryFields()
+
+
+def _build_plan_fields(run: RunNotes) -> SummaryFields:
+    last = run.last_plan
+    losses = [planned.loss for _host, planned in run.plans]
+    fields = last.fields.extended(
+        SummaryFields(
+            clients=last.standing,
+            error=[last.alarm] if run.has_failed else [],
+            warning=[last.accepted_loss, last.warning, *last.choice_warnings, *losses],
+            plan=_list_planned_steps(run),
+            note=_list_plan_notes(run),
+        )
+    )
+    if run.is_in_a_step and last.standing_meanwhile:
+        fields = fields._replace(clients=last.standing_meanwhile)
+    is_for_approvers = run.is_in_workflow and not run.has_failed
+    data_loss = last.data_loss if is_for_approvers else last.data_age
+    if data_loss and not fields.data_loss:
+        fields = fields._replace(data_loss=[data_loss])
+    return fields._replace(result=find_plan_result(run))
+
+
+def _list_planned_steps(run: RunNotes) -> list[str]:
+    """Return one entry for each host, with the steps of its first plan."""
+    first: dict[str, str] = {}
+    for host, planned in run.plans:
+        first.setdefault(host, "\n".join(planned.steps))
+    return list(first.values())
+
+
+def _list_plan_notes(run: RunNotes) -> list[str]:
+    # The restore of an earlier backup may have failed, so only the last one counts.
+    restore_notes = _find_last(planned.restore_notes for _host, planned in run.plans)
+    if find_plan_result(run) and not run.check:
+        missing_data = restore_notes[1:]
+        return [*missing_data, *run.last_plan.notes]
+    notes = list(restore_notes)
+    for _host, planned in run.plans:
+        notes += planned.notes
+    return notes
+
+
+def _drop_announced(run: RunNotes, notes: t.Iterable[str]) -> list[str]:
+    """Leave out notes that were printed before the first step, unless they have a command that is still due."""
+    return [note for note in notes if note not in run.announced or COMMAND.search(note)]

@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reports the hosts that a run could not query, grouped by cause and each only once. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base import host_access
+from ...module_utils._base.output import awx_launch
+from ...module_utils._base.output.run_notes import RunNotes
+from ...module_utils._base.output.summary_fields import SummaryFields
+from ...module_utils._base.output.tables import group_by_key
+from .summary_layout import capitalise
+
+_CHECK_CONTROLLER = "No hosts are responding. Check this controller's network connection, including any VPN."
+
+
+def build_unreachable_fields(
+    run: RunNotes, failed: t.Collection[str], others: SummaryFields, expected: t.Collection[str]
+) -> SummaryFields:
+    """Return an entry for each cause. It is an error if the run has failed, and otherwise a warning.
+
+    :param others: the rest of the summary, which may already report a host or a fix
+    :param expected: hosts that are known to be lost, and are not reported
+    """
+    said = "\n".join([*others.result, *others.error, *others.warning, *others.next]).lower()
+    is_offline = len(run.silent) > 1 and not run.heard and not run.inaccessible
+    entries = _describe_inaccessible_hosts(run, failed, said)
+    entries += _describe_silent_hosts(run, () if is_offline else failed, said, expected)
+    steps = [_CHECK_CONTROLLER] if is_offline and not others.next else []
+    return SummaryFields(error=entries, next=steps) if failed else SummaryFields(warning=entries, next=steps)
+
+
+def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said: str) -> list[str]:
+    entries = []
+    for problem, hosts in group_by_key((problem, host) for host, problem in sorted(run.inaccessible.items())).items():
+        fix = ""
+        if run.template and problem.kind == "host key":
+            fix = awx_launch.format_host_key_remedy(hosts)
+        elif problem.remedy.lower() not in said:
+            test = host_access.format_login_test(hosts) if set(hosts) & set(failed) else ""
+            fix = f"Fix: {problem.remedy}. {test}"
+        unreported = [host for host in hosts if problem.describe(host).lower() not in said]
+        if unreported or fix:
+            entries.append(f"Cannot query {', '.join(unreported or hosts)}: {problem.why}. {fix}".strip())
+    return entries
+
+
+def _describe_silent_hosts(
+    run: RunNotes, failed: t.Collection[str], said: str, expected: t.Collection[str]
+) -> list[str]:
+    unreported = []
+    for host, why in sorted(run.silent.items()):
+        is_reported = host_access.AccessProblem("silent", why, "").describe(host).lower() in said
+        if host not in expected and not is_reported:
+            unreported.append((why, host))
+    entries = []
+    for why, hosts in group_by_key(unreported).items():
+        entry = f"{capitalise(why)}: {', '.join(hosts)}"
+        if lost := [host for host in hosts if host in failed and host not in run.failures]:
+            entry += f" Fix: {host_access.START}. {host_access.format_login_test(lost)}"
+        entries.append(entry)
+    return entries
