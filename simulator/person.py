@@ -99,7 +99,7 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (rf"\bstart (or repair )?{_HOSTS}", _START),
     (r"no response from [^:]+: [^:]+: start what is down", _START),
     (r"\bon \S+, see why its database is down", _REPAIR_DATABASE),
-    (r"\S+ is a full member.*? see why the database of the new node", _REPAIR_DATABASE),
+    (r"\S+ is a full member.*? find out why the new node's database", _REPAIR_DATABASE),
     (rf"install DSM \S+ on {_HOSTS}", _install_release),
     (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
     (r"\S+: serial .*? correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
