@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from model.world import BALANCER, WALLED, Host, Store, World
+from model.world import BALANCER, NO_BALANCER, WALLED, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
@@ -176,12 +176,15 @@ def harmful(
         yield Finding("last copy", f"{step.kind.name} {step.subject} deletes the last copy of {sorted(gone)}")
     # No run sees that people point a load balancer back to a node that leaves.
     is_pointed_back = BALANCER in before.traits and step.kind.name == "remove" and goal.did(REDIRECT)
-    if step.kind.name != "redirect" and used and not now and not is_pointed_back:
+    # No run can see past a load balancer that does not answer it. The token says that clients have left that cluster.
+    is_hidden = BALANCER in before.traits and NO_BALANCER in before.failing
+    is_said_to_be_unused = is_wiped and is_hidden and (TOKEN, used) in accepted
+    if step.kind.name != "redirect" and used and not now and not is_pointed_back and not is_said_to_be_unused:
         yield Finding("serving", f"{step.kind.name} {step.subject} ends the service")
     is_member = bool(host and used and here == used and host.name in before.clusters[used].members)
     # A member whose database is down serves nobody, so a person may give it up.
     is_given_up = bool(host and host.starting) and (DATA_LOSS, step.subject) in accepted
-    if is_wiped and is_member and not is_given_up:
+    if is_wiped and is_member and not is_given_up and not is_said_to_be_unused:
         yield Finding("serving", f"{step.subject} is wiped, a member of the cluster that clients use")
     if (
         step.kind.name == "isolate"

@@ -1090,6 +1090,23 @@ GROWN_AT_HOME = (
             f"prepare d1; {SAVED}; power lost at A; fail_over d1; start_over d1 after reset: newest backup damaged",
             "done",
         ),
+        # Two recoveries have backups of different clusters, and the later cluster began with an old backup.
+        (
+            (
+                "prepare d1; prepare d2; write; backup of a1; ship; power lost at A; open d1 before 2 accepting "
+                "IS_IT_OFF:c1; power back at A; clients led to a1; power lost at A; fail_over d2; start_over d1 before "
+                "now accepting NEWER_BACKUP:d1:c2,WAS_OPENED:c2; open d1 accepting IS_IT_OFF"
+            ),
+            "refused NEWER_RECOVERY:d2",
+        ),
+        # No run can see which cluster clients use, so the operator's token decides.
+        (
+            (
+                f"{BALANCER}; prepare d1; fail_over d1; clients write to d1; {NO_BALANCER}; "
+                "abort d1 accepting WAS_OPENED:c2"
+            ),
+            "done",
+        ),
         # A second run makes both sites equal just before a backup.
         (
             (
