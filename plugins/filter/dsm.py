@@ -330,6 +330,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     scenarios.parse_scenario,
     secret_trimming.trim_line_break,
     setting_lookup.check_settings,
+    setting_lookup.list_settings_stopping_deletion,
+    setting_lookup.list_settings_used_by,
     setting_lookup.select_readable_settings,
     reason_wording.list_idle_expansion_refusals,
     ship_plan.find_former_production,
