@@ -48,6 +48,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
     dns_records,
     haproxy,
     isolation_endpoints,
+    manual_redirect,
     task_files,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import (
@@ -334,6 +335,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     setting_lookup.list_settings_used_by,
     setting_lookup.select_readable_settings,
     reason_wording.list_idle_expansion_refusals,
+    manual_redirect.describe_redirect_step,
+    ship_plan.explain_shipment_failure,
     ship_plan.find_former_production,
     ship_plan.find_rival_cluster,
     ship_plan.has_unknown_releases,

@@ -146,6 +146,7 @@ def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
         "limits": run.build_limits_note(),
         "firewalls": node_lists.list_firewalls_to_renew(run, planned),
         "redirection": node_lists.build_rehearsal_redirection(run),
+        "rehearsal_host": run.judge_rehearsal_host(),
     }
 
 

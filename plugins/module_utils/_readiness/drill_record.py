@@ -146,7 +146,9 @@ def end_record(
     :param version: DSM release of the node, which may be known only once it has a cluster
     """
     failed_step = _find_failed_step(drill)
-    if failed_step and failed_step["message"] != _RUNNING:
+    # A resumed recovery can fail again in a new attempt, which must not be recorded as a success.
+    is_new_attempt = find_running_step(drill) not in ("", "clean up")
+    if failed_step and failed_step["message"] != _RUNNING and not is_new_attempt:
         # That step has recorded the cause. The cleaning up that followed it did not fail.
         problem = ""
     record = _close_step(drill, now, "failed" if problem else "ok", problem)
