@@ -45,7 +45,7 @@ def test_each_run_isolates_an_empty_node_itself_and_once(rules: str | None) -> N
 @pytest.mark.parametrize("rules", ["broken", None])
 def test_a_note_without_rules_is_no_isolation(rules: str | None) -> None:
     seen = firewalled(site(recovery()), rules)
-    assert explain_client_reach(seen.clusters["rec"], seen) == "nothing shows that d1 is isolated"
+    assert explain_client_reach(seen.clusters["rec"], seen) == "cannot confirm that d1 is isolated"
 
 
 def test_no_backup_is_restored_while_the_rules_are_missing() -> None:

@@ -93,7 +93,7 @@ def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
     if DecryptionObstacle.DAMAGED in against:
         return RestoreObstacle("DAMAGED", "it is damaged")
     if DecryptionObstacle.MADE_BY_OTHER_RELEASE in against:
-        return RestoreObstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
+        return RestoreObstacle("VERSION", f"it requires DSM {backup.release}, and {node.name} runs {node.release}")
     if DecryptionObstacle.DID_NOT_OPEN in against:
         return _build_decryption_obstacle(node)
     if DecryptionObstacle.SEALED_FOR_OTHER_RELEASE in against:
@@ -103,9 +103,9 @@ def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
         )
     if backup.key_rotations:
         return RestoreObstacle(
-            "KEY_ROTATED", f"the master key was rotated, and nothing shows that {node.name} has the new one"
+            "KEY_ROTATED", f"the master key was rotated, and there is no record that {node.name} has the new key"
         )
-    return RestoreObstacle("NOT_SEALED", f"it has no copy of the master key for {node.name}")
+    return RestoreObstacle("NOT_SEALED", f"it contains no copy of the master key for {node.name}")
 
 
 def _build_decryption_obstacle(node: Node) -> RestoreObstacle:
@@ -290,16 +290,16 @@ def list_skipped_backups(
         if backup.number == chosen:
             return
         if not choice.allows(backup):
-            yield SkippedBackup(backup, "NOT_ASKED", "an older one was requested")
+            yield SkippedBackup(backup, "NOT_ASKED", "an older backup was requested")
         elif obstacle := find_restore_obstacle(backup, node):
             yield SkippedBackup(backup, obstacle.code, obstacle.why)
         elif backup.suspect:
-            why = f"it is suspect: {backup.suspect}. To take it, add -e dsm_backup_id={backup.name}"
+            why = f"it is suspect: {backup.suspect}. To restore it anyway, add -e dsm_backup_id={backup.name}"
             yield SkippedBackup(backup, "SUSPECT", why)
         elif backup.number in choice.tried:
             yield SkippedBackup(backup, *_build_decryption_obstacle(node))
         else:
-            why = "another one did not decrypt, so a sure one comes first"
+            why = "another backup failed to decrypt, so one that is certain to decrypt is tried first"
             yield SkippedBackup(backup, "KEY_DID_NOT_OPEN", why, is_untried=True)
 
 

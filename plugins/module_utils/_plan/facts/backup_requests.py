@@ -74,9 +74,9 @@ def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) 
     if is_already_restored:
         return BackupChoice(content=name)
     raise Refused(
-        f"The store has no backup {name}.",
+        f"Backup {name} is not in the backup store.",
         "BACKUP_UNKNOWN",
-        "Choose one that module backup_info lists, or write latest.",
+        "Specify latest, or a backup that the backup_info module lists.",
     )
 
 
@@ -116,15 +116,16 @@ def check_backup_request(wanted: str) -> list[Reason]:
     if before and not parse_zoned_time(before.group(1)):
         return Reasons.of(
             "BACKUP_TIME_INVALID",
-            f"'{before.group(1).strip()}' is not a time with a time zone, so it is not clear which backups are older",
-            f"write the time in UTC, with a Z at its end: -e dsm_backup_id=before:{TIME_FORM}",
+            f"'{before.group(1).strip()}' is not a valid time with a time zone, so the run cannot tell which backups "
+            "are older",
+            f"specify the time in UTC, ending in Z: -e dsm_backup_id=before:{TIME_FORM}",
         )
     if _asks_for_latest(wanted) or asks_for_older_backup(wanted):
         return []
     return Reasons.of(
         "BACKUP_ID_INVALID",
-        f"dsm_backup_id is '{wanted.strip()}', which is not a backup",
-        "write latest, the ID of a backup as list_backups shows it, or before: and a time in UTC",
+        f"dsm_backup_id has an invalid value: '{wanted.strip()}'",
+        "specify latest, a backup ID from list_backups, or before: followed by a time in UTC",
     )
 
 
@@ -134,8 +135,8 @@ def check_rotation_time(rotated_at: str) -> list[Reason]:
         return []
     return Reasons.of(
         "ROTATION_TIME_INVALID",
-        f"dsm_master_key_rotated_at is '{rotated_at}', which is not a time with a time zone",
-        f"write the time in UTC, with a Z at its end: {TIME_FORM}",
+        f"dsm_master_key_rotated_at is '{rotated_at}', which is not a valid time with a time zone",
+        f"specify the time in UTC, ending in Z: {TIME_FORM}",
     )
 
 

@@ -46,15 +46,15 @@ def explain_client_reach(cluster: Cluster, site: Site) -> str:
     """Return why clients can have reached a cluster at some time. It is empty if it is seen to be still isolated."""
     use = judge_client_use(cluster, site)
     if use is ClientUse.YES:
-        return "the service name points there"
+        return "the service name points to it"
     if sign := _find_sign_of_lifted_isolation(cluster, site):
         return sign
     for host in site.hosts_with(cluster.name):
         if site.nodes[host].name in site.reached_by_store:
-            return f"the store reaches the API of {host}"
+            return f"the backup store can reach the API on {host}"
     if use is ClientUse.NO or cluster.members <= site.seen_isolated:
         return ""
-    return "nothing shows that it is still isolated, or where the service name points"
+    return "cannot confirm that it is still isolated, or where the service name points"
 
 
 def never_had_clients(recovery: Cluster, site: Site) -> bool:
@@ -76,15 +76,15 @@ def find_sign_of_use(cluster: Cluster, site: Site) -> str:
     if use is ClientUse.NO or not cluster.has_quorum:
         return ""
     if use is ClientUse.YES:
-        return "the service name points there"
+        return "the service name points to it"
     another_works = any(other.has_quorum for other in site.clusters.values() if other != cluster)
     if site.service_answers and not another_works:
-        return "the service name responds, and no other cluster is seen to work"
+        return "the service name is responding, and no other cluster is known to be operational"
     return _find_sign_of_lifted_isolation(cluster, site)
 
 
 def _find_sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
     if cluster.was_opened:
-        return "a run has begun to redirect them there"
+        return "an earlier run started redirecting clients to it"
     connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].is_cut_off]
-    return f"nothing shows that {connected[0]} is isolated" if connected else ""
+    return f"cannot confirm that {connected[0]} is isolated" if connected else ""

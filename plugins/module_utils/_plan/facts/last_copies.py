@@ -69,10 +69,9 @@ def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
     if not hosts:
         return ""
     return (
-        f"The copy of the database of {join_names(hosts)} only decrypts with the Kubernetes secrets of its cluster, "
-        "which "
-        "the wipe deletes. If they have changed since you put them aside, do that first "
-        "(docs/options/without-sgx.md)."
+        f"The saved database copy from {join_names(hosts)} can only be decrypted with its cluster's Kubernetes "
+        "secrets, which the wipe will delete. If the secrets have changed since you last saved them, save them again "
+        "first (see docs/options/without-sgx.md)."
     )
 
 

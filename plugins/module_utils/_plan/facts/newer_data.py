@@ -95,12 +95,14 @@ def check_restart_from_own_backup(goal: Goal, recovery: Cluster, site: Site) -> 
     node = site.nodes[goal.host]
     # max() returns the first of equal candidates, so the list is reversed to prefer the newest.
     better = max(reversed(newer), key=lambda backup: (should_decrypt(backup, node), not backup.suspect))
-    keep_own = ". Or keep the data of the recovery, and accept this"
+    keep_own = ". Or keep the restored cluster's data by overriding this refusal"
     if better in site.backups:
-        words = f"either restore {better.name}, which lacks all that clients have written to the recovery: add"
+        words = (
+            f"either restore {better.name}, which will lose everything that clients wrote to the restored cluster: add"
+        )
         remedy = build_remedy(build_offer(words, dsm_backup_id=better.name), keep_own)
     else:
-        remedy = build_remedy("either bring that backup into this store, and name it with dsm_backup_id", keep_own)
+        remedy = build_remedy("either copy the newer backup into this store and select it with dsm_backup_id", keep_own)
     why = describe_restart(goal.host, recovery, better, site)
     return Refusal("NEWER_BACKUP", goal.host, why, remedy, OLDER_DATA)
 
@@ -137,11 +139,13 @@ def warn_of_newer_data(goal: Goal, site: Site) -> str:
     advice = _format_advice_with_commands(refusal.remedy, goal.host)
     if not refusal.is_accepted(goal.accept):
         headline = _choose_headline(loss, site)
-        return f"{headline}: {refusal.why}. Clients only get it if you accept NEWER_BACKUP. What to do: {advice}"
+        return (
+            f"{headline}: {refusal.why}. Clients will not be redirected unless you override NEWER_BACKUP. Fix: {advice}"
+        )
     # The summary already reports the accepted loss and who accepted it.
     can_lose_less = loss.newer and loss.newer.left_to_try
     if can_lose_less:
-        return f"NEWER DATA EXISTS. To lose less: {advice}"
+        return f"NEWER DATA EXISTS. To lose less data: {advice}"
     return ""
 
 
@@ -178,13 +182,13 @@ def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
         return ""
     is_fault_of_backup = loss.newer.newest.is_damaged or loss.newer.newest.suspect
     if is_fault_of_backup:
-        advice = f"see what is wrong with the newer backups: {format_command('verify_backups')}"
+        advice = f"find out what is wrong with the newer backups: {format_command('verify_backups')}"
     else:
         advice = (
-            "after a rotation of the master key, set dsm_master_key_rotated_at. After an upgrade, install that release "
-            f"on {goal.host}. Then prepare it again: {format_prepare_command(goal.host)}"
+            "if the master key was rotated, set dsm_master_key_rotated_at. If production was upgraded, install the "
+            f"same DSM version on {goal.host}. Then prepare the node again: {format_prepare_command(goal.host)}"
         )
-    return f"NEWER_BACKUP: {describe_loss(goal.host, rehearsal, loss._replace(age=None), site)}. What to do: {advice}"
+    return f"NEWER_BACKUP: {describe_loss(goal.host, rehearsal, loss._replace(age=None), site)}. Fix: {advice}"
 
 
 def _restrict_to_rehearsal_candidates(rehearsal: Cluster, site: Site) -> Site:
@@ -208,7 +212,7 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
     if loss.newer and loss.newer.left_to_try:
         remedy = _advise_on_newer_backup(goal, host, recovery, loss.newer, site)
     elif unreadable := _list_unreadable_limits(site):
-        remedy = build_remedy(f"correct that, or give the value with {' and '.join(unreadable)}")
+        remedy = build_remedy(f"correct the setting, or specify it with {' and '.join(unreadable)}")
     else:
         remedy = _advise_looking_elsewhere(loss, site)
     if omits_noted_choice(goal, recovery):
@@ -223,24 +227,24 @@ def _list_unreadable_limits(site: Site) -> list[str]:
 
 def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
     """Return how to keep a choice, and how to drop it. Only people know whether later data is damaged."""
-    keep = build_offer("Either keep that choice, which gives up all keys made since: add", dsm_backup_id=chosen)
+    keep = build_offer("To keep that choice and lose all keys created since then, add", dsm_backup_id=chosen)
     first = (
-        f"find out why it was chosen, and decide. {keep.text}. "
-        "Or take newer data, which brings back any damage that the choice was to undo: "
+        f"find out why that backup was chosen before you decide. {keep.text}. Alternatively, use newer data, which "
+        "will bring back any damage that the choice was meant to undo: "
     )
     return to_newer_data._replace(first=first + to_newer_data.first, offered=(keep, *to_newer_data.offered))
 
 
 def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
     advice = (
-        "no newer backup is left to try here. See whether the old site, a second store or another DR node can "
-        "bring one back"
+        "no newer backup is left to try here. Check whether you can recover one from the old site, from a second "
+        "store or on another DR node"
     )
     # After a long outage, the newest backup is old although little data was lost. The disaster time shows that.
     is_measured_until_now = loss.age and loss.age.until is None
     may_be_long_outage = not loss.newer and not site.production_with_quorum()
     if is_measured_until_now and may_be_long_outage:
-        advice += f". If production stopped soon after that backup, give that time as dsm_disaster_at={TIME_FORM}"
+        advice += f". If production stopped soon after this backup, specify when with dsm_disaster_at={TIME_FORM}"
     return build_remedy(advice)
 
 
@@ -249,7 +253,9 @@ def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: New
     production = site.production().cluster
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better in site.in_other_store:
-        return build_remedy(build_offer("to go on with the other store, add", dsm_store_group=site.other_store_group))
+        return build_remedy(
+            build_offer("to continue with the other store, add", dsm_store_group=site.other_store_group)
+        )
     has_production_data = site.find_origin_backup(recovery).cluster == production
     if has_production_data and better.cluster != production:
         return _advise_on_other_cluster(better, site)
@@ -262,12 +268,12 @@ def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: New
 
 def _advise_on_other_cluster(backup: Backup, site: Site) -> Remedy:
     """Return words without a command, which would lose all that clients have written to production."""
-    how = f"start over with dsm_backup_id={backup.name}" if backup.name else "ship it, and repeat this run"
+    how = f"start over with dsm_backup_id={backup.name}" if backup.name else "ship the backup and rerun"
     if is_of_unapproved_recovery(backup, site):
-        condition = "only if clients used that recovery last"
+        condition = "only if clients were last using that restored cluster"
     else:
-        condition = "that backup is of another cluster than production. Only if clients used that cluster last"
-    return build_remedy(f"{condition}, {how} (docs/failover.md). Otherwise accept this")
+        condition = "that backup is not from the production cluster. Only if clients were last using its cluster"
+    return build_remedy(f"{condition}, {how} (see docs/failover.md). Otherwise, override this refusal")
 
 
 def _choose_shipping(host: str, recovery: Cluster, site: Site) -> RemedyAction:
@@ -314,14 +320,14 @@ def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: Ne
     sentences = []
     if better != newer.newest:
         gap = format_gap(measure_backup_gap(better, newer.newest))
-        sentences.append(f"{better.name} is not tried yet, and loses {gap}")
+        sentences.append(f"{better.name} has not been tried yet, and would lose {gap}")
     if age := find_excessive_age(better, None, site):
         sentences.append(f"{better.name} {describe_age(better, age, site)}")
     if better.suspect:
-        sentences.append(f"Only take {better.name} if you know that it is good: {better.suspect}")
+        sentences.append(f"Restore {better.name} only if you know that it is good: {better.suspect}")
     may_have_client_writes = recovery.stage is Stage.ACCEPTED or recovery.was_opened
     if may_have_client_writes:
-        sentences.append(f"Starting over loses all that clients have written to {host}")
+        sentences.append(f"Starting over will lose everything that clients have written to {host}")
     if not sentences:
         return ""
     return ". ".join(sentences) + ". Then, "

@@ -92,8 +92,11 @@ def _advise_on_silent_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
 def clients_have_come(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A run that nobody has approved only finishes a failover that serves clients. It may have been called off."""
     if goal.kind == "open" and goal.only_if_served and not goal.done and not is_seen_to_serve(goal.host, site):
-        why = f"nothing shows that clients use a cluster on {goal.host}, and nobody has confirmed their redirection"
-        yield Refusal("CLIENTS_ELSEWHERE", goal.host, why, build_remedy("read the report that ends this workflow"))
+        why = (
+            f"cannot confirm that clients are using a cluster on {goal.host}, and client redirection has not been "
+            "approved"
+        )
+        yield Refusal("CLIENTS_ELSEWHERE", goal.host, why, build_remedy("read the report at the end of this workflow"))
 
 
 def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -102,9 +105,9 @@ def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         return
     cluster = site.cluster_on(goal.host)
     if not cluster or cluster.is_of_another_run:
-        why = f"somebody else has wiped {goal.host} since this run restored a backup there"
+        why = f"someone else wiped {goal.host} after this run restored a backup there"
         remedy = build_remedy(
-            f"find out who has, and whether a recovery is still needed: {format_command('cluster_status')}"
+            f"find out who wiped it, and whether a recovery is still needed: {format_command('cluster_status')}"
         )
         yield Refusal("NODE_IN_USE", goal.host, why, remedy)
 
@@ -122,7 +125,7 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         return
     recoveries = list_recovery_hosts(site, RECOVERING) or ([] if cluster else _list_taken_back_hosts(site))
     if recoveries and goal.host not in recoveries and not (cluster and cluster.stage is Stage.REHEARSAL):
-        why = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
+        why = f"the recovery is on {', '.join(recoveries)}, not on {goal.host}"
         yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(RemedyAction.ABORT_ON_SPARE, recoveries[0]))
     elif accepted:
         yield _refuse_cancelling_approved(goal.host, accepted, site)
@@ -148,16 +151,16 @@ def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:
 
 def _refuse_cancelling_approved(host: str, accepted: Cluster, site: Site) -> Refusal:
     if not site.is_production(accepted):
-        why = f"the cluster on {host} is a former production, and no recovery any more"
+        why = f"the cluster on {host} is a former production cluster, not a recovery in progress"
         action = RemedyAction.RETIRE
     elif find_replaced_production(accepted, site):
-        why = f"the cluster on {host} is production, and the service name points there"
+        why = f"the cluster on {host} is production, and the service name points to it"
         action = RemedyAction.LEAD_AWAY
     elif serves_clients(accepted, site):
-        why = f"the cluster on {host} is production, and serves clients"
+        why = f"the cluster on {host} is production and is serving clients"
         action = RemedyAction.LEAVE_IT
     else:
-        why = f"the cluster on {host} is production, and the one that it replaced does not work"
+        why = f"the cluster on {host} is production, and the cluster that it replaced is not operational"
         action = RemedyAction.RESTORE_ANOTHER
     return Refusal("NOT_A_RECOVERY", host, why, Remedy(action, host))
 
@@ -174,7 +177,7 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     responding = site.api_responds & production.members
     if recovery.stage is Stage.RESTORED and production.purpose and responding and is_abandoned(recovery, site):
         hosts = ", ".join(sorted(production.up))
-        why = f"the failover is already done: production runs on {hosts}"
+        why = f"the failover is already complete: production is running on {hosts}"
         yield Refusal("PRODUCTION_RESTORED", goal.host, why, Remedy(RemedyAction.ABORT_AS_TOO_LATE, goal.host, hosts))
 
 
@@ -203,7 +206,7 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         elif goal.kind == "replace" and _may_be_any_cluster(goal, production):
             remedy = Remedy(RemedyAction.FIND_CLIENTS)
     if remedy:
-        why = "clients do not use the cluster that became production last"
+        why = "clients are not using the most recent production cluster"
         yield Refusal("CLIENTS_ELSEWHERE", "service", why, remedy)
 
 
@@ -267,12 +270,13 @@ def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
             continue
         if node.confused_with:
             why = (
-                f"the inventory calls {host} like the member {node.confused_with}, and its address leads to {node.name}"
+                f"the inventory gives {host} the name of cluster member {node.confused_with}, but its address belongs "
+                f"to {node.name}"
             )
-            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"correct ansible_host or dsm_node_name of {host}"))
+            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"correct ansible_host or dsm_node_name for {host}"))
         elif production and node.name in production.up and node.cluster != production.name:
-            why = f"{host} has the name {node.name}, like a member of production that is up"
-            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"give {host} another host name"))
+            why = f"{host} has the same name as a running production node ({node.name})"
+            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"give {host} a different host name"))
 
 
 def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -291,13 +295,18 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 def _check_move_confirmation(goal: Goal, staying: set[str], leaving: frozenset[str], site: Site) -> t.Iterator[Refusal]:
     wrongly_named = join_names(node for node in staying if goal.may_leave and may_leave(goal, node, site))
     not_named = join_names(node for node in leaving if not may_leave(goal, node, site))
-    confirm = build_remedy(build_offer("write", dsm_confirm=join_names(leaving)))
+    confirm = build_remedy(build_offer("specify", dsm_confirm=join_names(leaving)))
     if wrongly_named:
         yield Refusal(
-            "CONFIRM_OTHER_HOST", "", f"dsm_confirm names {wrongly_named}, where production moves to", confirm
+            "CONFIRM_OTHER_HOST",
+            "",
+            f"dsm_confirm must list the nodes that are leaving, but production is moving to {wrongly_named}",
+            confirm,
         )
     elif not_named:
-        yield Refusal("CONFIRM_MISSING", "", f"{not_named} would leave and be wiped, which is not confirmed", confirm)
+        yield Refusal(
+            "CONFIRM_MISSING", "", f"you have not confirmed that {not_named} will be removed and wiped", confirm
+        )
 
 
 def replacement_keeps_the_size(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -309,10 +318,12 @@ def replacement_keeps_the_size(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     is_member = node.cluster == production.name and node.name in production.permanent_members
     staying = production.permanent_members - {find_broken_member(goal, production, site)}
     if is_member and len(staying) < ENOUGH:
-        why = f"{goal.host} is a member already, so {_describe_too_few(staying)}"
-        remedy = build_remedy("add the new machine to the nodes of the inventory, and name it with dsm_new_node")
+        why = f"{goal.host} is already a member, so {_describe_too_few(staying)}"
+        remedy = build_remedy("add the new machine to the nodes in the inventory, and specify it with dsm_new_node")
         yield Refusal("BELOW_MINIMUM", production.name, why, remedy, DELAY)
 
 
 def _describe_too_few(members: t.Iterable[str]) -> str:
-    return f"production would only have {join_names(members)}, and needs three machines to survive the loss of one"
+    return (
+        f"production would be left with only {join_names(members)}, but it needs three nodes to survive the loss of one"
+    )

@@ -50,8 +50,8 @@ def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     if site.nodes[step.source].cluster == site.production().cluster:
         return
     path = site.nodes[step.host].inventory.config_path
-    why = f"{step.host} has no {path} that can be read. "
-    why += f"The run can copy that of {step.source}, which may differ from production's"
+    why = f"{path} is missing or unreadable on {step.host}. "
+    why += f"The run can copy the file from {step.source}, but it may differ from production's"
     yield Refusal("CONFIG_MISSING", step.host, why, Remedy(RemedyAction.PUT_CONFIG, step.host, path), DELAY)
 
 
@@ -65,10 +65,10 @@ def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Itera
     elif unasked := check_cluster_was_asked("PRODUCTION_SILENT", site.production().cluster, site):
         yield unasked
     elif production_works(site):
-        why = "production works, but this run cannot log in to any member"
+        why = "production is operational, but this run cannot log in to any of its nodes"
         yield Refusal("PRODUCTION_SILENT", step.host, why, _FIND_OUT_WHY)
     else:
-        why = f"production does not work, so that {step.host} may be needed"
+        why = f"production is not operational, so {step.host} may be needed for a failover"
         yield Refusal("PRODUCTION_SILENT", step.host, why, Remedy(RemedyAction.FAIL_OVER, step.host))
 
 
@@ -80,5 +80,5 @@ def can_be_spared_for_a_test(goal: Goal, step: Step, site: Site) -> t.Iterator[R
     # On the first day, people may not have set yet what it takes to ask its API.
     if production and (production.has_quorum or production.certificate_problem or production.misfits):
         return
-    why = f"nothing shows that production works, so that {step.host} may be needed"
+    why = f"cannot confirm that production is operational, so {step.host} may be needed for a failover"
     yield Refusal("PRODUCTION_SILENT", step.host, why, _FIND_OUT_WHY)

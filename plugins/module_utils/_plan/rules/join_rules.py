@@ -33,15 +33,15 @@ def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     if cluster and cluster.has_quorum and not cluster.certificate_problem:
         return
     if not step.cluster and goal.kind == "expand":
-        why = "no recovery with a majority responds, so there is nothing to join"
+        why = "no restored cluster with a quorum is responding, so there is no cluster to join"
         yield Refusal("NO_HEALTHY_MEMBER", step.host, why, Remedy(RemedyAction.FAIL_OVER))
     elif not step.cluster:
-        why = "nothing that responds tells which cluster this is"
+        why = "cannot identify the cluster from the hosts that are responding"
         yield Refusal("CLUSTER_UNKNOWN", step.host, why, Remedy(RemedyAction.WAIT))
     elif unasked := check_cluster_was_asked("NO_HEALTHY_MEMBER", step.cluster, site):
         yield unasked
     elif goal.traits.exchanges_members and not (cluster and cluster.has_quorum):
-        why = "production has no majority that responds"
+        why = "production has no quorum among the nodes that are responding"
         yield Refusal("QUORUM_LOST", step.cluster, why, build_remedy(NO_REMOVAL_WITHOUT_QUORUM))
     elif cluster and cluster.certificate_problem:
         yield refuse_untrusted_certificate(cluster)
@@ -69,13 +69,15 @@ def _refuse_production_without_quorum(cluster: Cluster | None, site: Site) -> Re
     members = join_names(production.members)
     responding = join_names(site.api_responds & production.members)
     if members and production.members <= site.nodes_without(production.cluster):
-        why = f"production ({members}) was wiped"
+        why = f"production ({members}) has been wiped"
         remedy = Remedy(RemedyAction.FIND_CLIENTS)
     elif responding:
-        why = f"{responding}: its API responds, and nothing tells which cluster that is"
+        why = f"an unidentified cluster is answering API requests on {responding}"
         remedy = Remedy(RemedyAction.FIND_CLIENTS, responding)
     elif site.service_answers and not cluster:
-        why = f"no node of production ({members or 'unknown'}) responds, but something does under the service name"
+        why = (
+            f"no production node ({members or 'unknown'}) is responding, but something is answering at the service name"
+        )
         remedy = Remedy(RemedyAction.FIND_CLIENTS_OR_START, members)
     else:
         why = _describe_lost_majority("production", members, cluster)
@@ -84,14 +86,14 @@ def _refuse_production_without_quorum(cluster: Cluster | None, site: Site) -> Re
 
 
 def _describe_lost_majority(name: str, members: str, cluster: Cluster | None) -> str:
-    can_read = " and can only read" if cluster and cluster.serves_reads else ""
-    return f"{name} ({members or 'unknown'}) has no majority{can_read}"
+    can_read = " and is read-only" if cluster and cluster.serves_reads else ""
+    return f"{name} ({members or 'unknown'}) has no quorum{can_read}"
 
 
 def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """No member of the cluster is down, unless people have given it up. DSM lets nobody join meanwhile."""
     if down := _list_awaited_members(goal, step, site):
-        why = f"{join_names(down)}: down in that cluster"
+        why = f"the cluster reports {join_names(down)} as down"
         yield Refusal("OTHER_NODE_DOWN", step.cluster, why, _advise_on_down_members(down, goal, site))
 
 
@@ -131,7 +133,7 @@ def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     dead = join_names(_list_down_members(cluster, step, site))
     guest = {site.nodes[step.host].name}
     if dead and not is_majority(len(cluster.up - guest), len(cluster.members | guest)):
-        why = f"{dead}: down in production, which would depend on {step.host}, and could not remove it again"
+        why = f"with {dead} down, production would depend on {step.host} for its quorum and could not remove it again"
         yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Remedy(RemedyAction.REPLACE, dead))
 
 
@@ -140,7 +142,9 @@ def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     cluster = site.clusters.get(step.cluster)
     changing = join_names(cluster.changing - {site.nodes[step.host].name}) if cluster else ""
     if changing:
-        why = f"{changing} is joining or leaving the cluster: another run works on it, or a run was interrupted"
+        why = (
+            f"{changing} is joining or leaving the cluster: either another run is in progress, or a run was interrupted"
+        )
         yield Refusal("MEMBERSHIP_CHANGING", step.cluster, why, Remedy(RemedyAction.FINISH_OTHER_RUN, changing), DELAY)
 
 
@@ -151,7 +155,10 @@ def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     size = len(cluster.permanent_members)
     if size < goal.minimum_size:
-        why = f"production has {size} of at least {goal.minimum_size} nodes, so {step.host} could not leave it again"
+        why = (
+            f"production has only {size} of the required {goal.minimum_size} nodes, so {step.host} would not be "
+            "able to leave it again"
+        )
         yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
 
 
@@ -169,10 +176,10 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not cluster or not cluster.release or versions.is_same_release(cluster.release, release):
         return
     if release and node.reports_release:
-        why = f"{step.host} has DSM {release}, and the cluster has {cluster.release}"
+        why = f"{step.host} runs DSM {release}, but the cluster runs {cluster.release}"
         yield Refusal("VERSION", step.host, why, Remedy(RemedyAction.INSTALL, step.host, cluster.release))
     elif _stays_in_production(goal, step, cluster, site) and not _was_seen_before_its_wipe(node, cluster, site):
-        why = f"the DSM release of {step.host} is unknown, and the cluster has {cluster.release}"
+        why = f"cannot determine the DSM version of {step.host}. The cluster runs {cluster.release}"
         yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_version_argv"), DELAY)
 
 
@@ -208,7 +215,7 @@ def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             step.host, topology.check_label_syntax([label]) + topology.check_label_case({label, *labels})
         )
     else:
-        why = f"the other nodes have data centre labels, and dsm_datacenter is not set for {step.host}"
+        why = f"the other nodes have data centre labels, but dsm_datacenter is not set for {step.host}"
         yield Refusal("DATACENTER_MISSING", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_datacenter"))
 
 
@@ -218,10 +225,10 @@ def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not cluster or not goal.peer:
         return
     if cluster.purpose == REHEARSAL:
-        why = f"{goal.peer} has the cluster of a rehearsal"
+        why = f"the cluster on {goal.peer} is a rehearsal cluster"
         yield Refusal("NOT_RESTORED", goal.peer, why, Remedy(RemedyAction.FAIL_OVER, goal.peer))
     elif site.nodes[goal.peer].name in cluster.guests:
-        why = f"{goal.peer} is a member of production only until its preparation ends"
+        why = f"{goal.peer} is only a temporary member of production while it is being prepared as a DR node"
         yield Refusal("NODE_IN_PRODUCTION", goal.peer, why, Remedy(RemedyAction.PREPARE, goal.peer))
 
 
@@ -234,5 +241,5 @@ def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
     for backup in site.backups:
         if backup.cluster == step.cluster and backup.verified and not backup.is_old and not backup.suspect:
             return
-    why = "the store has no verified backup of production that is younger than dsm_target_data_loss"
+    why = "the store has no verified production backup whose age is within dsm_target_data_loss"
     yield Refusal("BACKUP_TOO_OLD", step.cluster, why, Remedy(RemedyAction.BACK_UP))

@@ -18,7 +18,7 @@ from ..site import Site
 def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The service name leads to another node, too."""
     if site.service == {step.node}:
-        why = f"the service name points to {step.node} only"
+        why = f"the service name points only to {step.node}"
         yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(RemedyAction.LEAD_TO_ANOTHER, step.node))
 
 
@@ -31,9 +31,9 @@ def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if cluster.has_quorum and survives_removal(size, len(up), helps=step.node in cluster.up):
         return
     if cluster.has_quorum and is_majority(len(up), len(remaining)):
-        why = f"{len(up)} of {size} members are up, which is no majority that could remove {step.node}"
+        why = f"only {len(up)} of {size} members are up, but removing {step.node} requires a majority"
     else:
-        why = f"without {step.node}, {len(up)} of {len(remaining)} members would be up, which is no majority"
+        why = f"without {step.node}, {len(up)} of {len(remaining)} members would be up, and there would be no quorum"
     yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(RemedyAction.START, join_names(remaining - up)))
 
 
@@ -42,7 +42,7 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     cluster = site.clusters[step.cluster]
     remaining = cluster.permanent_members - {step.node}
     if step.node in cluster.up - cluster.guests and len(remaining) < ENOUGH:
-        why = f"{step.node} is up, and {len(remaining)} members are left without it"
+        why = f"{step.node} is up, and removing it would reduce the number of members to {len(remaining)}"
         yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
 
 
@@ -65,7 +65,7 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     copies = cluster.copies
     if not copies:
         if step.node in cluster.up - cluster.guests:
-            why = "the database does not tell which nodes have copies of the data"
+            why = "cannot determine which nodes hold replicas of the data"
             yield Refusal("COPIES_UNKNOWN", cluster.name, why, Remedy(RemedyAction.ASK_DATABASE_AGAIN), DATA_LOSS)
         return
     remaining = cluster.up - {step.node}
@@ -77,7 +77,7 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         loses_a_copy = living < copies.count_living_copies(keyspace, cluster.up)
         if loses_a_copy and living < keyspace.needed:
             why = (
-                f"without {step.node}, keyspace {keyspace.name} has {living} of the {keyspace.needed} copies that "
-                "clients need"
+                f"without {step.node}, keyspace {keyspace.name} would have only {living} of the {keyspace.needed} "
+                "replicas that clients need"
             )
             yield Refusal("TOO_FEW_COPIES", step.node, why, Remedy(RemedyAction.CHANGE_COPIES), DATA_LOSS)

@@ -33,7 +33,7 @@ def no_cluster_lists_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
             remedy = Remedy(RemedyAction.OTHER_HOST, step.host)
         else:
             remedy = Remedy(RemedyAction.OTHER_HOST_OR_SWITCH_OFF, join_names(others))
-        why = f"{join_names(others)}: its cluster still lists {step.host} as a member"
+        why = f"the cluster on {join_names(others)} still lists {step.host} as a member"
         yield Refusal("STILL_LISTED", step.host, why, remedy)
 
 
@@ -43,7 +43,7 @@ def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if cluster.certificate_problem:
         yield refuse_untrusted_certificate(cluster)
     elif cluster.state == NO_MAJORITY:
-        why = f"the recovery on {step.host} has no majority: {cluster.why}"
+        why = f"the restored cluster on {step.host} has no quorum: {cluster.why}"
         yield Refusal(
             "NO_HEALTHY_MEMBER", cluster.name, why, Remedy(RemedyAction.START_OR_GIVE_UP, join_names(cluster.missing))
         )
@@ -52,7 +52,7 @@ def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """People have asked for a restore, and not only for opening a recovery that is there."""
     if not goal.may_restore:
-        why = f"{step.host} has no recovery that clients could be redirected to"
+        why = f"{step.host} has no restored cluster to redirect clients to"
         yield Refusal("NOT_RESTORED", step.host, why, Remedy(RemedyAction.FAIL_OVER, step.host))
 
 
@@ -64,19 +64,21 @@ def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     sign = find_sign_of_use(cluster, site)
     remedy = advise_keeping_manual_restore(step.host, cluster)
     if cluster.stage is Stage.EMPTY and site.took_canary & cluster.members:
-        sign = "it has production's data, which no run has put there"
+        sign = "it contains production data that no playbook restored"
     elif cluster.members <= site.seen_isolated and not cluster.was_opened:
-        remedy = build_remedy("accept this only if nobody has lifted its isolation or restored it by hand")
+        remedy = build_remedy(
+            "override this refusal only if the cluster has stayed isolated and was not restored manually"
+        )
     if sign:
-        why = f"the restore would overwrite the cluster on {step.host}, and clients may use it: {sign}"
+        why = f"the restore would overwrite the cluster on {step.host}, which clients may be using: {sign}"
         yield Refusal("WAS_OPENED", cluster.name, why, remedy, DATA_LOSS)
 
 
 def firewall_holds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The rules that isolate the host are in its firewall. Without them, production's keys would be served."""
     if site.nodes[step.host].firewall == "broken":
-        why = f"the rules that isolate {step.host} are not in its firewall"
-        remedy = build_remedy(f"load them again, on {step.host}: sudo systemctl restart kmsops-isolation")
+        why = f"the isolation rules are missing from the firewall on {step.host}"
+        remedy = build_remedy(f"reload the rules on {step.host}: sudo systemctl restart kmsops-isolation")
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
         yield Refusal("ISOLATION_UNPROVED", step.host, why, remedy, risk, seen=(site.nodes[step.host].cluster,))
 
@@ -87,8 +89,8 @@ def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         return
     responding = join_names(site.api_responds & site.production().members)
     if responding:
-        why = f"production was restored already, and responds: {responding}"
-        remedy = build_remedy("change the inventory")
+        why = f"production has already been restored, and is responding on {responding}"
+        remedy = build_remedy("update the inventory")
         yield Refusal("PRODUCTION_RESTORED", step.host, why, remedy, OLDER_DATA, seen=(site.production().cluster,))
 
 
@@ -111,7 +113,7 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         yield from store_responds(goal, step, site)
         return
     if interrupted:
-        why = f"the restore of backup {interrupted} was begun on {step.host}, and this store does not have it"
+        why = f"a restore of backup {interrupted} was started on {step.host}, but that backup is not in this store"
         remedy = Remedy(RemedyAction.START_OVER, step.host)
     else:
         why, remedy = _explain_no_usable_backup(goal, step, site)
@@ -133,23 +135,26 @@ def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, 
     named = site.find_backup_with(goal.choice.content)
     if named:
         obstacle = find_restore_obstacle(named, node)
-        why = f"backup {named.name} should not decrypt on {host}: {obstacle.why if obstacle else 'it was tried'}"
+        why = (
+            f"backup {named.name} is not expected to decrypt on {host}: "
+            f"{obstacle.why if obstacle else 'it has already been tried'}"
+        )
         return why, Remedy(RemedyAction.EARLIER_BACKUP, host, named.taken_text)
     if goal.choice.tried and step.backup is None:
-        why = f"the master key of no backup that was tried decrypted on {host}"
+        why = f"none of the backups that were tried could be decrypted on {host}"
         was_prepared = _find_last_sealed_release(node, site) is not None
         if was_prepared or _find_other_host(host, site):
             return why, Remedy(RemedyAction.OTHER_HOST_OR_REPAIR, host)
         return why, Remedy(RemedyAction.NO_MACHINE_LEFT)
     if not site.backups and not site.production_with_quorum():
-        return "the store has no backup", Remedy(RemedyAction.NO_STORE_LEFT)
+        return "the store has no backups", Remedy(RemedyAction.NO_STORE_LEFT)
     all_are_later = bool(site.backups) and not any(map(goal.choice.allows, site.backups))
     if goal.choice.before_time and all_are_later:
         oldest = site.backups[0]
         why = f"the oldest backup in the store, {oldest.name}, was taken at {oldest.taken_text} or later"
-        return why, build_remedy("choose a later time for dsm_backup_id, or the ID of that backup if it is good")
+        return why, build_remedy("set dsm_backup_id to a later time, or to this backup's ID if its data is good")
 
-    why = f"no backup should decrypt on {host}"
+    why = f"no backup is expected to decrypt on {host}"
     remedy = Remedy(RemedyAction.OTHER_HOST, host)
     sealed_release = _find_last_sealed_release(node, site)
     if sealed_release is None and site.backups:
@@ -194,8 +199,11 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     goes_on_with_it = bool(cluster and cluster.restoring)
     if not requested or goal.kind == "rehearse" or goal.choice.is_given or goes_on_with_it:
         return
-    why = f"this run would restore the newest backup. {describe_choice(requested, person, time)}"
-    remedy = offer_both_ways(requested, build_remedy("accept this"))
+    why = (
+        "this run would restore the newest backup instead of the one chosen earlier. "
+        f"{describe_choice(requested, person, time)}"
+    )
+    remedy = offer_both_ways(requested, build_remedy("override this refusal"))
     yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA, seen=(requested.replace(":", ""),))
 
 
@@ -216,8 +224,11 @@ def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.find_numbered_backup(step.backup)
     others_tried = len(goal.choice.tried - {step.backup})
     if backup and not may_try_backup(backup, site.nodes[step.host], others_tried, goal.max_tries):
-        why = f"no backup that was tried decrypts on {step.host}, and dsm_tries or dr_restore_tries allows no more"
-        yield Refusal("TOO_MANY_TRIES", step.host, why, build_remedy("to try older backups, raise that number"))
+        why = (
+            f"none of the backups that were tried could be decrypted on {step.host}, and dsm_tries or "
+            "dr_restore_tries allows no more attempts"
+        )
+        yield Refusal("TOO_MANY_TRIES", step.host, why, build_remedy("to try older backups, increase that limit"))
 
 
 def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -226,9 +237,11 @@ def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     yield from build_module_refusals(step.host, node.restore_problems)
     backup = site.find_numbered_backup(step.backup)
     if backup and node.free_bytes is not None and node.free_bytes < backup.size:
-        why = f"{step.host} has {node.free_bytes} bytes free, and the backup has {backup.size}"
+        why = f"{step.host} has {node.free_bytes} bytes free, but the backup requires {backup.size}"
         if node.kept_copies:
-            why += f". Copies of wiped databases take space there, and you may move them: {', '.join(node.kept_copies)}"
+            why += (
+                f". You can free space by moving these saved copies of wiped databases: {', '.join(node.kept_copies)}"
+            )
         yield Refusal("NO_SPACE", step.host, why, Remedy(RemedyAction.FREE_SPACE, step.host))
 
 
@@ -240,5 +253,5 @@ def host_has_restored(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     restorer = cluster.restored_on
     other_members = cluster.up - {site.nodes[step.host].name}
     if site.nodes[restorer].name in other_members:
-        why = f"{step.host} has joined the recovery on {restorer}, whose keys are not checked yet"
+        why = f"{step.host} has joined the restored cluster on {restorer}, where the keys have not been checked yet"
         yield Refusal("RESTORED_ELSEWHERE", step.host, why, Remedy(RemedyAction.FAIL_OVER, restorer))

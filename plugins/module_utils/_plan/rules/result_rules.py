@@ -32,14 +32,14 @@ def first_backup_is_stored(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if goal.kind != "open" or not cluster or not goal.accepted_by_person:
         return
     if not cluster.makes_backups and not goes_without_backups(goal, site):
-        yield _refuse_for_the_store(f"the backups of {goal.host} are switched on, but none is seen to arrive", site)
+        yield _refuse_for_the_store(f"backups are enabled on {goal.host}, but the run has not seen one arrive", site)
 
 
 def declaration_is_recorded(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """The event log has the production that a person declares. Otherwise a failover would restore another one."""
     is_recorded = site.store is not None and not site.store.has_missed(site.production().cluster)
     if goal.kind == "declare" and not is_recorded:
-        yield _refuse_for_the_store("the event log is not seen to have this production", site)
+        yield _refuse_for_the_store("cannot confirm that the event log lists this cluster as production", site)
 
 
 def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -49,7 +49,7 @@ def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         return
     for host in goal.hosts or [goal.host]:
         if site.nodes[host].name in production.members - production.up:
-            why = f"{host} is a member of production, but is down there"
+            why = f"{host} is a member of production, but the cluster reports it as down"
             yield Refusal("NOT_SERVING", host, why, Remedy(RemedyAction.CHECK_PODS, host))
 
 
@@ -63,9 +63,12 @@ def check_expanded_size(goal: Goal, site: Site) -> list[Refusal]:
         return []
     if goal.only_if_served and not serves_clients(cluster, site):
         return []
-    why = f"the restored cluster has {len(cluster.up)} of {goal.wanted_size} nodes, and this run has no other to add"
+    why = (
+        f"the restored cluster has {len(cluster.up)} of {goal.wanted_size} nodes, and this run has no more nodes to add"
+    )
     remedy = build_remedy(
-        f"list enough empty nodes in dsm_spare_nodes, and run this without --limit: {format_command('expand_cluster')}"
+        "list enough empty nodes in dsm_spare_nodes, then run this command without --limit: "
+        f"{format_command('expand_cluster')}"
     )
     refusal = Refusal("TOO_FEW_NODES", cluster.name, why, remedy, DELAY)
     return [] if refusal.is_accepted(goal.accept) else [refusal]
@@ -81,10 +84,10 @@ def _refuse_for_the_store(lack: str, site: Site) -> Refusal:
     if site.store.log_is_damaged:
         return refuse("LEDGER_BROKEN", "has a damaged event log", Remedy(RemedyAction.REPAIR_EVENT_LOG))
     if site.store.problem:
-        repair = _then_again("repair the disk of the store, or free space there")
-        return refuse("STORE_NOT_WRITABLE", f"cannot be written ({site.store.problem})", repair)
-    return refuse("OTHER_STORE", "does not know production", _then_again("mount the disk of the store"))
+        repair = _then_again("repair the store's disk, or free some space on it")
+        return refuse("STORE_NOT_WRITABLE", f"is not writable ({site.store.problem})", repair)
+    return refuse("OTHER_STORE", "has no record of the production cluster", _then_again("mount the store's disk"))
 
 
 def _then_again(repair: str) -> Remedy:
-    return build_remedy(f"{repair}. Then ", build_offer("run this again"))
+    return build_remedy(f"{repair}. Then ", build_offer("rerun"))

@@ -30,8 +30,10 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     rivals = _list_rival_nodes(cluster, site)
     responding = join_names(site.api_responds & rivals)
     if responding:
-        why = f"{responding}: a node of another production responds to the controller or to the store"
-        first = "if its other nodes return in time, wait, because they rejoin by themselves. Otherwise: "
+        why = f"another production cluster is responding to the controller or the backup store on {responding}"
+        first = (
+            "if that cluster's other nodes will be back in time, wait for them: they rejoin automatically. Otherwise: "
+        )
         if _may_work(site.api_responds & rivals, site):
             first = _advise_before_switching_off(goal, step.host, site)
         elif site.is_production(cluster) or cluster.backup_was_chosen:
@@ -40,7 +42,7 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
             _choose_rival_code(cluster, site), step.host, why, Remedy(RemedyAction.SWITCH_OFF, responding, first=first)
         )
     elif site.served_elsewhere:
-        why = "another cluster with production's keys serves clients through the service name"
+        why = "another cluster with production's keys is serving clients through the service name"
         first = _advise_before_switching_off(goal, step.host, site)
         yield Refusal("NOT_FENCED", "service", why, Remedy(RemedyAction.SWITCH_OFF_BEHIND, first=first))
     # The person who declares production says which cluster clients use.
@@ -57,16 +59,21 @@ def _may_work(nodes: frozenset[str], site: Site) -> bool:
 def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
     """Return what people consider before they switch off a cluster that works. Their own run may be the mistake."""
     if not goal.traits.is_failover:
-        return f"see which cluster clients use: {format_command('cluster_status')}. Only if it is not that one: "
-    only_if = "Only if clients cannot use that cluster, or its data is corrupt: "
+        return (
+            f"check which cluster clients are using: {format_command('cluster_status')}. Only if they are not "
+            "using that cluster: "
+        )
+    only_if = "Only if clients cannot use that cluster or its data is corrupt: "
     cluster = site.cluster_on(host)
     is_only_planned = cluster is not None and cluster.name == PLANNED_CLUSTER
     if cluster and cluster.backup_was_chosen and not cluster.is_old and not is_only_planned:
         # People go back in time on purpose, and know that production works.
-        return "to go back to the chosen backup, switch the old production off: "
+        return "to go back to the chosen backup, power off the old production cluster: "
     if is_only_planned and not goal.start_over:
-        return f"if that cluster serves clients, stop here: no failover is needed. {only_if}"
-    return f"if that cluster serves clients, call this recovery off: {Remedy(RemedyAction.ABORT, host).text}. {only_if}"
+        return f"if that cluster is serving clients, stop here: no failover is needed. {only_if}"
+    return (
+        f"if that cluster is serving clients, abort this recovery: {Remedy(RemedyAction.ABORT, host).text}. {only_if}"
+    )
 
 
 def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:
@@ -99,13 +106,13 @@ def _ask_if_production_is_off(cluster: Cluster, rivals: frozenset[str], site: Si
     strangers = join_names(site.service - rivals - cluster.members)
     if strangers:
         about = "unknown"
-        why = f"the service name points to {strangers}, and nothing tells which cluster that is"
+        why = f"the service name points to an unidentified cluster on {strangers}"
     else:
         others = [other for other in site.accepted() if other.cluster != cluster.name]
         # People may have led clients back to an earlier production than the last one.
         led_to = [other for other in others if site.service & (other.members - cluster.members)]
         about = next((other.cluster for other in (*led_to, *others)), "unknown")
-        why = "no host here reaches production, which may serve clients elsewhere"
+        why = "production cannot be reached from here, but it may still be serving clients elsewhere"
     return Refusal("IS_IT_OFF", about, why, Remedy(RemedyAction.FIND_CLIENTS), OLDER_DATA)
 
 
@@ -116,7 +123,7 @@ def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         return
     is_known = site.served_elsewhere or bool(site.service & cluster.members)
     if not is_known:
-        why = "something serves clients through the service name, and nothing tells which cluster that is"
+        why = "an unidentified cluster is serving clients through the service name"
         yield Refusal("SERVICE_ANSWERS", "service", why, Remedy(RemedyAction.FIND_NODES_BEHIND), OLDER_DATA)
 
 
@@ -133,7 +140,7 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if goal.kind != "declare" or (cluster and serves_clients(cluster, site)):
         return
     only_a_person_knows = cluster is not None and cluster.has_quorum and _may_be_used(cluster, site)
-    why = f"nothing shows that clients use the cluster on {step.host}"
+    why = f"cannot confirm that clients are using the cluster on {step.host}"
     risk: Risk | None = OLDER_DATA if only_a_person_knows else None
     yield Refusal("CLIENTS_ELSEWHERE", step.host, why, Remedy(RemedyAction.OPEN, step.host), risk)
 
@@ -155,8 +162,10 @@ def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or cluster.stage not in NOT_RESTORED or site.took_canary & cluster.members:
         return
-    why = f"nothing shows that {step.host} has production's data"
-    remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, step.host, "check dsm_api_key, and that the restore is complete")
+    why = f"cannot confirm that {step.host} holds production's data"
+    remedy = Remedy(
+        RemedyAction.VOUCH_FOR_KEYS, step.host, "check that dsm_api_key is correct and that the restore is complete"
+    )
     yield Refusal("CANARY_NOT_PROVED", step.host, why, remedy, DATA_LOSS, seen=(cluster.name,))
 
 
@@ -172,7 +181,10 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     # A person who asks for an earlier backup knows that.
     if goal.choice.is_given:
         return
-    why = f"{step.host} has the data of a production that was replaced, and lacks what clients wrote to the later one"
+    why = (
+        f"{step.host} holds data from a former production cluster, so anything written to the later production "
+        "cluster is missing"
+    )
     remedy = Remedy(RemedyAction.OTHER_HOST, step.host)
     yield Refusal("REPLACED_DATA", backup.cluster, why, remedy, OLDER_DATA, seen=(production,))
 
@@ -186,7 +198,7 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         yield refusal
     is_chosen = bool(goal.choice.content) or (goal.choice.is_given and recovery.backup_was_chosen)
     if site.store is None and not is_chosen:
-        why = f"the store {site.store_absence}, and may have a newer backup than {step.host} has"
+        why = f"the store {site.store_absence}, and may hold a newer backup than the one restored on {step.host}"
         remedy = advise_on_unusable_store(site)
         yield Refusal("STORE_UNREADABLE", step.host, why, remedy, OLDER_DATA, seen=(name_origin(recovery, site),))
 
@@ -221,11 +233,11 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         remedy = Remedy(RemedyAction.OPEN, host)
         if is_unknown or is_newer_backup(content, cluster.restored, site):
             is_certain = other.stage is Stage.RESTORED and not is_unknown
-            why = f"the recovery on {host} {'has' if is_certain else 'may have'} newer data"
+            why = f"the restored cluster on {host} {'has' if is_certain else 'may have'} newer data"
         elif _may_have_diverged(cluster, other, site):
             why = (
-                f"the recoveries on {step.host} and {host} were restored from backups of different clusters, so each "
-                "may have data that is missing from the other"
+                f"the clusters on {step.host} and {host} were restored from backups of different production clusters, "
+                "so each may hold data that is missing from the other"
             )
             remedy = remedy._replace(first=f"decide which data clients need. To use the data on {host} instead: ")
         else:
@@ -251,7 +263,7 @@ def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     for host, other in _list_other_running_recoveries(cluster, site):
         is_seen_isolated = site.nodes[host].name in site.seen_isolated - site.reached_by_store
         if other.was_opened or not is_seen_isolated:
-            why = f"{host} has another recovery, and clients may have written to it"
+            why = f"{host} has another restored cluster, which clients may have written to"
             yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
 
 
@@ -295,7 +307,7 @@ def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         return
     empty = join_names(filter(cluster.copies.is_empty, step.nodes))
     if empty:
-        why = f"{empty}: a member without a copy of the data"
+        why = f"the cluster has no replica of the data on {empty}"
         yield Refusal("TOO_FEW_COPIES", step.host, why, Remedy(RemedyAction.CHANGE_COPIES))
 
 
@@ -303,5 +315,5 @@ def quorum_is_what_lacks(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     """The cluster lacks a quorum. Waiting does not help one that has it, and that clients do not reach."""
     cluster = site.clusters.get(step.cluster)
     if cluster and cluster.has_quorum:
-        remedy = build_remedy(f"point the service name, or its load balancer, to {join_names(cluster.up)}")
-        yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name points to no node of production", remedy)
+        remedy = build_remedy(f"point the service name or its load balancer to {join_names(cluster.up)}")
+        yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name does not point to any production node", remedy)

@@ -42,19 +42,19 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         if closed := _check_closed_vault(name, site):
             yield closed
         elif name == "dsm_unisolate_argv" and goal.kind != "rehearse":
-            why = f"{name} is not set, so {host} stays isolated from clients until a person lifts that"
+            why = (
+                f"{name} is not set, so {host} will stay isolated from clients until an operator removes the isolation"
+            )
             yield Refusal("ISOLATION_STAYS", host, why, Remedy(RemedyAction.SET, host, name), DELAY)
         elif name == CONFIG:
             path = site.nodes[host].inventory.config_path
-            why = f"{host} has no {path} that can be read, and the run needs it"
+            why = f"{path} is required on {host}, but is missing or unreadable"
             yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.PUT_CONFIG, host, path))
         elif name == "dsm_replication_steps":
-            why = (
-                f"the keyspaces must have {step.copies} copies in data centre {step.datacenter}, and {name} is missing"
-            )
+            why = f"the keyspaces need {step.copies} replicas in data centre {step.datacenter}, but {name} is not set"
             yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.CHANGE_COPIES))
         else:
-            why = f"{name} is missing, and the run needs it"
+            why = f"{name} is required but missing"
             yield Refusal("TEMPLATE_MISSING", name, why, _advise_on_missing_variable(name, host, site))
 
 
@@ -63,14 +63,14 @@ def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusa
     for runner in site.silent_runners:
         if set(runner.runs).isdisjoint(needs):
             continue
-        work = "send the requests to DSM" if runner.variable == "dsm_api_host" else "run the commands of the site"
+        work = "send requests to DSM" if runner.variable == "dsm_api_host" else "run your site's commands"
         access = site.inaccessible.get(runner.host)
-        absence = "could not be asked" if access else "does not respond"
-        why = f"{runner.host} {absence}, and is to {work} ({runner.variable})"
+        absence = "could not be queried" if access else "is not responding"
+        why = f"{runner.host} {absence}, but is configured to {work} ({runner.variable})"
         repair = access.remedy if access else f"start {runner.host}"
         words = (
-            f"{repair}. Or use another host that has the same commands, and that the isolation lets through "
-            "to port 443 of the nodes: "
+            f"{repair}. Or use another host that has the same commands and is allowed through the isolation to port "
+            "443 on the nodes: "
         )
         other = build_offer("add", **{runner.variable: runner.substitute or "OTHER-HOST"})
         yield Refusal("HOST_UNREACHABLE", runner.variable, why, build_remedy(words, other))
@@ -99,7 +99,7 @@ def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     """The source has one virtual address, and the new one is free. In a disaster, people may take the file as it is."""
     reason = recovery_config.check_config_derivation(step.host, step.source, site)
     if reason and goal.traits.is_failover:
-        message = f"{reason.message}. If this is accepted, the cluster is created from the unchanged file"
+        message = f"{reason.message}. If you override this refusal, the cluster will be created from the unchanged file"
         reason = Reason(reason.code, message, reason.remedy, hard=False)
     yield from build_module_refusals(step.host, [reason] if reason else [])
 
@@ -107,7 +107,7 @@ def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
 def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All members that have a config.yaml have the same. Otherwise an outdated one might replace the current one."""
     if step.source != step.host and (reason := recovery_config.check_members_agree(site)):
-        why = f"{reason.message}. The run can take that of {step.source}"
+        why = f"{reason.message}. The run can use the file from {step.source}"
         yield Refusal(reason.code, step.host, why, build_remedy(reason.remedy), DELAY)
 
 
@@ -122,7 +122,7 @@ def backups_can_be_enabled(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
 
 def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
     """Return why a restored cluster can make no backups. Clients need not wait for them: a person can take that on."""
-    result = "so the restored cluster would make no backups"
+    result = "so the restored cluster would not take any backups"
     found = [
         _check_closed_vault(name, site)
         or Refusal(
@@ -176,7 +176,7 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     if format_utc_time(backup.taken.latest) >= site.canary_since:
         return
     made = "were never written" if site.canary_since == NEVER else f"were created at {site.canary_since}"
-    why = f"the backup is from {backup.taken.text}, and the canary keys {made}"
+    why = f"the backup was taken at {backup.taken.text}, but the canary keys {made}"
     yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, Remedy(RemedyAction.BACK_UP), DELAY)
 
 
@@ -199,13 +199,13 @@ def _has_failed_key_check(goal: Goal, site: Site) -> bool:
 def refuse_unproved_keys(goal: Goal, host: str, site: Site) -> Refusal:
     """Return the question about keys that cannot be checked, or whose check has failed in the cluster on a host."""
     if CANARY in site.unset:
-        why = f"without {CANARY} it cannot be checked that keys decrypt, and which cluster clients reach"
+        why = f"without {CANARY}, the run cannot check that keys decrypt or which cluster clients are reaching"
         # A rehearsal that proves nothing is none.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
         remedy = _advise_on_missing_variable(CANARY, host, site)
         return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, risk, seen=("unset",))
     failures = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
-    why = f"the canary does not show that keys decrypt on {host}. {'; '.join(failures)}"
+    why = f"the canary check could not confirm that keys decrypt on {host}. {'; '.join(failures)}"
     advice = next((reason.remedy for reason in site.canary_problems), "")
     remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, host, advice)
     return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA, seen=(site.nodes[host].cluster,))

@@ -23,7 +23,7 @@ def build_module_refusals(subject: str, reasons: t.Iterable[Reason]) -> t.Iterat
 
 
 def refuse_untrusted_certificate(cluster: Cluster) -> Refusal:
-    why = f"its members respond, but their API certificate is not trusted: {cluster.certificate_problem}"
+    why = f"the cluster's nodes are responding, but their API certificate is not trusted: {cluster.certificate_problem}"
     return Refusal("API_CERTIFICATE", cluster.name, why, Remedy(RemedyAction.TRUST_CERTIFICATE))
 
 
@@ -32,7 +32,7 @@ def check_cluster_was_asked(code: str, name: str, site: Site) -> Refusal | None:
     cluster = site.clusters.get(name)
     if cluster and cluster.kubectl_problem and not cluster.has_quorum:
         problem = cluster.kubectl_problem
-        return Refusal(code, name, f"DSM works, but {problem.message}", build_module_remedy(problem))
+        return Refusal(code, name, f"DSM is operational, but {problem.message}", build_module_remedy(problem))
     if name == site.production().cluster and is_production_inaccessible(site):
         member = min(site.production().members.intersection(site.inaccessible))
         access = site.inaccessible[member]
@@ -58,7 +58,9 @@ def advise_starting_former_production(former: Cluster, site: Site) -> Remedy:
     members = list_known_members(former, site)
     wiped = members & site.nodes_without(former.name)
     if not can_serve_again(former, site):
-        return build_remedy(f"{join_names(wiped)} have lost its data, so only the vendor could still save it")
+        return build_remedy(
+            f"the cluster's data is gone from {join_names(wiped)}, so only the vendor might still be able to recover it"
+        )
     if former.certificate_problem:
         return Remedy(RemedyAction.TRUST_CERTIFICATE)
     return Remedy(RemedyAction.START_FORMER, join_names(members - wiped - former.up) or "its other nodes")
@@ -81,4 +83,4 @@ def advise_enabling_last_backup(site: Site) -> Remedy:
         return Remedy(RemedyAction.FREE_SPACE, "store")
     if "dsm_backup_now_argv" in site.unset:
         return Remedy(RemedyAction.SET, detail="dsm_backup_now_argv")
-    return build_remedy("check that the store can read dsm_former_sources, where that cluster delivers")
+    return build_remedy("check that the store can read dsm_former_sources, where that cluster delivers its backups")

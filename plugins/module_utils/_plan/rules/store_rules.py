@@ -33,7 +33,7 @@ def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store can be written. One that cannot looks like one without news."""
     if site.store and site.store.problem:
-        why = f"the store cannot be written, because {site.store.problem}"
+        why = f"the store is not writable because {site.store.problem}"
         yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(RemedyAction.FREE_SPACE, "store"))
 
 
@@ -43,7 +43,7 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not site.store or site.store.knows(name):
         return
     if not name:
-        why = "nothing that responds tells which cluster is production"
+        why = "cannot identify the production cluster from the hosts that are responding"
         is_lost = site.silent and not site.backups
         yield Refusal(
             "CLUSTER_UNKNOWN", "store", why, Remedy(RemedyAction.NO_STORE_LEFT if is_lost else RemedyAction.WAIT)
@@ -52,9 +52,9 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     # On the first day, production has no generation yet, and every store is new.
     is_first_day = name in site.clusters and not site.clusters[name].generation
     if not is_first_day:
-        why = "the store does not know production: it is an old copy, or its disk is not mounted"
+        why = "the store has no record of the production cluster: either it is an old copy, or its disk is not mounted"
         if site.store.log_is_damaged:
-            why = "the store does not know production, because its event log is damaged"
+            why = "the store has no record of the production cluster because its event log is damaged"
         yield Refusal("OTHER_STORE", name, why, advise_on_unusable_store(site), OLDER_DATA)
 
 
@@ -62,7 +62,7 @@ def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[R
     """The store is current, and has missed no failover. Only a person tells it of another production."""
     production = site.production_cluster()
     if production and site.store and site.store.has_missed(production.name):
-        why = "the store has missed that another cluster became production"
+        why = "the store has not recorded that another cluster became production"
         host = site.hosts_with(production.name)[0]
         yield Refusal("OTHER_STORE", production.name, why, Remedy(RemedyAction.DECLARE_TO_STORE, host))
     else:
@@ -75,7 +75,7 @@ def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     if cluster and not cluster.has_quorum:
         yield from cluster_has_quorum(goal, step, site)
     elif step.cluster and not cluster:
-        why = "no member of production responds, and the event log does not have its members"
+        why = "no production node is responding, and the event log does not list the cluster's members"
         yield Refusal("NO_HEALTHY_MEMBER", step.cluster, why, advise_on_unusable_store(site))
 
 
@@ -91,7 +91,7 @@ def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
     if site.delivery_problems:
         yield from build_module_refusals("the store", problems)
     elif site.unshipped is None:
-        why = "the host that gets the backups does not respond"
+        why = "the delivery host is not responding"
         yield Refusal("SOURCE_UNREACHABLE", "store", why, Remedy(RemedyAction.WAIT))
 
 
@@ -101,19 +101,22 @@ def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[
     code = cluster.backup_config_problem if cluster else ""
     if code:
         fault = "was never applied" if code == "BACKUP_NOT_APPLIED" else "has no backup destination"
-        yield Refusal(
-            code, step.cluster, f"the config.yaml of production {fault}", Remedy(RemedyAction.CONFIGURE_BACKUP)
-        )
+        yield Refusal(code, step.cluster, f"production's config.yaml {fault}", Remedy(RemedyAction.CONFIGURE_BACKUP))
 
 
 def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The cluster responds with a quorum, and its last backup has not failed in this run."""
     former = site.clusters.get(step.cluster)
     if not former:
-        why = "no host of a former production responds"
+        why = "no host of a former production cluster is responding"
         yield Refusal("NO_FORMER_PRODUCTION", "", why, Remedy(RemedyAction.START_FORMER, "its nodes"))
     elif not former.has_quorum:
-        why = f"the former production has no majority for a last backup: {former.why}"
+        why = f"the former production cluster has no quorum, so it cannot take a final backup: {former.why}"
         yield Refusal("NO_HEALTHY_MEMBER", former.name, why, advise_starting_former_production(former, site))
     elif has_tried_last_backup(goal, former):
-        yield Refusal("WRITES_MISSING", former.name, "its last backup has failed", advise_enabling_last_backup(site))
+        yield Refusal(
+            "WRITES_MISSING",
+            former.name,
+            "the final backup of the former production cluster failed",
+            advise_enabling_last_backup(site),
+        )

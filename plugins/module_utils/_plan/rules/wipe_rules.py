@@ -43,7 +43,7 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if may_be_wiped_entirely:
         yield from _check_service_name_points_elsewhere(goal, goal.host or step.host, code, cluster, site)
     elif _is_in_use(cluster, site):
-        why = f"clients use the cluster on {step.host}"
+        why = f"clients are using the cluster on {step.host}"
         yield Refusal(code, step.host, why, Remedy(RemedyAction.OTHER_HOST, step.host))
 
 
@@ -65,10 +65,11 @@ def _check_service_name_points_elsewhere(
     if site.service.isdisjoint(cluster.members):
         return
     if _is_unchecked(goal.host, cluster, site):
-        why = f"DSM does not run on {goal.host}, so it cannot be checked there whether clients still use its cluster"
+        why = f"DSM is not running on {goal.host}, so this host cannot check whether clients still use its cluster"
         other = min(cluster.up)
         remedy = build_remedy(
-            "wait until it has started, ", build_offer("or add", dsm_dr_host=other, dsm_confirm=other)
+            "wait until DSM has started, ",
+            build_offer("or check from another node by adding", dsm_dr_host=other, dsm_confirm=other),
         )
         yield Refusal(code, cluster.name, why, remedy)
     elif not _clients_may_have_left(cluster, site):
@@ -130,13 +131,13 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     elif site.is_production(cluster):
         yield _refuse_member_wipe(step.host, cluster, site)
     elif cluster.generation:
-        why = f"{step.host} has the data of a former production, some of which may exist nowhere else"
-        remedy = build_remedy(build_offer("to wipe it, add", dsm_attested_by=YOUR_NAME))
+        why = f"{step.host} holds data from a former production cluster, some of which may exist nowhere else"
+        remedy = build_remedy(build_offer("to wipe the host anyway, add", dsm_attested_by=YOUR_NAME))
         yield Refusal("RETIRED_MEMBER", step.host, why, remedy, DATA_LOSS)
     else:
-        why = f"{step.host} has a cluster that neither the store nor its own nodes describe"
+        why = f"{step.host} has an unidentified cluster: neither the backup store nor its own nodes have a record of it"
         if node.state_files:
-            why += f" (it has {', '.join(node.state_files)})"
+            why += f" (found: {', '.join(node.state_files)})"
         yield Refusal("NODE_UNKNOWN", step.host, why, Remedy(RemedyAction.FIND_CLIENTS, step.host), DATA_LOSS)
 
 
@@ -177,22 +178,25 @@ def _check_backup_is_intact(host: str, cluster: Cluster, site: Site) -> t.Iterat
     if production_has_the_data:
         return
     state = "is damaged" if backup.is_damaged else "has not been verified"
-    why = f"the cluster on {host} may have the only copy of its data, because backup {backup.name} {state}"
-    remedy = build_remedy(f"keep that cluster until the store has a good backup: {format_command('verify_backups')}")
+    why = f"the cluster on {host} may hold the only copy of its data, because backup {backup.name} {state}"
+    remedy = build_remedy(
+        "keep this cluster until the store has an intact backup. To check the backups, run: "
+        f"{format_command('verify_backups')}"
+    )
     yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 
 
 def _refuse_member_wipe(host: str, production: Cluster, site: Site) -> Refusal:
     """Return why a member of production stays. It is removed first; without a quorum, it may have the only copy."""
     if not production.has_quorum:
-        why = f"{host} is a member of production, and may have the last copy of its data: {production.why}"
+        why = f"{host} is a member of production and may hold the last copy of its data: {production.why}"
         return Refusal("STRANDED_MEMBER", host, why, advise_regaining_quorum(production), DATA_LOSS)
     why = f"{host} is a member of production"
     if site.nodes[host].name in production.guests:
-        why += ", because its preparation was interrupted"
+        why += ", because its preparation as a DR node was interrupted"
         remedy = Remedy(RemedyAction.PREPARE, host)
     elif production.purpose:
-        remedy = build_remedy(f"choose another host than {host}, or undo the failover (docs/failover.md)")
+        remedy = build_remedy(f"choose a host other than {host}, or undo the failover (see docs/failover.md)")
     else:
         remedy = Remedy(RemedyAction.OTHER_HOST, host)
     return Refusal("NODE_IN_PRODUCTION", host, why, remedy)
@@ -219,7 +223,7 @@ def _check_recovery_wipe(goal: Goal, host: str, recovery: Cluster, site: Site) -
         if site.nodes[host].is_cut_off:
             # No client can have written to a host that is still isolated.
             return
-    why = f"clients may have written to the recovery on {host}, and you have not confirmed that it is unused"
+    why = f"clients may have written to the restored cluster on {host}, and you have not confirmed that it is unused"
     yield Refusal("NOT_ATTESTED", host, why, Remedy(RemedyAction.ATTEST, host), DATA_LOSS)
 
 
@@ -230,8 +234,8 @@ def _refuse_wipe_by_other_goal(goal: Goal, host: str, recovery: Cluster, site: S
     # An operator who chose a backup may know that production's data is corrupt.
     may_be_needed = recovery.backup_was_chosen or not site.production_with_quorum()
     if may_be_needed:
-        remedy = remedy._replace(first="let the failover finish. Only if it is not needed: ")
-    return Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", remedy)
+        remedy = remedy._replace(first="let the failover finish. Only if it is no longer needed, abort it: ")
+    return Refusal("NODE_HOLDS_RECOVERY", host, f"a recovery is in progress on {host}", remedy)
 
 
 def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site: Site) -> t.Iterator[Refusal]:
@@ -242,7 +246,7 @@ def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site
     is_backed_by_production = bool(production or list_writers_without_login(site))
     is_last_usable_cluster = recovery.state != NO_MAJORITY and not is_backed_by_production
     if goal.kind == "abort" and is_last_usable_cluster:
-        why = f"nothing shows that production works, and {host} has its data"
+        why = f"cannot confirm that production is operational, and {host} holds a restored copy of its data"
         remedy = Remedy(RemedyAction.FAIL_OVER_OR_CONNECT, choose_host_to_name(goal, host, site))
         yield Refusal("PRODUCTION_SILENT", host, why, remedy)
         return
@@ -252,12 +256,12 @@ def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site
     can_be_rebuilt = any(can_be_restored_again(recovery, node, site) for node in nodes)
     if can_be_rebuilt:
         return
-    why = f"the recovery on {host} may have data that exists nowhere else"
+    why = f"the restored cluster on {host} may hold data that exists nowhere else"
     remedy = Remedy(RemedyAction.SHIP)
     no_backup_decrypts = all(decrypts_no_backup(node, site) for node in nodes)
     if no_backup_decrypts and not production:
-        why += ". No backup should decrypt on its remaining hosts, so wiping it may lose all keys"
-        remedy = build_remedy("keep this recovery until a prepared DR node has restored a backup")
+        why += ". No backup is expected to decrypt on its remaining hosts, so wiping it may lose all keys"
+        remedy = build_remedy("keep this cluster until you have restored a backup on a prepared DR node")
     yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 
 
@@ -274,7 +278,10 @@ def _has_all_data_of(recovery: Cluster, production: Cluster, site: Site) -> bool
 def _refuse_other_backup(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal:
     backup = site.find_backup_with(recovery.content)
     name = backup.name if backup else recovery.content
-    why = f"{goal.host} has backup {name}, and another one was requested. Going on wipes that recovery"
+    why = (
+        f"{goal.host} was restored from backup {name}, but you requested a different backup. Continuing will wipe "
+        "the restored cluster"
+    )
     # Redirecting clients never restores over a recovery by the way.
     risk: Risk | None = DATA_LOSS if goal.kind == "fail_over" else None
     return Refusal("OTHER_BACKUP_RESTORED", goal.host, why, Remedy(RemedyAction.START_OVER, host), risk)
@@ -287,8 +294,15 @@ def a_token_names_the_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator
     if not cluster or not sign:
         return
     host = choose_host_to_name(goal, step.host, site)
-    saved = "A last backup is tried first" if can_take_last_backup(cluster, site) else "No last backup can be taken"
-    why = f"this would wipe the recovery on {host}, and clients can have written there: {sign}. {saved}"
+    saved = (
+        "The run will try to take a final backup first"
+        if can_take_last_backup(cluster, site)
+        else "A final backup cannot be taken"
+    )
+    why = (
+        f"this would wipe the restored cluster on {host}, which clients may have written to and may still be "
+        f"using: {sign}. {saved}"
+    )
     if _may_be_restored_by_hand(goal, cluster):
         remedy = advise_keeping_manual_restore(host, cluster)
     else:
@@ -308,8 +322,8 @@ def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[
     failover_ends_rehearsal = goal.traits.is_failover and cluster.stage is Stage.REHEARSAL
     if failover_ends_rehearsal:
         return
-    why = f"another run has created the cluster on {step.host} since this one began"
-    yield Refusal("NODE_IN_USE", step.host, why, build_remedy("find out who runs it, and let that run finish"))
+    why = f"another run created the cluster on {step.host} after this run started"
+    yield Refusal("NODE_IN_USE", step.host, why, build_remedy("find out who started the other run, and let it finish"))
 
 
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -325,12 +339,15 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     if keeps_quorum:
         return
 
-    loss = f"what clients wrote there after {_describe_last_saved_time(former, site)} would be lost"
+    loss = f"anything written to it after {_describe_last_saved_time(former, site)} would be lost"
     if former.has_quorum:
-        why = f"the former production has no new last backup, and no majority without {step.host}: {loss}"
+        why = (
+            "the former production cluster has no up-to-date final backup, and would lose its quorum without "
+            f"{step.host}: {loss}"
+        )
         remedy = advise_enabling_last_backup(site)
     else:
-        why = f"the former production has no majority for a last backup: {loss}"
+        why = f"the former production cluster has no quorum, so it cannot take a final backup: {loss}"
         remedy = _advise_saving_former(goal, former, site)
     yield Refusal("WRITES_MISSING", former.name, why, remedy, DATA_LOSS)
 
@@ -343,7 +360,9 @@ def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
         return remedy
     remedy = remedy._replace(action=RemedyAction.SAVE_FORMER_APART)
     if has_last_backup(former, site):
-        return remedy._replace(first="if no client has reached it since, accept this. Otherwise ")
+        return remedy._replace(
+            first=("if no client has used that cluster since its final backup, override this refusal. Otherwise, ")
+        )
     return remedy
 
 
@@ -377,5 +396,5 @@ def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     responding = {node.name for node in site.nodes.values()}
     silent = join_names(cluster.members - responding)
     if silent:
-        why = f"{silent} does not respond, and would keep the restored data"
+        why = f"the restored data would remain on {silent}, which cannot be reached"
         yield Refusal("MEMBER_SILENT", cluster.name, why, Remedy(RemedyAction.START, silent), DELAY)

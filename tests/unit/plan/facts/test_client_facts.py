@@ -14,7 +14,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.cl
     never_had_clients,
 )
 
-UNSEEN = "nothing shows that it is still isolated, or where the service name points"
+UNSEEN = "cannot confirm that it is still isolated, or where the service name points"
 
 
 def isolated(*clusters, **fields):
@@ -51,21 +51,21 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
     "seen why",
     {
         "it is seen to be isolated": (isolated(service="p1"), ""),
-        "the name leads there": (isolated(service="d1"), "the service name points there"),
+        "the name leads there": (isolated(service="d1"), "the service name points to it"),
         "nobody knows where it leads": (isolated(), UNSEEN),
         "but the store is seen to be shut out": (isolated(seen_isolated=names("d1")), ""),
         "which shows nothing of another member": (isolated(recovery("d1 d2"), seen_isolated=names("d1")), UNSEEN),
         "a run has opened it": (
             isolated(recovery(was_opened=True), service="p1"),
-            "a run has begun to redirect them there",
+            "an earlier run started redirecting clients to it",
         ),
         "one of its hosts has no note": (
             isolated(recovery("d1 d3"), service="p1"),
-            "nothing shows that d3 is isolated",
+            "cannot confirm that d3 is isolated",
         ),
         "the note is outdated": (
             isolated(service="p1", reached_by_store=names("d1")),
-            "the store reaches the API of d1",
+            "the backup store can reach the API on d1",
         ),
     },
 )
@@ -77,18 +77,18 @@ def test_a_note_alone_does_not_show_that_a_cluster_is_isolated(seen, why):
     "seen says",
     {
         "silence": (isolated(), ""),
-        "the name leads there": (isolated(service="d1"), "the service name points there"),
+        "the name leads there": (isolated(service="d1"), "the service name points to it"),
         "it does not work": (isolated(recovery(quorum=False), service="d1"), ""),
         "the name leads elsewhere": (site(recovery(), service="p1"), ""),
         "something serves": (
             isolated(recovery(), production(quorum=False), service_answers=True),
-            "the service name responds, and no other cluster is seen to work",
+            "the service name is responding, and no other cluster is known to be operational",
         ),
         "which may be one of the others": (
             isolated(recovery(), production(), recovery("d2", "down", quorum=False), service_answers=True),
             "",
         ),
-        "its isolation is gone": (site(recovery()), "nothing shows that d1 is isolated"),
+        "its isolation is gone": (site(recovery()), "cannot confirm that d1 is isolated"),
     },
 )
 def test_only_a_sign_of_clients_stops_what_a_run_does_by_itself(seen, says):

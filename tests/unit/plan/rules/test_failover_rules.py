@@ -210,8 +210,9 @@ def test_a_choice_only_counts_in_a_command_that_repeats_it() -> None:
     assert refused(OPEN, site) == {"NEWER_BACKUP": True} and refused(FAIL_OVER, site) == {}
     for said in (told(OPEN, site), build_plan(FAIL_OVER, site).warning):
         assert "The choice of before:2026-01-01T02:00:00Z was made by Ada at noon" in said
-        assert "gives up all keys made since: add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
-        assert "brings back any damage" in said and "-e dsm_backup_id=id3 -e dsm_start_over=true" in said
+        assert "lose all keys created since then, add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
+        assert "bring back any damage" in said
+    assert "-e dsm_backup_id=id3 -e dsm_start_over=true" in said
     assert refused(OPEN._replace(choice=BackupChoice(frozenset({3}), "2026-01-01T02:00:00Z")), site) == {}
     assert "STORE_UNREADABLE" in refused(OPEN, site._replace(store=None))
     assert refused(OPEN._replace(choice=BackupChoice(content="b1")), site) == {}
@@ -431,7 +432,8 @@ def test_the_step_before_an_approval_asks_what_the_gate_will(site: Site) -> None
     (question,) = build_plan(asking, site).refusals
     assert question.token in [refusal.token for refusal in build_plan(OPEN, site).refusals]
     accepted = build_plan(accepting(asking, question.token), site)
-    assert not accepted.refusals and "if you accept" not in accepted.warning
+    assert not accepted.refusals
+    assert "unless you override" not in accepted.warning
 
 
 def test_the_old_production_may_run_until_the_approval() -> None:
@@ -481,10 +483,10 @@ def test_a_declaration_ends_no_isolation_past_the_gate() -> None:
 @pytest.mark.parametrize(
     ("newer", "advice"),
     [
-        ([backup(2), backup(5, failed_on=SEALED)], "id2 is not tried yet, and loses 3 hours"),
+        ([backup(2), backup(5, failed_on=SEALED)], "id2 has not been tried yet, and would lose 3 hours"),
         ([backup(2), backup(3, suspect="it has shrunk")], "dsm_backup_id=id2"),
-        ([backup(2, suspect="it has shrunk")], "Only take id2 if you know that it is good"),
-        ([backup(2, "called off")], "Only if clients used that cluster last"),
+        ([backup(2, suspect="it has shrunk")], "Restore id2 only if you know that it is good"),
+        ([backup(2, "called off")], "Only if clients were last using its cluster"),
         ([backup(2, may_open_on=frozenset({SealTarget("s")}))], "fail_over -e dsm_confirm=s"),
     ],
 )

@@ -194,4 +194,4 @@ def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monk
     assert codes(goal, site) == []
     monkeypatch.setattr(ReplicaLayout, "lacks", lambda self, node: False)
     (refusal,) = (one for one in build_plan(goal, site).refusals if one.step and one.step.kind.name == "redirect")
-    assert (refusal.code, refusal.risk) == ("TOO_FEW_COPIES", None) and refusal.why.startswith("d1: ")
+    assert (refusal.code, refusal.risk) == ("TOO_FEW_COPIES", None) and refusal.why.endswith(" on d1")

@@ -37,8 +37,8 @@ OPENED = Goal("open", "d1", done=(Step(ENABLE_BACKUPS, "d1"),))
     {
         "silent": (None, "STORE_UNREADABLE", "start the store"),
         "damaged": (Store(accepted=RECORDED, log_is_damaged=True), "LEDGER_BROKEN", "fortanix_dsm.verify_backups."),
-        "read-only": (Store(accepted=RECORDED, problem="read-only"), "STORE_NOT_WRITABLE", "repair the disk"),
-        "not mounted": (Store(), "OTHER_STORE", "mount the disk"),
+        "read-only": (Store(accepted=RECORDED, problem="read-only"), "STORE_NOT_WRITABLE", "repair the store's disk"),
+        "not mounted": (Store(), "OTHER_STORE", "mount the store's disk"),
     },
 )
 def test_a_failover_whose_first_backup_is_not_stored_fails(store, code, advice):

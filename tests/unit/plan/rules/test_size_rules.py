@@ -45,7 +45,7 @@ def test_a_move_is_meant(goal, seen, expected):
 
 
 def test_the_remedy_confirms_all_nodes_that_a_move_wipes():
-    assert ". write -e dsm_confirm=p1,p2." in words(move_is_meant(move(confirmed="p1", dead="p3"), HEALTHY))
+    assert ". specify -e dsm_confirm=p1,p2." in words(move_is_meant(move(confirmed="p1", dead="p3"), HEALTHY))
 
 
 @cases(

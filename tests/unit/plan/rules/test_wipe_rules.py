@@ -202,7 +202,9 @@ def test_nobody_may_guess_where_clients_are_if_another_host_could_check_it(goal,
 
 def test_the_remedy_names_a_host_that_can_check_it():
     said = words(against(serves_nobody, ABORT, by_records(recovery(THREE, down="d1"))))
-    assert "wait until it has started, or add -e dsm_dr_host=d2 -e dsm_confirm=d2" in said
+    assert (
+        "wait until DSM has started, or check from another node by adding -e dsm_dr_host=d2 -e dsm_confirm=d2" in said
+    )
 
 
 # -- a_person_allows_it ------------------------------------------------------------------------------------------------
@@ -276,8 +278,8 @@ def test_any_other_cluster_is_refused_for_what_it_is(seen, expected):
     "seen says",
     {
         "a guest": (site(production(WITH_D1, guests="d1")), "member of production, because its preparation"),
-        "files": (with_host(site(unknown()), "d1", state_files=("/a", "/b")), "describe (it has /a, /b)."),
-        "no files": (site(unknown()), "describe."),
+        "files": (with_host(site(unknown()), "d1", state_files=("/a", "/b")), "record of it (found: /a, /b)."),
+        "no files": (site(unknown()), "record of it."),
         "a former production": (site(former(OLD_WITH_D1)), "dsm_attested_by='YOUR-NAME'"),
     },
 )
@@ -303,7 +305,7 @@ def test_only_a_failover_or_a_cancellation_wipes_a_recovery(goal, cluster, actio
     "clusters first",
     {
         "production works": ([production()], ""),
-        "it does not": ([], "let the failover finish. Only if it is not needed: "),
+        "it does not": ([], "let the failover finish. Only if it is no longer needed, abort it: "),
     },
 )
 def test_a_recovery_that_may_be_needed_is_finished_rather_than_cancelled(clusters, first):
@@ -351,7 +353,7 @@ def test_a_person_attests_that_no_client_wrote_to_a_recovery(goal, cluster, isol
 
 @cases(
     "backups says",
-    {"by its ID": (BOTH, "has backup backup-1,"), "else by its content": ([backup(2)], "has backup b1,")},
+    {"by its ID": (BOTH, "from backup backup-1,"), "else by its content": ([backup(2)], "from backup b1,")},
 )
 def test_the_refusal_names_the_backup_that_a_recovery_has(backups, says):
     assert says in words(against(a_person_allows_it, ANOTHER_BACKUP, site(recovery(), backups=backups)))
@@ -478,8 +480,8 @@ def test_a_recovery_that_clients_can_have_reached_needs_its_token(goal, seen, ex
 @cases(
     "seen says",
     {
-        "it works": (site(recovery()), "nothing shows that d1 is isolated. A last backup is tried first"),
-        "the store is silent": (site(recovery(), store=None), "No last backup can be taken"),
+        "it works": (site(recovery()), "that d1 is isolated. The run will try to take a final backup"),
+        "the store is silent": (site(recovery(), store=None), "A final backup cannot be taken"),
     },
 )
 def test_the_refusal_says_why_and_whether_the_recovery_is_saved(seen, says):
@@ -567,7 +569,7 @@ def test_a_former_production_keeps_a_majority_until_its_last_backup_is_stored(se
             former(OLD_WITH_D1, quorum=False),
             [backup(of="old", is_last=True)],
             RemedyAction.SAVE_FORMER_APART,
-            "if no client has reached it since, accept this. Otherwise ",
+            "if no client has used that cluster since its final backup, override this refusal. Otherwise, ",
         ),
         "starting its nodes would not help": (
             former(OLD_WITH_D1, quorum=False, certificate_problem="expired"),
